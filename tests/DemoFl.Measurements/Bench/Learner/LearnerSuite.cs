@@ -41,7 +41,7 @@ internal sealed class LearnerSuite : ISuite
         ];
 
         // The first steps of both find out how to do the others.
-        double[] theirs = [.. (await DebianPython.RunAsync(PyTorch, $"{Environment.ProcessorCount}", $"{CnnSubject.BatchSize}", $"{warmUps + pairs}")).Select(line => 1e3 * line[0])];
+        double[] theirs = [.. (await PeerPython.RunAsync(PyTorch, $"{Environment.ProcessorCount}", $"{CnnSubject.BatchSize}", $"{warmUps + pairs}")).Select(line => 1e3 * line[0])];
         if (theirs.Length > 0)
         {
             double[] ours = [.. Enumerable.Range(0, pairs).Select(_ => 1e3 * InTurn.SecondsOf(cnn.TrainOnAllCores) / CnnSubject.Batches)];

@@ -29,7 +29,7 @@ internal static class NumpyBlock
             print(time.perf_counter() - begin)
         """;
 
-    /// <summary>The seconds of each time; none where Debian's Python has no numpy.</summary>
+    /// <summary>The seconds of each time; none where the peers' Python has no numpy.</summary>
     public static async Task<double[]> RunAsync(Block block, int times)
     {
         string path = Path.GetTempFileName();
@@ -43,7 +43,7 @@ internal static class NumpyBlock
                 }
             }
 
-            return [.. (await DebianPython.RunAsync(Script, path, $"{block.Contributions.Length}", $"{times}")).Select(line => line[0])];
+            return [.. (await PeerPython.RunAsync(Script, path, $"{block.Contributions.Length}", $"{times}")).Select(line => line[0])];
         }
         finally
         {

@@ -52,7 +52,7 @@ internal static class NumpyRules
     /// <summary>In the order in which they are run.</summary>
     public static readonly string[] Names = ["mean", "median", "trimmed-mean", "krum", "multi-krum", "nearest", "geometric-median", "centred-clipping"];
 
-    /// <summary>Runs all; none where Debian's Python has no numpy.</summary>
+    /// <summary>Runs all; none where the peers' Python has no numpy.</summary>
     public static async Task<(double[] CpuSeconds, double[] Result)[]> RunAsync(ImmutableArray<long>[] updates, int mayBeFalse, int times)
     {
         var folder = Directory.CreateTempSubdirectory("demofl-rules-");
@@ -63,7 +63,7 @@ internal static class NumpyRules
                 Array.ForEach(updates, u => file.Write(MemoryMarshal.AsBytes(u.AsSpan())));
             }
 
-            double[][] taken = await DebianPython.RunAsync(Script, folder.FullName, $"{updates.Length}", $"{mayBeFalse}", $"{times}");
+            double[][] taken = await PeerPython.RunAsync(Script, folder.FullName, $"{updates.Length}", $"{mayBeFalse}", $"{times}");
             return [.. taken.Zip(Names, (seconds, name) => (seconds, MemoryMarshal.Cast<byte, double>(File.ReadAllBytes(Path.Combine(folder.FullName, name))).ToArray()))];
         }
         finally

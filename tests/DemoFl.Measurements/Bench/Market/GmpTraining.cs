@@ -55,7 +55,7 @@ internal static class GmpTraining
             print(time.perf_counter() - begin)
         """;
 
-    /// <summary>The seconds that some steps take; null where Debian's Python has no gmpy2.</summary>
+    /// <summary>The seconds that some steps take; null where the peers' Python has no gmpy2.</summary>
     public static async Task<double?> RunAsync(PaillierPublicKey key, bool hasTables, int owners, int columns, int steps) =>
-        await DebianPython.RunAsync(Script, $"{key.N}", hasTables ? "1" : "0", $"{owners}", $"{columns}", $"{steps}") is [[var seconds]] ? seconds : null;
+        await PeerPython.RunAsync(Script, $"{key.N}", hasTables ? "1" : "0", $"{owners}", $"{columns}", $"{steps}") is [[var seconds]] ? seconds : null;
 }

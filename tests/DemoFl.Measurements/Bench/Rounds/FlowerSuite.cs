@@ -49,7 +49,7 @@ internal sealed class FlowerSuite : ISuite
         List<Row> rows = [];
         foreach (int shares in (int[])[Few, parties])
         {
-            double[][] each = await DebianPython.RunAsync(SecAgg, folder, $"{parameters}", $"{shares}", $"{rounds}");
+            double[][] each = await PeerPython.RunAsync(SecAgg, folder, $"{parameters}", $"{shares}", $"{rounds}");
             if (each.Length > 0)
             {
                 rows.Add(Row.Compare($"flower-{shares}-shares", "CPU-s", [.. ours.Rounds.Select(r => r.CpuSeconds)], [.. each.Select(e => parties * e[0])], Budget.AtMost(1)));

@@ -29,10 +29,10 @@ internal sealed record PandasStatistics(Cost Cost, double[] Means)
         print(*moments[:, 1] / moments[:, 0])
         """;
 
-    /// <summary>Null where Debian's Python lacks a package.</summary>
+    /// <summary>Null where the peers' Python lacks a package.</summary>
     /// <param name="file">Every owner's.</param>
     /// <param name="owners">So many.</param>
     /// <param name="levels">Columns with levels, which come first.</param>
     public static async Task<PandasStatistics?> RunAsync(string file, int owners, int levels) =>
-        await DebianPython.RunAsync(Script, file, $"{owners}", $"{levels}") is [[var seconds, var cpuSeconds], var means] ? new PandasStatistics(new Cost(seconds, cpuSeconds), means) : null;
+        await PeerPython.RunAsync(Script, file, $"{owners}", $"{levels}") is [[var seconds, var cpuSeconds], var means] ? new PandasStatistics(new Cost(seconds, cpuSeconds), means) : null;
 }

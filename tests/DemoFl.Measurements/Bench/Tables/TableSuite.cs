@@ -65,7 +65,7 @@ internal sealed class TableSuite : ISuite
             Row.Compare($"{form}-growth", "CPU-s", [grown.CpuSeconds], [agreed.CpuSeconds * Growth], Budget.AtMost(1.1)),
             Row.AtMost($"{form}-memory", "MB", most, grown.PeakBytes / Mega),
         ];
-        if (form == "csv" && await DebianPython.RunAsync(Pandas, small) is [[var seconds, var megabytes]])
+        if (form == "csv" && await PeerPython.RunAsync(Pandas, small) is [[var seconds, var megabytes]])
         {
             measured.Add(Row.Compare("csv-pandas", "CPU-s", [plain.CpuSeconds], [seconds], Budget.AtMost(1)));
             measured.Add(Row.Compare("csv-pandas-schema", "CPU-s", [agreed.CpuSeconds], [seconds], Budget.AtMost(1)));

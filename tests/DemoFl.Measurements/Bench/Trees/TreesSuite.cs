@@ -84,7 +84,7 @@ internal sealed class TreesSuite : ISuite
         }),
     ];
 
-    /// <summary>None where Debian's Python has no XGBoost.</summary>
+    /// <summary>None where the peers' Python has no XGBoost.</summary>
     private static async Task<(double Cpu, double Wall, double Area)[]> XgboostAsync(string train, string test, int threads, int seeds) =>
-        [.. (await DebianPython.RunAsync(Xgboost, train, test, $"{threads}", $"{seeds}")).Select(line => (line[0], line[1], line[2]))];
+        [.. (await PeerPython.RunAsync(Xgboost, train, test, $"{threads}", $"{seeds}")).Select(line => (line[0], line[1], line[2]))];
 }
