@@ -1,10 +1,11 @@
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace DemoFl.Learning;
 
 /// <summary>
 /// Single-precision matrix multiplication C = (or +=) A * B, blocked for the caches after Goto and van de Geijn (2008): panels of B are
-/// packed 32 columns wide, A is read where it lies. One instance per thread; it allocates nothing per call.
+/// packed 32 columns wide, A is mostly read where it lies. One instance per thread; it allocates nothing per call.
 /// </summary>
 internal sealed unsafe class Gemm(SimdWidth width)
 {
@@ -19,6 +20,11 @@ internal sealed unsafe class Gemm(SimdWidth width)
     // From so many rows on a product with a transposed matrix is worth packing.
     private const int MinRowsTurned = 24;
 
+    // In floats. Of lines that lie a multiple of CrowdedStride apart, a first-level cache keeps no more than 32 or 48.
+    private const int CacheLine = 16;
+    private const int CrowdedStride = 256;
+
+    private readonly AlignedBuffer _spread = new((RowBlock + CacheLine) * (DepthBlock + CacheLine));
     private readonly AlignedBuffer _panels = new(DepthBlock * ColumnBlock);
     private readonly AlignedBuffer _edge = new(Tile.MaxRows(width) * Tile.Columns);
     private readonly AlignedBuffer _turned = new(ColumnBlock * RowBlock);
@@ -83,51 +89,72 @@ internal sealed unsafe class Gemm(SimdWidth width)
     private void MultiplyBlock(Matrix a, Matrix b, Matrix c, Block block, bool accumulate)
     {
         var packAll = b.ColumnStride != 1 || a.Rows > MaxRowsUnpacked;
-        for (var j = 0; j < block.Columns; j += Tile.Columns)
-        {
-            if (packAll || block.Columns - j < Tile.Columns) Pack(b, block, j);
-        }
+        var whole = b.ColumnStride == 1 ? block.Columns / Tile.Columns * Tile.Columns : 0;
+        if (packAll) PackWhole(b, block, whole);
+        for (var j = whole; j < block.Columns; j += Tile.Columns) Pack(b, block, j);
 
         for (var rowBlock = 0; rowBlock < a.Rows; rowBlock += RowBlock)
         {
             var rowEnd = Math.Min(a.Rows, rowBlock + RowBlock);
+            var rows = Spread(a.RowsOf(rowBlock, rowEnd).ColumnsOf(block.Depth, block.Depth + block.Depths));
             for (var j = 0; j < block.Columns; j += Tile.Columns)
             {
                 var columns = Math.Min(Tile.Columns, block.Columns - j);
                 var packed = packAll || columns < Tile.Columns;
                 var panel = packed ? _panels.Pointer + (j * DepthBlock) : b.At(block.Depth, block.Column + j);
-                MultiplyPanel(a, c, block, rowBlock, rowEnd, j, columns, panel, packed ? Tile.Columns : b.RowStride, accumulate);
+                var target = c.RowsOf(rowBlock, rowEnd).ColumnsOf(block.Column + j, block.Column + j + columns);
+                MultiplyPanel(rows, panel, packed ? Tile.Columns : b.RowStride, target, accumulate);
             }
         }
     }
 
-    private void MultiplyPanel(
-        Matrix a, Matrix c, Block block, int rowBegin, int rowEnd, int j, int columns, float* panel, nint panelStep, bool accumulate)
+    /// <summary>A block of A, or a copy of it where its lines are so far apart that they would all be kept in the same few places of the first-level cache.</summary>
+    private Matrix Spread(Matrix a)
     {
-        var tiles = RowTiles.Over(rowEnd - rowBegin, width);
-        var row = rowBegin;
+        if (a.ColumnStride != 1) return a.RowStride == 1 ? Spread(a.Transposed).Transposed : a;
+        if (a.RowStride % CrowdedStride != 0) return a;
+        var copy = new Matrix(_spread.Pointer, a.Rows, a.Columns, a.Columns + CacheLine, 1);
+        for (var i = 0; i < a.Rows; i++) new ReadOnlySpan<float>(a.At(i, 0), a.Columns).CopyTo(new Span<float>(copy.At(i, 0), a.Columns));
+        return copy;
+    }
+
+    private void MultiplyPanel(Matrix a, float* panel, nint panelStep, Matrix c, bool accumulate)
+    {
+        var tiles = RowTiles.Over(a.Rows, width);
+        var (row, columns) = (0, c.Columns);
         for (var i = 0; i < tiles.Count; i++)
         {
             var rows = tiles.RowsOf(i);
-            var target = c.At(row, block.Column + j);
+            var target = c.At(row, 0);
             var whole = columns == Tile.Columns;
             var tile = new Tile
             {
-                A = a.At(row, block.Depth),
+                A = a.At(row, 0),
                 ARow = a.RowStride,
                 AStep = a.ColumnStride,
                 B = panel,
                 BStep = panelStep,
                 Segments = 1,
-                Run = block.Depths,
+                Run = a.Columns,
                 C = whole ? target : _edge.Pointer,
                 CRow = whole ? c.RowStride : Tile.Columns,
                 Addend = whole && accumulate ? target : null,
                 AddendRow = c.RowStride,
             };
+            Prefetch(target, c.RowStride, rows);
             Tile.Multiply(tile, rows, width);
             if (!whole) CopyEdge(target, c.RowStride, rows, columns, accumulate);
             row += rows;
+        }
+    }
+
+    /// <summary>Has a tile of C fetched while its sums are made: the processor does not foresee strides as long as these.</summary>
+    private static void Prefetch(float* target, nint targetRow, int rows)
+    {
+        for (var i = 0; Sse.IsSupported && i < rows; i++, target += targetRow)
+        {
+            Sse.Prefetch0(target);
+            Sse.Prefetch0(target + CacheLine);
         }
     }
 
@@ -143,31 +170,30 @@ internal sealed unsafe class Gemm(SimdWidth width)
         }
     }
 
+    /// <summary>The panels of the first so many columns, of a matrix whose rows are contiguous: it is read as it lies.</summary>
+    private void PackWhole(Matrix b, Block block, int columns)
+    {
+        for (var k = 0; k < block.Depths; k++)
+        {
+            var source = b.At(block.Depth + k, block.Column);
+            var panel = _panels.Pointer + (k * Tile.Columns);
+            for (var j = 0; j < columns; j += Tile.Columns, panel += DepthBlock * Tile.Columns)
+            {
+                Vector512.Load(source + j).Store(panel);
+                Vector512.Load(source + j + Vector512<float>.Count).Store(panel + Vector512<float>.Count);
+            }
+        }
+    }
+
     private void Pack(Matrix b, Block block, int j)
     {
         var columns = Math.Min(Tile.Columns, block.Columns - j);
         var panel = _panels.Pointer + (j * DepthBlock);
-        if (columns == Tile.Columns && b.ColumnStride == 1)
-        {
-            var source = b.At(block.Depth, block.Column + j);
-            for (var k = 0; k < block.Depths; k++, source += b.RowStride, panel += Tile.Columns)
-            {
-                Vector512.Load(source).Store(panel);
-                Vector512.Load(source + Vector512<float>.Count).Store(panel + Vector512<float>.Count);
-            }
-
-            return;
-        }
-
         if (columns < Tile.Columns) new Span<float>(panel, block.Depths * Tile.Columns).Clear();
         if (b.RowStride == 1)
         {
-            for (var i = 0; i < columns; i++)
-            {
-                var source = b.At(block.Depth, block.Column + j + i);
-                for (var k = 0; k < block.Depths; k++) panel[(k * Tile.Columns) + i] = source[k];
-            }
-
+            var source = new Matrix(b.At(block.Depth, block.Column + j), columns, block.Depths, b.ColumnStride, 1);
+            Transposition.Copy(source, new Matrix(panel, block.Depths, Tile.Columns));
             return;
         }
 

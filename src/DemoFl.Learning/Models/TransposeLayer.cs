@@ -13,12 +13,8 @@ internal sealed unsafe class TransposeLayer(int rows, int columns) : Layer(rows 
     {
         for (nint example = examples.Begin; example < examples.End; example++)
         {
-            var source = from + (example * rows * columns);
-            var target = to + (example * rows * columns);
-            for (nint i = 0; i < rows; i++)
-            {
-                for (nint j = 0; j < columns; j++) target[(j * rows) + i] = source[(i * columns) + j];
-            }
+            var first = example * rows * columns;
+            Transposition.Copy(new Matrix(from + first, rows, columns), new Matrix(to + first, columns, rows));
         }
     }
 }
