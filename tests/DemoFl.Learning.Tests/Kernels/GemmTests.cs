@@ -25,13 +25,15 @@ public sealed unsafe class GemmTests
         }).QuickCheckThrowOnFailure();
     }
 
-    // Beyond the depth block of 256 and the column block of 512, where blocks must add up; and the tallest tile.
+    // Beyond the depth block of 256 and the column block of 512, where blocks must add up; the tallest tile; and strides for which A is copied.
     [Theory]
     [InlineData(9, 600, 300, false, false)]
     [InlineData(14, 64, 300, false, false)]
     [InlineData(70, 530, 513, false, false)]
     [InlineData(70, 530, 513, true, true)]
     [InlineData(3, 1030, 700, true, false)]
+    [InlineData(70, 100, 512, false, false)]
+    [InlineData(256, 100, 300, true, false)]
     [InlineData(130, 37, 1025, false, true)]
     [InlineData(70, 530, 513, false, true)]
     public void Multiply_LargerThanBlocks_MatchesNaiveDoubles(int m, int n, int k, bool transposeA, bool transposeB)

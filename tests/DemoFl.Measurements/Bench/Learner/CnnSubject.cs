@@ -30,10 +30,13 @@ internal sealed class CnnSubject : IDisposable
     }
 
     /// <summary>
-    /// Floating-point operations of the multiplications of one batch, a multiply-add being two. The way back takes each twice, for the gradients by the
+    /// Floating-point operations of the multiplications of one batch, a multiply-add being two, those with zeros among them. The way back takes each twice, for the gradients by the
     /// weights and by the input; nobody needs the gradient by the image.
     /// </summary>
     public static double OperationsPerBatch => 2.0 * BatchSize * ((3 * Forward.Sum()) - Forward[0]);
+
+    /// <summary>Those that <see cref="ProductPasses"/> really does. Of the 70 rows that the second convolution's kernel covers, six are the border's.</summary>
+    public static double DenseOperationsPerBatch => 2.0 * BatchSize * ((2 * Forward[0]) + (Forward[1] * 64 / 70) + (3 * (Forward[2] + Forward[3])));
 
     public Model Model { get; }
 

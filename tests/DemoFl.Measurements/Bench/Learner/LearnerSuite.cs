@@ -5,15 +5,16 @@ internal sealed class LearnerSuite : ISuite
 {
     private const double Giga = 1e9;
 
-    /// <summary>The same network, batches and step on so many threads: the seconds of each step.</summary>
+    /// <summary>The same network, batches and step on so many threads: the seconds of each step. With channels last, as ours has them, PyTorch is faster, too.</summary>
     private const string PyTorch = """
         import sys, time, torch
         from torch import nn
         torch.set_num_threads(int(sys.argv[1]))
         network = nn.Sequential(
             nn.Conv2d(1, 32, 5, padding=2), nn.ReLU(), nn.MaxPool2d(2), nn.Conv2d(32, 64, 5, padding=2), nn.ReLU(), nn.MaxPool2d(2),
-            nn.Flatten(), nn.Linear(3136, 512), nn.ReLU(), nn.Linear(512, 10))
+            nn.Flatten(), nn.Linear(3136, 512), nn.ReLU(), nn.Linear(512, 10)).to(memory_format=torch.channels_last)
         images, labels = torch.randn(int(sys.argv[2]), 1, 28, 28), torch.randint(0, 10, (int(sys.argv[2]),))
+        images = images.to(memory_format=torch.channels_last)
         descent, loss = torch.optim.SGD(network.parameters(), lr=0.01), nn.CrossEntropyLoss()
         for step in range(int(sys.argv[3])):
             begin = time.perf_counter()
@@ -31,12 +32,12 @@ internal sealed class LearnerSuite : ISuite
         var (warmUps, pairs) = isQuick ? (0, 1) : (40, 41);
         using var cnn = new CnnSubject();
         var products = new ProductPasses(cnn.Model, CnnSubject.BatchSize);
-        double batch = CnnSubject.OperationsPerBatch;
-        double run = batch * CnnSubject.Batches;
+        double dense = CnnSubject.DenseOperationsPerBatch;
+        double run = CnnSubject.OperationsPerBatch * CnnSubject.Batches;
         List<Row> rows =
         [
-            Measure("matmul", batch, products.Run, () => MultiplyAddPeak.Run(batch), Budget.AtLeast(0.6)),
-            Measure("cnn-step", run, cnn.Train, () => MultiplyAddPeak.Run(run), Budget.AtLeast(0.4)),
+            Measure("matmul", dense, products.Run, () => MultiplyAddPeak.Run(dense), Budget.AtLeast(0.6)),
+            Measure("cnn-step", run, cnn.Train, () => MultiplyAddPeak.Run(run), Budget.AtLeast(0.85)),
             Measure("cnn-step-cores", run, cnn.TrainOnAllCores, cnn.Train, null),
         ];
 

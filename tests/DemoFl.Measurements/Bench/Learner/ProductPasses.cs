@@ -4,7 +4,7 @@ namespace DemoFl.Measurements.Bench.Learner;
 
 /// <summary>
 /// The matrix multiplications of a model: its convolutions and dense layers, forward and back, each on memory of its own that is filled once. What is
-/// between them is left out: pooling, activation functions, loss, update.
+/// between them is left out: pooling, activation functions, loss, update. So is the way back through the second convolution, whose work follows from how many of its numbers are zero.
 /// </summary>
 internal sealed unsafe class ProductPasses
 {
@@ -40,7 +40,7 @@ internal sealed unsafe class ProductPasses
         foreach (var (layer, pass) in _passes)
         {
             layer.Forward(pass);
-            layer.Backward(pass);
+            if (layer is not ConvolutionLayer || pass.InputGradient == null) layer.Backward(pass);
         }
     }
 

@@ -1,0 +1,82 @@
+using System.Runtime.CompilerServices;
+
+namespace DemoFl.Learning;
+
+/// <summary>One row of a matrix that is mostly zeros: its other values, each with the place of the dense row that it is multiplied with.</summary>
+internal readonly unsafe struct SparseRow(SparseRow.Entry* entries, int count)
+{
+    /// <summary>Columns of the dense matrix that one pass takes: ten registers of sixteen lanes, or twice ten of eight.</summary>
+    public const int Columns = 160;
+
+    /// <summary>An entry takes the room of so many floats.</summary>
+    public const int EntryLength = 2;
+
+    /// <summary>Where the next row's entries may begin.</summary>
+    public Entry* End => entries + count;
+
+    /// <summary>Leaves out the zeros of some values.</summary>
+    /// <param name="values">The first one.</param>
+    /// <param name="step">From one to the next.</param>
+    /// <param name="places">For each, where its dense row begins.</param>
+    /// <param name="room">For as many entries as there are values.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static SparseRow Of(float* values, nint step, ReadOnlySpan<int> places, Entry* room)
+    {
+        nint count = 0;
+        foreach (var place in places)
+        {
+            // Without a branch, which would be guessed wrong all the time. The shift drops the sign of a zero.
+            room[count] = new Entry(*values, place);
+            count += *(uint*)values << 1 != 0 ? 1 : 0;
+            values += step;
+        }
+
+        return new SparseRow(room, (int)count);
+    }
+
+    /// <summary>target += this row times the dense matrix.</summary>
+    /// <param name="dense">Where the entries' places count from.</param>
+    /// <param name="target">Must not overlap it.</param>
+    /// <param name="columns">A multiple of <see cref="Columns"/>.</param>
+    /// <param name="width">The kernel.</param>
+    public void AddProduct(float* dense, float* target, int columns, SimdWidth width)
+    {
+        if (count == 0) return;
+        if (width == SimdWidth.Bits512) AddProduct<Lanes512>(dense, target, columns);
+        else AddProduct<Lanes256>(dense, target, columns);
+    }
+
+    /// <summary>The sums are spelled out because the compiler keeps locals in registers, but not array elements.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void AddProduct<T>(float* dense, float* target, int columns)
+        where T : unmanaged, ILanes<T>
+    {
+        const int registers = 10;
+        var end = End;
+        for (var sums = (T*)target; sums < target + columns; sums += registers, dense += registers * sizeof(T) / sizeof(float))
+        {
+            T a = sums[0], b = sums[1], c = sums[2], d = sums[3], e = sums[4], f = sums[5], g = sums[6], h = sums[7], i = sums[8], j = sums[9];
+            for (var entry = entries; entry < end; entry++)
+            {
+                var factor = T.All(entry->Value);
+                var row = (T*)(dense + entry->Place);
+                a = T.MultiplyAdd(factor, row[0], a);
+                b = T.MultiplyAdd(factor, row[1], b);
+                c = T.MultiplyAdd(factor, row[2], c);
+                d = T.MultiplyAdd(factor, row[3], d);
+                e = T.MultiplyAdd(factor, row[4], e);
+                f = T.MultiplyAdd(factor, row[5], f);
+                g = T.MultiplyAdd(factor, row[6], g);
+                h = T.MultiplyAdd(factor, row[7], h);
+                i = T.MultiplyAdd(factor, row[8], i);
+                j = T.MultiplyAdd(factor, row[9], j);
+            }
+
+            (sums[0], sums[1], sums[2], sums[3], sums[4]) = (a, b, c, d, e);
+            (sums[5], sums[6], sums[7], sums[8], sums[9]) = (f, g, h, i, j);
+        }
+    }
+
+    /// <summary>A value, and where the dense row begins that it is multiplied with, in floats.</summary>
+    internal readonly record struct Entry(float Value, int Place);
+}
