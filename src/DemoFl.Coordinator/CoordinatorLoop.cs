@@ -52,6 +52,9 @@ public sealed class CoordinatorLoop(
     /// <summary>W_t of the open round, or null.</summary>
     public ModelSnapshot? ModelOf(Round round) => round == machine.Round ? work.Model : null;
 
+    /// <summary>All parties of one of the last rounds, or null.</summary>
+    public PartyChanges? PartiesOf(Round round) => _orders.PartiesOf(round);
+
     /// <summary>Completes when a node has this server's word of what its journal does not know.</summary>
     public Task<OutdatedRunException> Outdated => _outdated.Task;
 
@@ -173,7 +176,7 @@ public sealed class CoordinatorLoop(
                 LastWord = m.Message is ServerMessage.RunFinished or ServerMessage.RunSuspended ? frame : null;
                 if (m.Message is ServerMessage.RoundOpened opened)
                 {
-                    _orders.Tell(sessions.All, frame, opened.Spec.Participants);
+                    _orders.Tell(sessions.All, frame, opened.Spec.Round, opened.Spec.Participants);
                     break;
                 }
 

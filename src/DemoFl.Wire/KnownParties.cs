@@ -42,6 +42,10 @@ public static class KnownParties
         return gone.Count + come.Count > parties.Length / 2 ? null : Told(opened, new V1.PartyChanges { SinceLast = true, Gone = { gone }, Come = Packed([.. come]) });
     }
 
+    /// <summary>The same frame for whoever fetches the parties.</summary>
+    /// <param name="opened">The frame as nodes of the first release get it.</param>
+    public static Frame ToFetch(Frame opened) => Told(opened, new V1.PartyChanges { ToFetch = true });
+
     /// <summary>The order with all its parties.</summary>
     /// <exception cref="WireFormatException">The changes are not of these parties.</exception>
     internal static RoundOrder Complete(RoundOrder order, V1.PartyChanges? changes, ImmutableArray<NodeId> before)

@@ -22,11 +22,12 @@ internal sealed class ServerSession : IDisposable
 
     private ServerSession(
         AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, KeepAlives? keepAlives, ICourier courier, HeartbeatCall? pulse, BoundChannel bound, Metadata headers,
-        RunId run, JobTerms job, ReadOnlyMemory<byte> serverKey, OwnerRecord? record)
+        RunId run, JobTerms job, ReadOnlyMemory<byte> serverKey, OwnerRecord? record, FetchedParties parties)
     {
         (_control, _courier, HeartbeatCall, _headers, Run, Job, ServerKey, Record) = (control, courier, pulse, headers, run, job, serverKey, record);
         _words = new KeptStream<NodeFrame>(keepAlives, control.RequestStream, frame => record?.Count(frame), CancellationToken.None);
         Vectors = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Bulk));
+        Frames = new CompletedFrames(control.ResponseStream, this, parties);
     }
 
     public RunId Run { get; }
@@ -39,7 +40,7 @@ internal sealed class ServerSession : IDisposable
     /// <summary>Where whatever is sent in this membership is counted; null where the owner keeps no record.</summary>
     public OwnerRecord? Record { get; }
 
-    public IAsyncStreamReader<ServerFrame> Frames => _control.ResponseStream;
+    public IAsyncStreamReader<ServerFrame> Frames { get; }
 
     /// <summary>What other nodes sent.</summary>
     public IAsyncStreamReader<Envelope> Envelopes => _courier.Incoming;
@@ -95,7 +96,7 @@ internal sealed class ServerSession : IDisposable
             var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope), either.Token);
             var pulse = options.CanLead ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
             turn.Joined();
-            return new ServerSession(control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options.Record);
+            return new ServerSession(control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options.Record, connection.Parties);
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException && turn.Late.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
@@ -203,7 +204,7 @@ internal sealed class ServerSession : IDisposable
     {
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.CanLead, Token = options.Token,
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
-        Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true,
+        Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true, FetchesPartiesFrom = options.FetchesPartiesFrom,
     };
 
     private static async Task<T> ExpectAsync<T>(

@@ -12,11 +12,13 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
 
     public int ResealedCount => _resealed?.Count ?? 0;
 
-    /// <summary>Nobody is waited for any more.</summary>
-    public bool IsComplete => _participants.All(p => _absent.ContainsKey(p) || (_uploaded.ContainsKey(p) && (_resealed?.Contains(p) ?? true)));
+    /// <summary>Nobody is waited for any more. Asked after every upload, so the counts answer while they can.</summary>
+    public bool IsComplete => _uploaded.Count + _absent.Count >= _participants.Count
+        && _participants.All(p => _absent.ContainsKey(p) || (_uploaded.ContainsKey(p) && (_resealed?.Contains(p) ?? true)));
 
     /// <summary>Of those that have uploaded, everyone who is still there has resealed.</summary>
-    public bool IsResealed => _uploaded.Keys.All(p => _absent.ContainsKey(p) || (_resealed?.Contains(p) ?? true));
+    public bool IsResealed => _resealed is not { } resealed
+        || (resealed.Count + _absent.Count >= _uploaded.Count && _uploaded.Keys.All(p => _absent.ContainsKey(p) || resealed.Contains(p)));
 
     /// <summary>B_0.</summary>
     public PartySet Uploaded() => new(_uploaded.Select(u => new Contribution(u.Key, u.Value)));

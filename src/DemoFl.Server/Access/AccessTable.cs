@@ -15,6 +15,7 @@ internal static class AccessTable
         ["/demofl.v1.Coordinator/Attend"] = new(Idle: Role.Nobody, Running: Role.Anyone),
         ["/demofl.v1.Coordinator/Heartbeat"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Coordinator/FetchModel"] = new(Idle: Role.Nobody, Running: Role.Node),
+        ["/demofl.v1.Coordinator/FetchParties"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Coordinator/SubmitVector"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Coordinator/VectorState"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Coordinator/GetStatus"] = new(Idle: Role.Observer, Running: Role.Observer),

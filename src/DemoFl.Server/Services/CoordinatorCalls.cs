@@ -23,6 +23,9 @@ internal sealed class CoordinatorCalls(CurrentRun current) : V1.Coordinator.Coor
     public override Task FetchModel(ModelRequest request, IServerStreamWriter<VectorFrame> responseStream, ServerCallContext context) =>
         Run.FetchModel(request, responseStream, context);
 
+    public override Task FetchParties(PartiesRequest request, IServerStreamWriter<PartyChanges> responseStream, ServerCallContext context) =>
+        Run.FetchParties(request, responseStream, context);
+
     public override Task<VectorReceipt> SubmitVector(IAsyncStreamReader<VectorFrame> requestStream, ServerCallContext context) => Run.SubmitVector(requestStream, context);
 
     public override Task<VectorProgress> VectorState(VectorKey request, ServerCallContext context) => Run.VectorState(request, context);

@@ -89,6 +89,16 @@ internal sealed class CoordinatorService(
             return transfer.SendModelAsync(new Round(request.Round), request.Known.IsEmpty ? null : Field.Hash(request.Known, "known"), responseStream, context.CancellationToken);
         });
 
+    public override Task FetchParties(PartiesRequest request, IServerStreamWriter<PartyChanges> responseStream, ServerCallContext context) =>
+        Answer.SendingAsync(context, () =>
+        {
+            CallOrigin.SessionOf(context, sessions);
+            traffic.Count(Traffic.ControlUp, request);
+            var parties = loop.PartiesOf(new Round(request.Round))
+                ?? throw new RpcException(new Grpc.Core.Status(StatusCode.Unavailable, $"Round {request.Round} is none of the last ones; join again."));
+            return SendAsync(parties, responseStream, context.CancellationToken);
+        });
+
     public override Task<VectorReceipt> SubmitVector(IAsyncStreamReader<VectorFrame> requestStream, ServerCallContext context) =>
         Answer.OfAsync(context, () => transfer.ReceiveAsync(CallOrigin.SessionOf(context, sessions), requestStream, context.CancellationToken));
 
@@ -155,10 +165,16 @@ internal sealed class CoordinatorService(
     {
         await foreach (var frame in session.Outbox.ReadAllAsync(cancellation))
         {
-            int length = frame.CalculateSize();
-            traffic.Count(Traffic.ControlDown, length);
-            await _longFrames.SendAsync(length, () => responses.WriteInTimeAsync(frame, cancellation), cancellation);
+            await SendAsync(frame, responses, cancellation);
         }
+    }
+
+    private Task SendAsync<T>(T message, IAsyncStreamWriter<T> responses, CancellationToken cancellation)
+        where T : Google.Protobuf.IMessage
+    {
+        int length = message.CalculateSize();
+        traffic.Count(Traffic.ControlDown, length);
+        return _longFrames.SendAsync(length, () => responses.WriteInTimeAsync(message, cancellation), cancellation);
     }
 
     /// <summary>Signatures within messages: an offer and an agreement are their sender's, each digest its leader's.</summary>

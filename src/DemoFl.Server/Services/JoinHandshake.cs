@@ -123,6 +123,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             {
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
                 HearsChanges = request.HearsChanges,
+                FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }
             : throw Refused(StatusCode.InvalidArgument, "NAME_INVALID", $"the name is not valid; use {NodeName.Rule}");
     }

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace DemoFl.Relay.Services;
 
 /// <summary>
-/// Lets long frames that go to everybody leave a few at a time: a round of ten thousand parties has a list of them in its order, and as many copies of that at once are gigabytes. Those
+/// Lets long frames that go to everybody leave a few at a time: a round of ten thousand parties has a list of them, and as many copies of that at once are gigabytes. Those
 /// who take nothing hold the others up for a moment and no longer. Thread-safe.
 /// </summary>
 /// <param name="atOnce">So many.</param>

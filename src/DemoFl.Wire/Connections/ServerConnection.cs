@@ -96,6 +96,9 @@ public sealed class ServerConnection : IDisposable
     /// <summary>The joins of the nodes that share this.</summary>
     public JoinQueue Joins { get; } = new();
 
+    /// <summary>The long lists of parties that those nodes fetch.</summary>
+    public FetchedParties Parties { get; } = new();
+
     /// <summary>The control channel and its certificate as one. After the server changed its certificate, a new one; streams on the old one end.</summary>
     public BoundChannel Current
     {

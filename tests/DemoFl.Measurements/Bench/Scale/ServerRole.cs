@@ -21,7 +21,7 @@ internal sealed class ServerRole : IWorkerRole
     private TaskCompletionSource<long> _keys = new();
     private IAsyncDisposable? _server;
 
-    /// <param name="Seconds">What each round took.</param>
+    /// <param name="Seconds">What each round took that all its parties were in.</param>
     /// <param name="Last">The bytes of the last one.</param>
     public sealed record Rounds(double[] Seconds, TrafficCount Last);
 
@@ -72,7 +72,7 @@ internal sealed class ServerRole : IWorkerRole
             Happened = happened =>
             {
                 if (happened is CoordinatorEvent.KeysReady) _keys.TrySetResult(_signals.TrafficBytes());
-                if (happened is CoordinatorEvent.Committed committed) _rounds.Add(committed.Took.TotalSeconds);
+                if (happened is CoordinatorEvent.Committed committed && committed.Intersection == committed.Selected) _rounds.Add(committed.Took.TotalSeconds);
             },
             Reported = report => _traffic = report.Traffic,
         };

@@ -10,9 +10,8 @@ internal sealed class GrowthExperiment(Workshop workshop) : Experiment<GrowthPoi
 
     private static readonly (int Parties, int Parameters, int Rounds)[] Sizes =
     [
-        (10, Small, 12), (100, Small, 12), (1_000, Small, 8), (3_000, Small, 4),
+        (10, Small, 12), (100, Small, 12), (1_000, Small, 8), (3_000, Small, 4), (10_000, Small, 4),
         (Few, 10_000, 12), (Few, 100_000, 12), (Few, 1_000_000, 12), (Few, 10_000_000, 8), (Few, 100_000_000, 4),
-        (10_000, Small, 2),
     ];
 
     private static readonly Layout[] Layouts = [Layout.Masked, Layout.Plain];
@@ -32,7 +31,7 @@ internal sealed class GrowthExperiment(Workshop workshop) : Experiment<GrowthPoi
                 cancellation.ThrowIfCancellationRequested();
                 if (await GrowthRun.MeasureAsync(parties, parameters, layout, rounds) is not { } point)
                 {
-                    Tell($"{parties:N0} parties, {parameters:N0} parameters: given up, because the rounds were not over after {GrowthRun.Patience.TotalMinutes} minutes");
+                    Tell($"{parties:N0} parties, {parameters:N0} parameters: given up, because parties were lost or the rounds not over after {GrowthRun.Patience.TotalMinutes} minutes");
                     break;
                 }
 

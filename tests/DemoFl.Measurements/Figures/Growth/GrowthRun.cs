@@ -11,17 +11,20 @@ internal static class GrowthRun
     /// <summary>Nodes of one program share their connections: a machine's processes may not have as many as there are nodes.</summary>
     private const int Hosted = 10;
 
+    /// <summary>From so many on, the parties' process stands for as many processes.</summary>
+    private const int Crowd = 1_000;
+
     /// <summary>Far longer than any size takes that this machine can serve.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(8);
 
-    /// <summary>Runs some rounds; null where they do not come to their end.</summary>
+    /// <summary>Runs some rounds; null where they do not come to their end, or too few were of all parties.</summary>
     /// <param name="parties">n.</param>
     /// <param name="parameters">d.</param>
     /// <param name="layout">How updates reach the sum.</param>
     /// <param name="rounds">So many, the second half of which counts.</param>
     public static async Task<GrowthPoint?> MeasureAsync(int parties, int parameters, Layout layout, int rounds)
     {
-        using Worker server = Worker.Start(WorkerHost.Server), leaders = Worker.Start(WorkerHost.Nodes), others = Worker.Start(WorkerHost.Nodes);
+        using Worker server = Worker.Start(WorkerHost.Server), leaders = Worker.Start(WorkerHost.Nodes), others = Worker.Start(WorkerHost.Nodes, isCrowd: parties >= Crowd);
         var address = await server.AskAsync<Uri>("open", new FederationOrder(parties, Leaders, parameters, rounds) { Layout = layout });
         await leaders.TellAsync("gather", Leaders);
         await others.TellAsync("gather", parties - Leaders);
@@ -32,10 +35,11 @@ internal static class GrowthRun
         if (await Task.WhenAny(end, Task.Delay(Patience)) != end) return null;
         await end;
         var taken = await server.AskAsync<ServerRole.Rounds>("rounds");
+        if (taken.Seconds.Length < rounds / 2) return null;
         long mostServed = await server.AskAsync<long>("peak"), mostLed = await leaders.AskAsync<long>("peak");
         var traffic = taken.Last;
         return new GrowthPoint(
-            parties, parameters, layout, Rounded(Quantile.Median(taken.Seconds[(rounds / 2)..])), Rounded((mostServed - served) / 1e6), Rounded((mostLed - led) / 1e6 / Leaders),
+            parties, parameters, layout, Rounded(Quantile.Median(taken.Seconds[^(rounds / 2)..])), Rounded((mostServed - served) / 1e6), Rounded((mostLed - led) / 1e6 / Leaders),
             Rounded((traffic.Up + traffic.Down) / 1e6), Rounded((traffic.SumsUp + traffic.RelayDown) / 1e6 / Leaders), Rounded((traffic.VectorsUp + traffic.ModelsDown) / 1e6 / parties));
     }
 
