@@ -16,8 +16,15 @@ internal static class KestrelSetup
 
     private const int GrpcPrefixBytes = 5;
 
+    /// <summary>
+    /// What is taken from a socket before it has been worked on; the system's buffer holds the rest. Kestrel stays with a connection for as long as it has something of it: with its usual
+    /// megabyte, a hundred uploads keep their threads, and a leader's answer waits for one.
+    /// </summary>
+    private const int ReadAheadBytes = 2 * BlockPool.BlockBytes;
+
     public static void Apply(IWebHostBuilder host, ServerSettings settings) => host.UseKestrelHttpsConfiguration()
         .ConfigureServices(services => services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>())
+        .UseSockets(sockets => sockets.MaxReadBufferSize = ReadAheadBytes)
         .ConfigureKestrel(kestrel =>
         {
             Limit(kestrel.Limits, settings.Limits);

@@ -2,7 +2,7 @@ namespace DemoFl.Relay.Hosting;
 
 /// <summary>
 /// The pool's threads. Kestrel works through what a connection sends for as long as there is more, and by default the pool has one thread a processor before it
-/// hesitates: while a hundred vectors come in, a leader's answer would wait behind them for most of a second (docs/measurements.md, <c>heartbeat-p99</c>). With more threads the system's scheduler gives
+/// hesitates: while a hundred vectors come in, a leader's answer would wait behind them (docs/measurements.md, <c>heartbeat-p99</c>). With more threads the system's scheduler gives
 /// each its turn. They are made when they are wanted.
 /// </summary>
 internal static class PoolThreads

@@ -12,6 +12,8 @@ namespace DemoFl.Relay.Services;
 /// <summary>Moves models out and vectors in, piece by piece, on streams of their own.</summary>
 internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors, TrafficMeter traffic)
 {
+    private readonly ModelTurns _turns = new(Environment.ProcessorCount, TimeProvider.System);
+
     public async Task SendModelAsync(Round round, Hash256? known, IServerStreamWriter<VectorFrame> responses, CancellationToken cancellation)
     {
         ModelSnapshot model = loop.ModelOf(round)
@@ -24,9 +26,14 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
                 Key = new VectorKey { Round = round.Value, Kind = VectorKind.Model }, ByteLength = (ulong)model.ByteLength, Offset = (ulong)offset,
             },
         });
-        foreach (var piece in pieces)
+        await _turns.SendAsync(model.ByteLength - offset, WritePiecesAsync, cancellation);
+
+        async Task WritePiecesAsync()
         {
-            await WriteAsync(piece);
+            foreach (var piece in pieces)
+            {
+                await WriteAsync(piece);
+            }
         }
 
         Task WriteAsync(VectorFrame frame)
