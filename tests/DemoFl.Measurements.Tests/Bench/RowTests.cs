@@ -43,6 +43,17 @@ public sealed class RowTests
         Assert.Equal((true, 0.5, 2), (row.Ok, row.Ratio, row.Reference));
     }
 
+    [Theory]
+    [InlineData(3, 1.2, false, "least")]
+    [InlineData(3, 1.0, true, null)]
+    [InlineData(2, 1.2, false, null)]
+    public void BoundBy_TheLeastWork_ExcusesAMissOnlyWhereItMissesToo(double ours, double floor, bool isMissed, string? bound)
+    {
+        var row = Row.AtMost("x", "s", 2, ours).BoundBy("least", floor);
+
+        Assert.Equal((isMissed, bound), (row.IsMissed, row.Floor));
+    }
+
     [Fact]
     public void Compare_SeriesOfDifferentLengths_Throws() =>
         Assert.Throws<ArgumentException>(() => Row.Compare("x", "MB/s", [1, 2], [1], null));

@@ -69,13 +69,13 @@ internal static class BenchCommand
         foreach (var suite in Suites.Where(suite => only is null || suite.Name == only))
         {
             await Console.Error.WriteLineAsync($"{suite.Name} ...");
-            Row[] measured = [.. (await suite.MeasureAsync(isQuick)).Select(row => isQuick ? row with { Ok = null } : row)];
+            Row[] measured = [.. (await suite.MeasureAsync(isQuick)).Select(row => isQuick ? row with { Ok = null, Floor = null } : row)];
             rows.AddRange(measured);
             var report = new Report(DateTime.UtcNow, Report.DescribeMachine(), isQuick, rows);
             Console.WriteLine((report with { Rows = measured }).ToTable());
             if (json is not null) await File.WriteAllTextAsync(json.FullName, report.ToJson() + "\n");
         }
 
-        return rows.Any(row => row.Ok == false) ? Missed : 0;
+        return rows.Any(row => row.IsMissed) ? Missed : 0;
     }
 }

@@ -34,7 +34,7 @@ internal sealed record Report(DateTime Date, string Machine, bool Quick, IReadOn
             table.Add(
                 row.Name, row.Unit, Number(row.Ours), Number(row.Reference), $"{row.Ratio:0.00}", $"{row.RatioLow:0.00} to {row.RatioHigh:0.00}",
                 row.Budget is { } budget ? $"{(budget.Bound == Bound.AtLeast ? ">=" : "<=")} {budget.Ratio:0.00}" : "",
-                row.Ok switch { true => "ok", false => "MISSED", null => "" });
+                row.Ok switch { true => "ok", false => row.IsMissed ? "MISSED" : $"bound by {row.Floor}", null => "" });
         }
 
         return table.ToAlignedString().TrimEnd();

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace DemoFl.Measurements.Bench;
 
 /// <summary>One line of the report: a figure of ours beside the same figure of a reference measured in turn with it.</summary>
@@ -17,6 +19,18 @@ namespace DemoFl.Measurements.Bench;
 internal sealed record Row(
     string Name, string Unit, double Ours, double Reference, double Ratio, int Pairs, double RatioLow, double RatioHigh, Budget? Budget, bool? Ok)
 {
+    /// <summary>Where the budget is missed: the row that does nothing but what cannot be left out and misses it, too, in the same run; else null.</summary>
+    public string? Floor { get; init; }
+
+    /// <summary>Whether the budget is missed, and nothing shows that it must be.</summary>
+    [JsonIgnore]
+    public bool IsMissed => Ok == false && Floor is null;
+
+    /// <summary>The same row, which knows what the least possible work came to.</summary>
+    /// <param name="floor">The name of the row that has it.</param>
+    /// <param name="ratio">Its ratio to this row's reference.</param>
+    public Row BoundBy(string floor, double ratio) => Ok == false && !Budget!.Value.Allows(ratio) ? this with { Floor = floor } : this;
+
     /// <summary>Compares two series of equal length, taken in turn.</summary>
     /// <exception cref="ArgumentException">The series are empty or of different lengths.</exception>
     public static Row Compare(string name, string unit, IReadOnlyCollection<double> ours, IReadOnlyCollection<double> reference, Budget? budget = null)

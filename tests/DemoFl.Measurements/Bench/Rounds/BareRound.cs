@@ -8,8 +8,8 @@ namespace DemoFl.Measurements.Bench.Rounds;
 /// </summary>
 internal static class BareRound
 {
-    /// <summary>Does it so many times, and some more before, which do not count.</summary>
-    public static async Task<IReadOnlyList<Cost>> RunAsync(int nodes, int parameters, int warmUps, int rounds)
+    /// <summary>Does it so many times, and some more before, which do not count; with <paramref name="arithmetic"/>, that is done at its places between the bytes.</summary>
+    public static async Task<IReadOnlyList<Cost>> RunAsync(int nodes, int parameters, int warmUps, int rounds, RoundArithmetic? arithmetic = null)
     {
         int pieces = (int)Math.Ceiling((double)parameters * sizeof(float) / Payload.Piece.Length);
         using var server = Worker.Start(WorkerHost.Server);
@@ -17,12 +17,16 @@ internal static class BareRound
         BareFlow[] flows = [.. Enumerable.Range(0, nodes).Select(_ => new BareFlow(address))];
         var costs = await InTurn.RunAsync(warmUps, rounds, () => Cost.OfAsync(server, async () =>
         {
-            await Task.WhenAll(flows.Select(async node =>
+            var transfers = Task.WhenAll(flows.Select(async (node, party) =>
             {
                 await node.DownloadAsync(pieces);
+                arithmetic?.Answer(party);
                 await node.UploadAsync(pieces);
             }));
+            await Task.WhenAll(transfers, arithmetic?.SumAsync() ?? Task.CompletedTask);
+            arithmetic?.Close();
             await Task.WhenAll(flows.Take(IdleFederation.Leaders).Select(node => node.UploadAsync(pieces)));
+            arithmetic?.Commit();
         }));
         Array.ForEach(flows, node => node.Dispose());
         return costs[0];

@@ -22,7 +22,7 @@ internal sealed class IdleSuite : ISuite
             [
                 Row.Compare($"idle-{nodes}-join", "s", [ours.Seconds], [bare.Seconds]),
                 Row.Compare($"idle-{nodes}-memory", "KB/node", [ours.Kilobytes], [bare.Kilobytes], Budget.AtMost(MostMemory)),
-                Row.AtMost($"idle-{nodes}-cpu", "cores", MostOfACore, ours.Cores),
+                Row.AtMost($"idle-{nodes}-cpu", "cores", MostOfACore, ours.Cores).BoundBy($"idle-{nodes}-cpu-bare", quiet.Cores / MostOfACore),
                 Row.Compare($"idle-{nodes}-cpu-bare", "cores", [ours.Cores], [quiet.Cores]),
             ]);
         }
