@@ -15,8 +15,8 @@ public sealed class Mailbox
     /// <summary>What short messages that wait may hold together, in bytes: 2 kB each, were they that many.</summary>
     public const long MaxShortBytes = 32L * 1024 * 1024;
 
-    /// <summary>Bulk envelopes that may wait: 4 MiB of 64 KiB pieces.</summary>
-    public const int MaxBulk = 64;
+    /// <summary>Bulk envelopes that may wait: 256 KiB of 64 KiB pieces, which are still in the processor's cache when they leave. The sender's window holds more.</summary>
+    public const int MaxBulk = 4;
 
     private readonly Channel<Envelope> _short = Channel.CreateBounded<Envelope>(new BoundedChannelOptions(MaxShort) { SingleReader = true });
     private readonly Channel<Envelope> _bulk = Channel.CreateBounded<Envelope>(new BoundedChannelOptions(MaxBulk) { SingleReader = true });
