@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Storage;
 
@@ -27,11 +28,27 @@ public sealed class LedgerFolder(string path)
     }
 
     /// <summary>Goes on with a ledger, all of which is recomputed.</summary>
-    /// <inheritdoc cref="Verify" path="/exception"/>
+    /// <inheritdoc cref="Verify()" path="/exception"/>
     public LedgerStart Open()
     {
-        var states = Verify().Select(v => (v.State, v.State.Title)).ToArray();
-        return new LedgerStart(states[^1].State, [.. states.Select(s => s.Title)]);
+        var states = States().ToArray();
+        return new LedgerStart(states[^1], [.. states.Select(s => s.Title)]);
+    }
+
+    /// <summary>Recomputes everything for whoever needs no block: each is read into the vectors of the last, because new memory costs more than the checking.</summary>
+    /// <inheritdoc cref="Verify()" path="/exception"/>
+    public IEnumerable<LedgerState> States()
+    {
+        var spares = new Stack<long[]>();
+        foreach (var (state, block) in Verify(spares))
+        {
+            foreach (var contribution in block?.Contributions ?? [])
+            {
+                spares.Push(ImmutableCollectionsMarshal.AsArray(contribution.Vector)!);
+            }
+
+            yield return state;
+        }
     }
 
     /// <summary>Keeps a block. Those of its height and above that are there give way to it, and go to the folder <c>forks</c>.</summary>
@@ -65,7 +82,9 @@ public sealed class LedgerFolder(string path)
 
     /// <summary>Recomputes everything from the first block on, and returns the state behind each.</summary>
     /// <exception cref="InvalidDataException">A block is not what the ones before allow; the message names it.</exception>
-    public IEnumerable<(LedgerState State, Block? Block)> Verify()
+    public IEnumerable<(LedgerState State, Block? Block)> Verify() => Verify(spares: null);
+
+    private IEnumerable<(LedgerState State, Block? Block)> Verify(Stack<long[]>? spares)
     {
         if (!Exists)
         {
@@ -81,17 +100,17 @@ public sealed class LedgerFolder(string path)
             string file = FileOf(state.Height + 1);
             (state, var block) = Named(file, () =>
             {
-                var read = Read(file, state.Terms);
+                var read = Read(file, state.Terms, spares);
                 return (state.And(read), read);
             });
             yield return (state, block);
         }
     }
 
-    private static Block Read(string file, LedgerTerms terms)
+    private static Block Read(string file, LedgerTerms terms, Stack<long[]>? spares = null)
     {
         using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 1 << 16);
-        return BlockFile.Read(stream, terms);
+        return BlockFile.Read(stream, terms, spares);
     }
 
     private static T Named<T>(string file, Func<T> read)

@@ -26,6 +26,19 @@ public sealed class ShortNumbersTests
         Assert.Equal(9, stream.ReadByte());
     }
 
+    /// <summary>Where numbers are many, the ends of several are found at once.</summary>
+    [Theory]
+    [InlineData(9)]
+    [InlineData(200)]
+    public void Read_MoreThan64BitsAmongMany_IsRefused(int more)
+    {
+        byte[] bytes = [.. new byte[100], .. Enumerable.Repeat((byte)0x80, more), 2, .. new byte[500]];
+        Assert.Throws<FormatException>(() => ShortNumbers.Read(new MemoryStream(bytes), new long[400]));
+    }
+
+    [Fact]
+    public void Read_ManyThatAreCutOff_IsRefused() => Assert.Throws<EndOfStreamException>(() => ShortNumbers.Read(new MemoryStream(new byte[399]), new long[400]));
+
     [Theory]
     [InlineData(new byte[] { 1, 0x80 })]
     [InlineData(new byte[] { 1 })]

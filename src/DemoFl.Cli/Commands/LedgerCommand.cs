@@ -34,7 +34,7 @@ internal static class LedgerCommand
             var leftOut = new Dictionary<string, int>(StringComparer.Ordinal);
             try
             {
-                foreach (var (state, _) in ledger.Verify())
+                foreach (var state in ledger.States())
                 {
                     cancellation.ThrowIfCancellationRequested();
                     last = state;

@@ -41,8 +41,11 @@ internal static class BlockFile
         ShortNumbers.Write(contribution.Vector.AsSpan(), writer);
     }
 
+    /// <param name="stream">One that can go back.</param>
+    /// <param name="terms">The ledger's.</param>
+    /// <param name="spares">Vectors of such a ledger that nobody reads any more, to be filled before new ones are made.</param>
     /// <exception cref="InvalidDataException">It is no block of such a ledger, or of a later release.</exception>
-    public static Block Read(Stream stream, LedgerTerms terms)
+    public static Block Read(Stream stream, LedgerTerms terms, Stack<long[]>? spares = null)
     {
         using var reader = new BinaryReader(stream, System.Text.Encoding.UTF8, leaveOpen: true);
         try
@@ -56,7 +59,7 @@ internal static class BlockFile
             var head = BlockHead.Read(Exactly(reader, BlockHead.Size));
 
             // Others hash a vector while the next one is read.
-            var contributions = Each(Count(reader, terms.Holders.Length), () => Task.Run(NextContribution(reader, terms)));
+            var contributions = Each(Count(reader, terms.Holders.Length), () => Task.Run(NextContribution(reader, terms, spares)));
             int attempt = reader.ReadInt32();
             var signatures = Each(Count(reader, terms.Holders.Length), () => new BlockSignature(Holder(reader, terms), Exactly(reader, Signature.Size)));
             return stream.Position == stream.Length ? new Block(head, [.. contributions.Select(c => c.GetAwaiter().GetResult())], attempt, [.. signatures]) : throw new InvalidDataException("there is something behind its end");
@@ -67,10 +70,10 @@ internal static class BlockFile
         }
     }
 
-    public static Contribution ReadContribution(BinaryReader reader, LedgerTerms terms) => NextContribution(reader, terms)();
+    public static Contribution ReadContribution(BinaryReader reader, LedgerTerms terms) => NextContribution(reader, terms, spares: null)();
 
     /// <summary>Reads all of one, and leaves its hash to do.</summary>
-    private static Func<Contribution> NextContribution(BinaryReader reader, LedgerTerms terms)
+    private static Func<Contribution> NextContribution(BinaryReader reader, LedgerTerms terms, Stack<long[]>? spares)
     {
         int holder = reader.ReadInt32();
         if (terms.HasPseudonyms ? holder != -1 : holder < 0 || holder >= terms.Holders.Length)
@@ -80,7 +83,7 @@ internal static class BlockFile
 
         var by = terms.HasPseudonyms ? Pseudonym.Read(Exactly(reader, Pseudonym.Size)) : null;
         byte[] signature = Exactly(reader, Signature.Size);
-        var vector = ImmutableCollectionsMarshal.AsImmutableArray(Vector(reader, terms));
+        var vector = ImmutableCollectionsMarshal.AsImmutableArray(Vector(reader, terms, spares));
         return () => new Contribution(holder, vector, signature, by);
     }
 
@@ -95,14 +98,14 @@ internal static class BlockFile
         return all;
     }
 
-    private static long[] Vector(BinaryReader reader, LedgerTerms terms)
+    private static long[] Vector(BinaryReader reader, LedgerTerms terms, Stack<long[]>? spares)
     {
         if (reader.ReadInt32() != terms.Length)
         {
             throw new InvalidDataException("a vector is not as long as the model");
         }
 
-        long[] vector = new long[terms.Length];
+        long[] vector = spares is { Count: > 0 } ? spares.Pop() : GC.AllocateUninitializedArray<long>(terms.Length);
         ShortNumbers.Read(reader.BaseStream, vector);
         return vector;
     }

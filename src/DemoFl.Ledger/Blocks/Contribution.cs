@@ -20,6 +20,9 @@ public sealed record Contribution(int Holder, ImmutableArray<long> Vector, ReadO
     /// <summary>The hash of the vector, and of the pseudonym.</summary>
     public Hash256 Hash { get; } = HashOf(Vector.AsSpan(), By);
 
+    /// <summary>Whether a gradient can have its numbers. Found out with the hash, while they are in the processor's cache.</summary>
+    internal bool IsInRange { get; } = !Vector.AsSpan().ContainsAnyExceptInRange(-VectorUnits.Most, VectorUnits.Most);
+
     /// <summary>By which vectors are in order.</summary>
     internal string Author => By?.Name ?? string.Create(CultureInfo.InvariantCulture, $"{Holder:D8}");
 

@@ -47,7 +47,7 @@ public sealed class LedgerState
             : contributions.Count == 0 || contributions.Count > Terms.Holders.Length || contributions.Where((c, i) => i > 0 && string.CompareOrdinal(c.Author, contributions[i - 1].Author) <= 0).Any()
                 ? "it has not one vector of each holder at most"
             : contributions.Select(c => c.By is { } by ? Convert.ToHexString(by.Round.PublicKey.Span) : "").Distinct().Count() > 1 ? "its pseudonyms were admitted by more than one key"
-            : contributions.FirstOrDefault(c => c.Vector.Length != Terms.Length || c.Vector.AsSpan().ContainsAnyExceptInRange(-VectorUnits.Most, VectorUnits.Most)) is { } odd ? $"the vector of {NameOf(odd)} is none"
+            : contributions.FirstOrDefault(c => c.Vector.Length != Terms.Length || !c.IsInRange) is { } odd ? $"the vector of {NameOf(odd)} is none"
             : contributions.FirstOrDefault(c => !c.IsSigned(Terms, Last)) is { } forged ? $"the vector of {NameOf(forged)} is not signed by it"
             : null;
         if (objection is not null)

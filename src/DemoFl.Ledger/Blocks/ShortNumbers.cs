@@ -1,15 +1,21 @@
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace DemoFl.Ledger;
 
 /// <summary>
 /// A vector's numbers in files, as <see cref="BinaryWriter.Write7BitEncodedInt64"/> has them: seven bits in a byte, the last ones first, and the sign behind them all, so that small numbers take few
-/// bytes. A block has a hundred million of them, so they are read eight bytes at a time.
+/// bytes. A block has a hundred million of them, so the ends of several are found at once, and several unpacked at once.
 /// </summary>
 internal static class ShortNumbers
 {
     private const int MostBuffered = 1 << 16, Longest = 10;
+
+    /// <summary>Bytes among which the ends of numbers are found at once.</summary>
+    private const int Stretch = 64;
 
     /// <summary>The highest bit of each byte: it says that another one follows.</summary>
     private const ulong More = 0x8080_8080_8080_8080;
@@ -43,11 +49,11 @@ internal static class ShortNumbers
     /// <exception cref="FormatException">One is longer than 64 bits.</exception>
     public static void Read(Stream stream, Span<long> numbers)
     {
-        // Eight bytes can be looked at also where the last number begins.
+        // The longest number can be looked for also where the last one begins.
         int buffer = BufferFor(numbers.Length);
-        byte[] bytes = new byte[buffer + sizeof(ulong)];
+        byte[] bytes = new byte[buffer + Longest];
         int next = 0, end = 0;
-        for (int i = 0; i < numbers.Length; i++)
+        for (int i = 0; i < numbers.Length;)
         {
             if (end - next < Longest)
             {
@@ -56,13 +62,18 @@ internal static class ShortNumbers
                 end += stream.ReadAtLeast(bytes.AsSpan(end, buffer - end), Longest - end, throwOnEndOfStream: false);
             }
 
-            ulong number = Next(bytes, ref next);
+            var (count, length) = ReadMany(bytes.AsSpan(next, end - next), numbers[i..]);
+            (i, next) = (i + count, next + length);
+            if (count == 0)
+            {
+                ulong number = Next(bytes, ref next);
+                numbers[i++] = (long)(number >> 1) ^ -(long)(number & 1);
+            }
+
             if (next > end)
             {
                 throw new EndOfStreamException();
             }
-
-            numbers[i] = (long)(number >> 1) ^ -(long)(number & 1);
         }
 
         stream.Seek(next - end, SeekOrigin.Current);
@@ -70,24 +81,61 @@ internal static class ShortNumbers
 
     private static int BufferFor(int numbers) => (int)Math.Min(MostBuffered, (numbers + 1L) * Longest);
 
-    private static ulong Next(byte[] bytes, ref int next)
+    /// <summary>Reads numbers until one is longer than eight bytes, or either end is near.</summary>
+    /// <returns>How many, and their bytes.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static (int Count, int Length) ReadMany(ReadOnlySpan<byte> bytes, Span<long> numbers)
     {
-        ulong word = BinaryPrimitives.ReadUInt64LittleEndian(bytes.AsSpan(next)), last = ~word & More;
-        if (last == 0)
+        var (count, length) = Gather(bytes, numbers[..Math.Max(0, numbers.Length - Vector<ulong>.Count)]);
+
+        // What that makes of the places behind the last is written over by the next numbers.
+        foreach (ref var words in MemoryMarshal.Cast<long, Vector<ulong>>(numbers)[..((count + Vector<ulong>.Count - 1) / Vector<ulong>.Count)])
         {
-            return NextLong(bytes, ref next);
+            words = NumbersIn(words);
         }
 
-        next += (BitOperations.TrailingZeroCount(last) / 8) + 1;
-
-        // What is behind the last byte goes; then pairs of parts move together, until all have.
-        word &= (last ^ (last - 1)) & ~More;
-        word = (word & 0x007F_007F_007F_007F) | ((word & 0x7F00_7F00_7F00_7F00) >> 1);
-        word = (word & 0x0000_3FFF_0000_3FFF) | ((word & 0x3FFF_0000_3FFF_0000) >> 2);
-        return (word & 0x0FFF_FFFF) | ((word & 0x0FFF_FFFF_0000_0000) >> 4);
+        return (count, length);
     }
 
-    private static ulong NextLong(byte[] bytes, ref int next)
+    /// <summary>Takes the eight bytes that each number begins with. None waits for the length of the one before.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static (int Count, int Length) Gather(ReadOnlySpan<byte> bytes, Span<long> words)
+    {
+        int count = 0, next = 0;
+        for (int from = 0; from <= bytes.Length - Stretch - sizeof(long) && count <= words.Length - Stretch; from += Stretch)
+        {
+            for (ulong ends = ~Vector512.Create(bytes.Slice(from, Stretch)).ExtractMostSignificantBits(); ends != 0; ends &= ends - 1)
+            {
+                int behind = from + BitOperations.TrailingZeroCount(ends) + 1;
+                if (behind - next > sizeof(long))
+                {
+                    return (count, next);
+                }
+
+                words[count++] = BinaryPrimitives.ReadInt64LittleEndian(bytes.Slice(next, sizeof(long)));
+                next = behind;
+            }
+        }
+
+        return (count, next);
+    }
+
+    /// <summary>The numbers that words begin with.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector<ulong> NumbersIn(Vector<ulong> words)
+    {
+        // What is behind the last byte goes; then pairs of parts move together, until all have.
+        var last = Vector.AndNot(new Vector<ulong>(More), words);
+        words &= last ^ (last - Vector<ulong>.One);
+        words = Part(words, 0x007F_007F_007F_007F) | (Part(words, 0x7F00_7F00_7F00_7F00) >> 1);
+        words = Part(words, 0x0000_3FFF_0000_3FFF) | (Part(words, 0x3FFF_0000_3FFF_0000) >> 2);
+        words = Part(words, 0x0FFF_FFFF) | (Part(words, 0x0FFF_FFFF_0000_0000) >> 4);
+        return (words >> 1) ^ -Part(words, 1);
+
+        static Vector<ulong> Part(Vector<ulong> words, ulong bits) => words & new Vector<ulong>(bits);
+    }
+
+    private static ulong Next(byte[] bytes, ref int next)
     {
         ulong number = 0;
         for (int i = 0; i < Longest; i++)

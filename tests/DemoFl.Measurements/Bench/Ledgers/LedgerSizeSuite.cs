@@ -31,8 +31,7 @@ internal sealed class LedgerSizeSuite : ISuite
             checks[i] = SecondsOfCheck(chain);
         }
 
-        // As in a long chain: the first blocks wait for memory that the kernel has not given out yet.
-        double[] check = [.. Enumerable.Range(0, WarmUps + Checks).Select(_ => SecondsOfCheck(large) / blocks).Skip(WarmUps)];
+        double[] check = [.. Enumerable.Range(0, WarmUps + Checks).Select(_ => SecondsOfLaterBlock(large)).Skip(WarmUps)];
         double[] numpy = await NumpyBlock.RunAsync(large.Verify().Last().Block!, WarmUps + Checks);
         folder.Delete(recursive: true);
         return
@@ -65,6 +64,13 @@ internal sealed class LedgerSizeSuite : ISuite
         var watch = Stopwatch.StartNew();
         ledger.Open();
         return watch.Elapsed.TotalSeconds;
+    }
+
+    /// <summary>As in a long chain: the first block waits for memory that the kernel has not given out yet.</summary>
+    private static double SecondsOfLaterBlock(LedgerFolder ledger)
+    {
+        long[] checkedAt = [.. ledger.States().Skip(1).Select(_ => Stopwatch.GetTimestamp())];
+        return Stopwatch.GetElapsedTime(checkedAt[0], checkedAt[^1]).TotalSeconds / (checkedAt.Length - 1);
     }
 
     private sealed class BlockClock(LedgerFolder ledger) : ILedgerObserver
