@@ -9,24 +9,16 @@ namespace DemoFl.Market;
 /// </summary>
 internal sealed class Zeros
 {
-    private readonly PowerTables _tables;
+    private readonly FixedBasePowers _powers;
 
     /// <param name="n">The public key.</param>
     /// <param name="square">Its square.</param>
     public Zeros(BigInteger n, Modulus square)
     {
-        // Exponents are half as long as the key. A number for each of their bytes leaves no squarings, and takes 40 MB.
-        var bytes = new BigInteger[(n.GetBitLength() + 15) / 16];
+        // Exponents are half as long as the key.
         BigInteger root = RandomNumber.Below(n);
-        BigInteger zero = square.Power(n - (root * root % n), n);
-        for (int i = 0; i < bytes.Length; i++)
-        {
-            bytes[i] = zero;
-            zero = square.Power(zero, 1 << 8);
-        }
-
-        _tables = new PowerTables(square, bytes, exponentBits: 8, digitBits: 8);
+        _powers = new FixedBasePowers(square, square.Power(n - (root * root % n), n), (int)((n.GetBitLength() + 1) / 2));
     }
 
-    public Residue Next() => _tables.Multiply(Array.ConvertAll(RandomNumberGenerator.GetBytes(_tables.Count), b => (uint)b));
+    public Residue Next() => _powers.Of(RandomNumberGenerator.GetBytes(_powers.ExponentBytes));
 }

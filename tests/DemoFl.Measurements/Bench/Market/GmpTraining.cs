@@ -3,8 +3,8 @@ using DemoFl.Market;
 namespace DemoFl.Measurements.Bench.Market;
 
 /// <summary>
-/// Paillier's encryption on GMP, through Python's gmpy2: as many encryptions, products and sums as our owners' steps take. Either each power is taken by itself, as libraries for it do, or by the same
-/// tables of small powers as here, so that only the multiplications differ.
+/// Paillier's encryption on GMP, through Python's gmpy2: as many encryptions, products and sums as our owners' steps take. Either each power is taken by itself, as libraries for it do, or by
+/// tables of small powers, which take more memory than ours.
 /// </summary>
 internal static class GmpTraining
 {
