@@ -8,10 +8,10 @@ namespace DemoFl.Learning;
 /// <summary>How far vectors are from a point. Each sum of squares is made number by number, in their order, because in another the last bits would differ; so several vectors' sums are made side by side.</summary>
 internal static class Distances
 {
-    private const int Together = 4;
+    private const int Together = 8;
 
     /// <summary>Numbers of each vector at once: their squares stay in a processor's nearest cache.</summary>
-    private const int Piece = 128;
+    private const int Piece = 32;
 
     /// <summary>Each vector's, on all processors.</summary>
     /// <param name="vectors">As long as the point.</param>
@@ -65,12 +65,15 @@ internal static class Distances
     private static void Add(ReadOnlySpan<double> squares, int length, Span<double> sums)
     {
         var (a, b, c, d) = (sums[0], sums[1], sums[2], sums[3]);
-        ReadOnlySpan<double> ofA = squares[..length], ofB = squares.Slice(Piece, length), ofC = squares.Slice(2 * Piece, length), ofD = squares.Slice(3 * Piece, length);
-        for (int i = 0; i < ofA.Length; i++)
+        var (e, f, g, h) = (sums[4], sums[5], sums[6], sums[7]);
+        for (int i = 0; i < length; i++)
         {
-            (a, b, c, d) = (a + ofA[i], b + ofB[i], c + ofC[i], d + ofD[i]);
+            var at = squares.Slice(i, ((Together - 1) * Piece) + 1);
+            (a, b, c, d) = (a + at[0], b + at[Piece], c + at[2 * Piece], d + at[3 * Piece]);
+            (e, f, g, h) = (e + at[4 * Piece], f + at[5 * Piece], g + at[6 * Piece], h + at[7 * Piece]);
         }
 
         (sums[0], sums[1], sums[2], sums[3]) = (a, b, c, d);
+        (sums[4], sums[5], sums[6], sums[7]) = (e, f, g, h);
     }
 }

@@ -11,6 +11,9 @@ internal static class PulledPoint
     /// <summary>Always as many, so that everybody ends at the same point.</summary>
     private const int Steps = 50;
 
+    /// <summary>The point is remembered every so many steps. Once it is as near as doubles go, it stands still or goes round in a circle, mostly a shorter one.</summary>
+    private const int LongestCircle = 4;
+
     /// <summary>Numbers of the point that one thread moves at a time.</summary>
     private const int Piece = 1 << 13;
 
@@ -41,8 +44,14 @@ internal static class PulledPoint
 
         // They pull in fours: the last may have to stand in for others, with no share.
         ImmutableArray<long>[] fours = [.. vectors, .. Enumerable.Repeat(vectors[^1], -vectors.Length & 3)];
-        for (int step = 0; step < Steps; step++)
+        double[] earlier = new double[point.Length];
+        for (int step = 0, steps = Steps; step < steps; step++)
         {
+            if (step % LongestCircle == 0)
+            {
+                point.CopyTo(earlier, 0);
+            }
+
             Distances.Measure(vectors, point, distances);
             var (left, shares) = sharesAt(distances);
             Array.Resize(ref shares, fours.Length);
@@ -51,6 +60,11 @@ internal static class PulledPoint
                 int from = piece * Piece;
                 Move(point.AsSpan(from, Math.Min(Piece, point.Length - from)), from, left, fours, shares);
             });
+            if (point.AsSpan().SequenceEqual(earlier))
+            {
+                // Whole circles change nothing: the last step's point is the same, to the last bit.
+                steps = step + 1 + ((steps - step - 1) % ((step % LongestCircle) + 1));
+            }
         }
 
         return new RuleOutcome(Array.ConvertAll(point, value => (long)Math.Round(value)), 1, []);
@@ -68,10 +82,11 @@ internal static class PulledPoint
         for (int v = 0; v < fours.Length; v += 4)
         {
             ReadOnlySpan<Vector<long>> a = Several(v), b = Several(v + 1), c = Several(v + 2), d = Several(v + 3);
+            Vector<double> ofA = new(shares[v]), ofB = new(shares[v + 1]), ofC = new(shares[v + 2]), ofD = new(shares[v + 3]);
             for (int i = 0; i < lanes.Length; i++)
             {
-                lanes[i] = lanes[i] + (shares[v] * NumberLanes.ToDoubles(a[i])) + (shares[v + 1] * NumberLanes.ToDoubles(b[i]))
-                    + (shares[v + 2] * NumberLanes.ToDoubles(c[i])) + (shares[v + 3] * NumberLanes.ToDoubles(d[i]));
+                lanes[i] = lanes[i] + (ofA * NumberLanes.ToDoubles(a[i])) + (ofB * NumberLanes.ToDoubles(b[i]))
+                    + (ofC * NumberLanes.ToDoubles(c[i])) + (ofD * NumberLanes.ToDoubles(d[i]));
             }
         }
 

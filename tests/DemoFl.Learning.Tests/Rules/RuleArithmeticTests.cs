@@ -40,6 +40,26 @@ public sealed class RuleArithmeticTests
         Assert.Equal(vectors.Select(v => Math.Sqrt(v.Zip(point).Aggregate(0.0, (sum, pair) => sum + ((pair.First - pair.Second) * (pair.First - pair.Second))))), distances);
     }
 
+    /// <summary>With numbers this large a double's last bit shows in the result, and so does where in its circle the point stops.</summary>
+    [Fact]
+    public void GeometricMedianOf_PointsThatGoRoundInCircles_EndWhereAllFiftySteps()
+    {
+        for (int seed = 0; seed < 20; seed++)
+        {
+            var random = new Random(seed);
+            ImmutableArray<long>[] vectors = [.. Enumerable.Range(0, 20).Select(_ => Enumerable.Range(0, 500).Select(_ => random.NextInt64(1L << 47, 1L << 48)).ToImmutableArray())];
+            double[] point = new double[500], distances = new double[vectors.Length];
+            for (int step = 0; step < 50; step++)
+            {
+                Distances.Measure(vectors, point, distances);
+                double all = distances.Sum(distance => 1 / distance);
+                point = [.. point.Select((_, i) => vectors.Zip(distances).Aggregate(0.0, (sum, one) => sum + (1 / one.Second / all * one.First[i])))];
+            }
+
+            Assert.Equal(point.Select(value => (long)Math.Round(value)), PulledPoint.GeometricMedianOf(vectors).Sum);
+        }
+    }
+
     /// <summary>The longest makes two parts; vectors are left over in the last group, and in the last row of four.</summary>
     [Theory]
     [InlineData(1, 5)]

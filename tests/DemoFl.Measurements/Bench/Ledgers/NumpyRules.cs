@@ -6,10 +6,9 @@ namespace DemoFl.Measurements.Bench.Ledgers;
 /// <summary>The rules against false updates in numpy, each in the fastest of the ways that were tried. Distances come from lengths and products, as scikit-learn has them: fast, and less exact.</summary>
 internal static class NumpyRules
 {
-    /// <summary>For each rule the CPU seconds of each time; what came out last is in a file.</summary>
+    /// <summary>For each rule the seconds of each time, on as many threads as its BLAS takes; what came out last is in a file.</summary>
     private const string Script = """
-        import os, sys, time
-        os.environ['OPENBLAS_NUM_THREADS'] = '1'
+        import sys, time
         import numpy as np
         folder, count, false, times = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4])
         x = np.fromfile(folder + '/updates', np.int64).reshape(count, -1).astype(float)
@@ -37,14 +36,14 @@ internal static class NumpyRules
             pulls = np.minimum(1, np.sort(distances)[(count - 1) // 2] / distances) / count
             return 1 - pulls.sum(), pulls
         for name, rule in {
-            'mean': lambda: x.mean(0), 'median': lambda: middle((count - 1) // 2), 'trimmed-mean': lambda: middle(false), 'krum': lambda: krum(1), 'multi-krum': lambda: krum(count - false),
+            'mean': lambda: mean(range(count)), 'median': lambda: middle((count - 1) // 2), 'trimmed-mean': lambda: middle(false), 'krum': lambda: krum(1), 'multi-krum': lambda: krum(count - false),
             'nearest': lambda: nearest(count // 2 + 1), 'geometric-median': lambda: pulled(lambda distances: (0, 1 / distances / (1 / distances).sum())), 'centred-clipping': lambda: pulled(clipped),
         }.items():
             taken = []
             for turn in range(times):
-                begin = time.process_time()
+                begin = time.perf_counter()
                 result = rule()
-                taken.append(time.process_time() - begin)
+                taken.append(time.perf_counter() - begin)
             result.tofile(folder + '/' + name)
             print(*taken)
         """;
@@ -53,7 +52,7 @@ internal static class NumpyRules
     public static readonly string[] Names = ["mean", "median", "trimmed-mean", "krum", "multi-krum", "nearest", "geometric-median", "centred-clipping"];
 
     /// <summary>Runs all; none where the peers' Python has no numpy.</summary>
-    public static async Task<(double[] CpuSeconds, double[] Result)[]> RunAsync(ImmutableArray<long>[] updates, int mayBeFalse, int times)
+    public static async Task<(double[] Seconds, double[] Result)[]> RunAsync(ImmutableArray<long>[] updates, int mayBeFalse, int times)
     {
         var folder = Directory.CreateTempSubdirectory("demofl-rules-");
         try

@@ -3,10 +3,10 @@ using DemoFl.Learning;
 
 namespace DemoFl.Measurements.Bench.Ledgers;
 
-/// <summary>What each rule against false updates takes for one round, beside numpy, which must come to the same.</summary>
+/// <summary>What each rule against false updates takes for one round, beside numpy, which must come to the same. Both have all processors.</summary>
 internal sealed class RulesCostSuite : ISuite
 {
-    private const int Updates = 100, Length = 100_000, MayBeFalse = 30, WarmUps = 5, Turns = 9;
+    private const int Updates = 100, Length = 100_000, MayBeFalse = 30, Blocks = 3, WarmUps = 3, Turns = 5;
 
     /// <summary>What numpy's results may differ by, of the longest number: it reckons in doubles, and adds in another order.</summary>
     private const double Rounding = 1e-6;
@@ -16,17 +16,22 @@ internal sealed class RulesCostSuite : ISuite
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
         var updates = Make(isQuick ? 1_000 : Length);
-        int turns = isQuick ? 1 : Turns;
-        List<Row> rows = [];
-        foreach (var (name, (theirs, expected)) in NumpyRules.Names.Zip(await NumpyRules.RunAsync(updates, MayBeFalse, turns)))
+        var (blocks, warmUps, turns) = isQuick ? (1, 0, 1) : (Blocks, WarmUps, Turns);
+        var taken = NumpyRules.Names.ToDictionary(name => name, _ => (Ours: new List<double>(), Theirs: new List<double>()));
+
+        // In blocks that take turns, so that a machine that slows down slows both.
+        for (int block = 0; block < blocks; block++)
         {
-            var rule = AggregationRule.Parse(name is "trimmed-mean" or "krum" or "multi-krum" ? $"{name}:{MayBeFalse}" : name)!;
-            RequireEqual(name, rule.Of(updates), expected);
-            double[] ours = InTurn.Run(isQuick ? 0 : WarmUps, turns, () => CpuSecondsOf(() => rule.Of(updates)))[0];
-            rows.Add(Row.Compare($"rule-{name}", "CPU-ms", [.. ours.Select(s => s * 1e3)], [.. theirs.Select(s => s * 1e3)], Budget.AtMost(1)));
+            foreach (var (name, (theirs, expected)) in NumpyRules.Names.Zip(await NumpyRules.RunAsync(updates, MayBeFalse, warmUps + turns)))
+            {
+                var rule = AggregationRule.Parse(name is "trimmed-mean" or "krum" or "multi-krum" ? $"{name}:{MayBeFalse}" : name)!;
+                RequireEqual(name, rule.Of(updates), expected);
+                taken[name].Ours.AddRange(InTurn.Run(warmUps, turns, () => 1e3 * InTurn.SecondsOf(() => rule.Of(updates)))[0]);
+                taken[name].Theirs.AddRange(theirs[warmUps..].Select(seconds => 1e3 * seconds));
+            }
         }
 
-        return rows;
+        return [.. taken.Where(t => t.Value.Theirs.Count > 0).Select(t => Row.Compare($"rule-{t.Key}", "ms", t.Value.Ours, t.Value.Theirs, Budget.AtMost(1)))];
     }
 
     /// <summary>Most agree but for noise, and the false ones are all over the place.</summary>
@@ -46,12 +51,5 @@ internal sealed class RulesCostSuite : ISuite
         {
             throw new MeasurementException($"numpy's {rule} is another: a number differs by {apart}.");
         }
-    }
-
-    private static double CpuSecondsOf(Action work)
-    {
-        var before = Environment.CpuUsage.TotalTime;
-        work();
-        return (Environment.CpuUsage.TotalTime - before).TotalSeconds;
     }
 }
