@@ -29,7 +29,17 @@ public sealed class BenchCommandTests : FolderTests
         Assert.All(rows, row => Assert.Equal(JsonValueKind.Null, row.GetProperty("ok").ValueKind));
     }
 
+    [Fact]
+    public async Task RunAsync_TwoSuitesTwice_KeepsTheRowsOfAll()
+    {
+        Assert.Equal(0, await BenchCommand.RunAsync(["--quick", "--only", "sharing", "keys", "--runs", "2", "--json", Folder["rows.json"]]));
+
+        using var json = JsonDocument.Parse(await File.ReadAllTextAsync(Folder["rows.json"]));
+        Assert.Equal(["decode", "keys-cpu", "decode", "keys-cpu"], json.RootElement.GetProperty("rows").EnumerateArray().Select(Name).Where(name => name is "decode" or "keys-cpu"));
+    }
+
     [Theory]
+    [InlineData("--runs=0")]
     [InlineData("--slow")]
     [InlineData("--json")]
     public async Task RunAsync_UnusableArgument_IsRefused(string argument) => Assert.Equal(2, await BenchCommand.RunAsync([argument]));

@@ -31,6 +31,16 @@ public sealed class ReportTests
     }
 
     [Fact]
+    public void ToTableOfRuns_OneMetOneBoundOneMissed_CountsEach()
+    {
+        var report = Sample with { Rows = [Row.AtMost("x", "s", 2, 1), Row.AtMost("x", "s", 2, 5).BoundBy("least", 2), Row.AtMost("x", "s", 2, 3)] };
+
+        Assert.Equal(
+            ["x", "s", "3.000", "2.000", "0.50, 2.50, 1.50", "<= 1.00", "1 of 3", "1 of 3"],
+            report.ToTableOfRuns().Split('\n')[2].Split('|', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    [Fact]
     public void ToTable_Rows_AreAlignedAndNameTheMiss()
     {
         var lines = Sample.ToTable().Split('\n');

@@ -53,29 +53,38 @@ internal static class BenchCommand
     {
         var quick = new Option<bool>("--quick") { Description = "Run everything once over, in seconds, and judge nothing." };
         var json = new Option<FileInfo?>("--json") { Description = "Write the rows to this file, too." };
-        var only = new Option<string?>("--only") { Description = "Only this suite." };
+        var only = new Option<string[]>("--only") { Description = "Only these suites.", AllowMultipleArgumentsPerToken = true };
         only.AcceptOnlyFromAmong([.. SuiteNames]);
-        var command = new RootCommand("Measures what DemoFl does beside a reference that does as much, in the same run.") { quick, json, only };
-        command.SetAction((parsed, _) => MeasureAsync(parsed.GetValue(quick), parsed.GetValue(json), parsed.GetValue(only)));
+        var runs = new Option<uint>("--runs") { Description = "Measure so many times, and say in the end how often each budget held.", DefaultValueFactory = _ => 1 };
+        runs.Validators.Add(given =>
+        {
+            if (given.Tokens is [{ Value: "0" }]) given.AddError("--runs must be 1 or more.");
+        });
+        var command = new RootCommand("Measures what DemoFl does beside a reference that does as much, in the same run.") { quick, json, only, runs };
+        command.SetAction((parsed, _) => MeasureAsync(parsed.GetValue(quick), parsed.GetValue(json), parsed.GetValue(only) ?? [], parsed.GetValue(runs)));
         var parsed = command.Parse(arguments);
         int exitCode = await parsed.InvokeAsync(new() { ProcessTerminationTimeout = null });
         return parsed.Errors.Count > 0 ? Misused : exitCode;
     }
 
-    private static async Task<int> MeasureAsync(bool isQuick, FileInfo? json, string? only)
+    private static async Task<int> MeasureAsync(bool isQuick, FileInfo? json, string[] only, uint runs)
     {
         // What has been measured is there when somebody stops the rest.
         List<Row> rows = [];
-        foreach (var suite in Suites.Where(suite => only is null || suite.Name == only))
+        var report = new Report(DateTime.UtcNow, Report.DescribeMachine(), isQuick, rows);
+        for (uint run = 1; run <= runs; run++)
         {
-            await Console.Error.WriteLineAsync($"{suite.Name} ...");
-            Row[] measured = [.. (await suite.MeasureAsync(isQuick)).Select(row => isQuick ? row with { Ok = null, Floor = null } : row)];
-            rows.AddRange(measured);
-            var report = new Report(DateTime.UtcNow, Report.DescribeMachine(), isQuick, rows);
-            Console.WriteLine((report with { Rows = measured }).ToTable());
-            if (json is not null) await File.WriteAllTextAsync(json.FullName, report.ToJson() + "\n");
+            foreach (var suite in Suites.Where(suite => only.Length == 0 || only.Contains(suite.Name)))
+            {
+                await Console.Error.WriteLineAsync(runs == 1 ? $"{suite.Name} ..." : $"{suite.Name}, run {run} of {runs} ...");
+                Row[] measured = [.. (await suite.MeasureAsync(isQuick)).Select(row => isQuick ? row with { Ok = null, Floor = null } : row)];
+                rows.AddRange(measured);
+                Console.WriteLine((report with { Rows = measured }).ToTable());
+                if (json is not null) await File.WriteAllTextAsync(json.FullName, report.ToJson() + "\n");
+            }
         }
 
+        if (runs > 1) Console.WriteLine($"\n{report.ToTableOfRuns()}");
         return rows.Any(row => row.IsMissed) ? Missed : 0;
     }
 }

@@ -18,6 +18,8 @@ internal static class PeerPython
         print(*(f'{name} {sys.modules[name].__version__}' for name in ('torch', 'xgboost', 'pandas', 'numpy', 'gmpy2') if name in sys.modules), sep=', ', file=sys.stderr)
         """;
 
+    private static string? _lastReleases;
+
     /// <summary>The numbers of each line that a script prints; none where a package is missing, and the user is told which.</summary>
     /// <param name="script">The program.</param>
     /// <param name="arguments">What it finds in <c>sys.argv</c>, from 1 on.</param>
@@ -38,7 +40,7 @@ internal static class PeerPython
             return [];
         }
 
-        await Console.Error.WriteLineAsync($"  beside {lastRemark}");
+        if (Interlocked.Exchange(ref _lastReleases, lastRemark) != lastRemark) await Console.Error.WriteLineAsync($"  beside {lastRemark}");
         return [.. answer.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ').Select(n => double.Parse(n, CultureInfo.InvariantCulture)).ToArray())];
     }
 

@@ -2,11 +2,14 @@ namespace DemoFl.Measurements.Bench.Rounds;
 
 /// <summary>
 /// A secure round of a hundred parties beside what Flower's own functions take for the vectors of one: rounding, masks and sums as its SecAgg+ client and server call them. Keys, shares of keys,
-/// sending and everything else that a round has is in ours alone.
+/// sending and everything else that a round has is in ours alone. And a round of the size for which NVFlare publishes what its encryption costs.
 /// </summary>
 internal sealed class FlowerSuite : ISuite
 {
     private const int Parties = 100, Parameters = 1_000_000, Few = 3;
+
+    /// <summary>NVFlare's example cifar10-real-world: its clients, and its ModerateCNN.</summary>
+    private const int NvflareParties = 8, NvflareParameters = 3_491_530;
 
     /// <summary>The processors' seconds for one party's vector, at the party and at the server. All parties do the same.</summary>
     private const string SecAgg = """
@@ -37,16 +40,18 @@ internal sealed class FlowerSuite : ISuite
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
+        var (parties, parameters, warmUps, rounds) = isQuick ? (5, 10_000, 1, 1) : (Parties, Parameters, 6, 8);
+        var likeNvflare = new IdleFederation(NvflareParties, isQuick ? parameters : NvflareParameters, Layout.Masked);
+        var (masked, plain) = (await likeNvflare.RunAsync(5 * warmUps, 2 * rounds), await (likeNvflare with { Layout = Layout.Plain }).RunAsync(5 * warmUps, 2 * rounds));
+        List<Row> rows = [Row.Compare("nvflare-size", "s", [.. masked.Rounds.Select(r => r.Seconds)], [.. plain.Rounds.Select(r => r.Seconds)])];
         string? folder = Environment.GetEnvironmentVariable("DEMOFL_FLOWER");
         if (!Directory.Exists(folder))
         {
-            await Console.Error.WriteLineAsync("  left out: DEMOFL_FLOWER names no folder with Flower's package flwr");
-            return [];
+            await Console.Error.WriteLineAsync("  Flower is left out: DEMOFL_FLOWER names no folder with Flower's package flwr");
+            return rows;
         }
 
-        var (parties, parameters, warmUps, rounds) = isQuick ? (5, 10_000, 1, 1) : (Parties, Parameters, 6, 8);
         var ours = await new IdleFederation(parties, parameters, Layout.Masked).RunAsync(warmUps, rounds);
-        List<Row> rows = [];
         foreach (int shares in (int[])[Few, parties])
         {
             double[][] each = await PeerPython.RunAsync(SecAgg, folder, $"{parameters}", $"{shares}", $"{rounds}");

@@ -52,7 +52,8 @@ internal sealed class SetUpCosts : IDisposable
         return
         [
             Row.AtMost($"setup-{n}", "s", MostSeconds, [.. costs.Select(c => c.Seconds)]),
-            Row.AtMost($"setup-{n}-party-cpu", "ms", Leaders * MostCpuMsEach, [.. costs.Select(c => c.PartyCpuMs)]),
+            Row.AtMost($"setup-{n}-party-cpu", "ms", Leaders * MostCpuMsEach, [.. costs.Select(c => c.PartyCpuMs)])
+                .BoundBy($"setup-{n}-party-cpu-bare", Quantile.Median(bare) / (Leaders * MostCpuMsEach)),
             Row.Compare($"setup-{n}-party-cpu-bare", "ms", [.. costs.Select(c => c.PartyCpuMs)], bare),
             Row.AtMost($"setup-{n}-leader-cpu", "ms", n * MostCpuMsEach, [.. costs.Select(c => c.LeaderCpuMs)]),
         ];
