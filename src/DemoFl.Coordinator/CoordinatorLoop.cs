@@ -92,10 +92,19 @@ public sealed class CoordinatorLoop(
         Server = new V1.Credentials { Name = self.Name, PublicKey = Field.Of(self.Key.PublicKey) },
         Job = new V1.Job
         {
-            Model = job.Rules.Training.Model, Channels = (uint)Input.Channels, Height = (uint)Input.Height, Width = (uint)Input.Width,
-            Classes = (uint)(job.Model?.Classes ?? 0), Dimension = (uint)job.Parameters.Length,
-            Layout = (V1.Layout)job.Rules.Layout, Leaders = (uint)job.Rules.EffectiveLeaders, KMin = (uint)job.Rules.KMin,
-            Subject = job.Subject?.Name ?? "", Table = job.Table?.Text ?? "", Noise = SubjectOrders.ToWire(job.Rules.Noise), HybridOnly = job.Rules.HybridKeys,
+            Model = job.Rules.Training.Model,
+            Channels = (uint)Input.Channels,
+            Height = (uint)Input.Height,
+            Width = (uint)Input.Width,
+            Classes = (uint)(job.Model?.Classes ?? 0),
+            Dimension = (uint)job.Parameters.Length,
+            Layout = (V1.Layout)job.Rules.Layout,
+            Leaders = (uint)job.Rules.EffectiveLeaders,
+            KMin = (uint)job.Rules.KMin,
+            Subject = job.Subject?.Name ?? "",
+            Table = job.Table?.Text ?? "",
+            Noise = SubjectOrders.ToWire(job.Rules.Noise),
+            HybridOnly = job.Rules.HybridKeys,
             Tensors = { job.Parameters.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
         },
         KeepAlive = session.TakesKeepAlives,
@@ -226,9 +235,16 @@ public sealed class CoordinatorLoop(
 
     private FederationStatus Snapshot() => new()
     {
-        Run = Field.Of(durable.Run), Phase = machine.Phase.ToString(), Term = machine.Term.Value, Round = machine.Round.Value,
-        RoundsCommitted = (uint)machine.CommittedRounds, RoundsWanted = (uint)job.Rules.AllRounds, NodesPresent = (uint)machine.Nodes.Present,
-        NodesKeyed = (uint)machine.Nodes.Keyed, Leaders = { machine.Leaders?.Seats.Select(s => sessions.Find(s.Holder)?.ToString() ?? s.Holder.ToString()) ?? [] },
-        Loss = work.Latest?.Loss ?? double.NaN, Accuracy = work.Latest?.Accuracy ?? double.NaN,
+        Run = Field.Of(durable.Run),
+        Phase = machine.Phase.ToString(),
+        Term = machine.Term.Value,
+        Round = machine.Round.Value,
+        RoundsCommitted = (uint)machine.CommittedRounds,
+        RoundsWanted = (uint)job.Rules.AllRounds,
+        NodesPresent = (uint)machine.Nodes.Present,
+        NodesKeyed = (uint)machine.Nodes.Keyed,
+        Leaders = { machine.Leaders?.Seats.Select(s => sessions.Find(s.Holder)?.ToString() ?? s.Holder.ToString()) ?? [] },
+        Loss = work.Latest?.Loss ?? double.NaN,
+        Accuracy = work.Latest?.Accuracy ?? double.NaN,
     };
 }

@@ -1,5 +1,4 @@
 using DemoFl.Node.Connections;
-using Google.Protobuf;
 
 namespace DemoFl.Wire.Tests;
 

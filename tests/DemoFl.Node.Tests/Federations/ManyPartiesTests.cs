@@ -7,9 +7,9 @@ public sealed class ManyPartiesTests
     public async Task Run_SomeNodesFetchThePartiesAndOthersAreTold_AllAreInEverySum()
     {
         await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 3));
-        federation.JoinAll([new StubTrainer(), new StubTrainer()]);
-        federation.Join("first", new StubTrainer(), o => o with { FetchesPartiesFrom = 3 });
-        federation.Join("second", new StubTrainer(), o => o with { FetchesPartiesFrom = 3 });
+        federation.JoinAll(2);
+        federation.Join("first", StubTrainer.Steady(), o => o with { FetchesPartiesFrom = 3 });
+        federation.Join("second", StubTrainer.Steady(), o => o with { FetchesPartiesFrom = 3 });
 
         await federation.CompleteAsync();
 
