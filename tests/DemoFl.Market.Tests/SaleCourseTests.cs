@@ -146,6 +146,10 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
 
     private static PreparedRows[] Scrambled(int? owner) => DiabetesOwners.Deal(Columns, owners: 4, seed: 1, owner);
 
-    private Task<TriedSale> OpenAsync(PreparedRows[] rows, Func<ModelRequest, ModelRequest>? change = null) =>
-        TriedSale.OpenAsync(made.Key, (change ?? (r => r))(DiabetesOwners.Request(Columns, Steps)), rows);
+    private async Task<TriedSale> OpenAsync(PreparedRows[] rows, Func<ModelRequest, ModelRequest>? change = null)
+    {
+        var sale = await TriedSale.OpenAsync(made.Key, (change ?? (r => r))(DiabetesOwners.Request(Columns, Steps)), rows);
+        sale.BeginBy(seed: 1);
+        return sale;
+    }
 }

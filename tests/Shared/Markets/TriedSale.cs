@@ -14,7 +14,6 @@ internal sealed class TriedSale : ISaleParties, IDisposable
     private readonly Dictionary<Account, SaleValidator> _validators = [];
     private readonly AccountKey _buyer = AccountKey.Create(), _aggregator = AccountKey.Create();
     private readonly PaillierKey _secret;
-    private readonly SealedModel _start;
     private BuyerMemory _remembered = BuyerMemory.None;
 
     private TriedSale(PaillierKey secret, ModelRequest request, PreparedRows[] rows, LocalChain chain, ModelMarket market, Dictionary<Account, (AccountKey, PreparedRows)> owners)
@@ -27,8 +26,7 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         int validators = (request with { Owners = rows.Length }).Validators;
         Sale = Sale.Parse(JsonSerializer.Serialize(new SaleTerms(asked, consents, _aggregator.Account, accounts[..^validators], accounts[^validators..]), MarketJson.Default.SaleTerms));
         Buyer = NewBuyer();
-        _start = Buyer.Start();
-        Progress = SaleProgress.From(_start, Sale.Models);
+        Progress = SaleProgress.From(Buyer.Start(), Sale.Models);
     }
 
     public LocalChain Chain { get; }
@@ -63,6 +61,13 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         }
 
         return sale;
+    }
+
+    /// <summary>Begins with weights like those that a buyer draws, but by a seed: the first error, and all that is reckoned from it, is then the same each time.</summary>
+    public void BeginBy(int seed)
+    {
+        var random = new Random(seed);
+        Progress = SaleProgress.From(new RegressionBuyer(_secret, Sale.Order).Start([.. Enumerable.Range(0, Sale.Order.Columns).Select(_ => random.NextDouble() - 0.5)]), Sale.Models);
     }
 
     /// <summary>Trains on from what was written down last, and pays.</summary>
