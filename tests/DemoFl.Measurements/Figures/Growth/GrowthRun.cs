@@ -11,8 +11,8 @@ internal static class GrowthRun
     /// <summary>Nodes of one program share their connections: a machine's processes may not have as many as there are nodes.</summary>
     private const int Hosted = 10;
 
-    /// <summary>From so many on, the parties' process stands for as many processes.</summary>
-    private const int Crowd = 1_000;
+    /// <summary>A leader that parties complain of has so long to answer: with thousands of them on its two processors, it is not lost for being late.</summary>
+    private const int BeatMs = 20_000;
 
     /// <summary>Far longer than any size takes that this machine can serve.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(8);
@@ -24,8 +24,8 @@ internal static class GrowthRun
     /// <param name="rounds">So many, the second half of which counts.</param>
     public static async Task<GrowthPoint?> MeasureAsync(int parties, int parameters, Layout layout, int rounds)
     {
-        using Worker server = Worker.Start(WorkerHost.Server), leaders = Worker.Start(WorkerHost.Nodes), others = Worker.Start(WorkerHost.Nodes, isCrowd: parties >= Crowd);
-        var address = await server.AskAsync<Uri>("open", new FederationOrder(parties, Leaders, parameters, rounds) { Layout = layout });
+        using Worker server = Worker.Start(WorkerHost.Server), leaders = Worker.Start(WorkerHost.Nodes), others = Worker.Start(WorkerHost.Nodes);
+        var address = await server.AskAsync<Uri>("open", new FederationOrder(parties, Leaders, parameters, rounds, BeatMs: BeatMs) { Layout = layout });
         await leaders.TellAsync("gather", Leaders);
         await others.TellAsync("gather", parties - Leaders);
         long served = await server.AskAsync<long>("watch"), led = await leaders.AskAsync<long>("watch");
