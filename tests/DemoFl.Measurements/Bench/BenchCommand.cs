@@ -24,7 +24,7 @@ internal static class BenchCommand
 
     private static readonly ISuite[] Suites =
     [
-        new SharingSuite(), new LearnerSuite(), new RoundSuite(), new ScaleSuite(), new HeartbeatSuite(), new IdleSuite(), new RelaySuite(), new StartSuite(), new StreamSuite(),
+        new SharingSuite(), new LearnerSuite(), new RoundSuite(), new SmallRoundSuite(), new ScaleSuite(), new HeartbeatSuite(), new IdleSuite(), new RelaySuite(), new StartSuite(), new StreamSuite(),
         new TableSuite(),
         new StatisticsSuite(),
         new StudySuite(),

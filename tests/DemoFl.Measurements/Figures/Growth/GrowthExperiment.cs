@@ -10,7 +10,7 @@ internal sealed class GrowthExperiment(Workshop workshop) : Experiment<GrowthPoi
 
     private static readonly (int Parties, int Parameters, int Rounds)[] Sizes =
     [
-        (10, Small, 12), (100, Small, 12), (1_000, Small, 8), (3_000, Small, 4), (10_000, Small, 3),
+        (10, Small, 12), (100, Small, 12), (1_000, Small, 8), (3_000, Small, 4), (10_000, Small, 2),
         (Few, 10_000, 12), (Few, 100_000, 12), (Few, 1_000_000, 12), (Few, 10_000_000, 8), (Few, 100_000_000, 4),
     ];
 
