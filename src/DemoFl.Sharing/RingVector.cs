@@ -21,7 +21,7 @@ public sealed class RingVector
             throw new ArgumentException($"Length d = {length} must be in [0, {Array.MaxLength / wordBytes}] words.", nameof(length));
         Ring = ring;
         Length = length;
-        _buffer = new byte[length * wordBytes];
+        _buffer = Zeros.Of<byte>(length * wordBytes);
     }
 
     /// <summary>k.</summary>

@@ -51,15 +51,9 @@ internal sealed class TrainedUpdate(
     /// <summary>Plain: the difference itself, of which nothing is clipped.</summary>
     private long Subtract(RingVector vector)
     {
-        var before = model.Span;
-        var delta = MemoryMarshal.Cast<byte, float>(vector.Bytes);
-        for (int i = 0; i < delta.Length; i++)
+        if (PlainDifferences.Subtract(trained, model.Span, MemoryMarshal.Cast<byte, float>(vector.Bytes)) is >= 0 and var place)
         {
-            delta[i] = trained[i] - before[i];
-            if (!float.IsFinite(delta[i]))
-            {
-                throw new NonFiniteUpdateException(i);
-            }
+            throw new NonFiniteUpdateException(place);
         }
 
         spares.Return(trained);

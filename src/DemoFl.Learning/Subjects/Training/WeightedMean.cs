@@ -43,7 +43,7 @@ internal static class WeightedMean
     private static RoundTotals Add(RoundSpec spec, IReadOnlyList<IOpenAnswer> answers, int parties, Span<float> model)
     {
         var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
-        var weighted = new double[model.Length];
+        var weighted = Zeros.Of<double>(model.Length);
         foreach (var answer in answers)
         {
             lanes.AddAt(0, answer.Lanes);
@@ -55,7 +55,10 @@ internal static class WeightedMean
         for (int i = 0; i < model.Length; i++)
         {
             model[i] = (float)(model[i] + (weighted[i] / totals.SampleCount));
-            RequireFinite(model[i], "the averaged model");
+            if (!float.IsFinite(model[i]))
+            {
+                throw new UnusableSumException("the averaged model is not finite");
+            }
         }
 
         return totals;
@@ -97,18 +100,9 @@ internal static class WeightedMean
 
     private static void Accumulate(Span<double> weighted, ReadOnlySpan<float> update, double weight)
     {
-        for (int i = 0; i < update.Length; i++)
+        if (!PlainDifferences.TryAdd(weighted, update, weight))
         {
-            RequireFinite(update[i], "a plain update");
-            weighted[i] += weight * update[i];
-        }
-    }
-
-    private static void RequireFinite(float value, string what)
-    {
-        if (!float.IsFinite(value))
-        {
-            throw new UnusableSumException($"{what} is not finite");
+            throw new UnusableSumException("a plain update is not finite");
         }
     }
 }
