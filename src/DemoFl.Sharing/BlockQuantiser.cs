@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 using DemoFl.Sharing.Registers;
 
 namespace DemoFl.Sharing;
@@ -11,6 +12,8 @@ namespace DemoFl.Sharing;
 /// </summary>
 internal struct BlockQuantiser(Encoding encoding, double weight)
 {
+    private const int PageSize = 4096;
+
     // Added to a whole number below 2^51 in magnitude, it leaves that number in the low bits of the double.
     private const double WholeNumberBias = 3L << 51;
 
@@ -42,6 +45,7 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
         where T : struct, IDoubles<T>
     {
         var ring = encoding.Ring;
+        var wordSize = (nuint)ring / 8;
         var count = after.Length - (after.Length % T.Count);
 
         // Slices are checked here; what is read by reference below is not.
@@ -57,9 +61,15 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
         var (sum, clipped) = (default(T), default(T));
         for (nuint at = 0; at < (nuint)count; at += (nuint)T.Count)
         {
+            AskAhead(ref Unsafe.Add(ref values, at));
+            AskAhead(ref Unsafe.Add(ref target, at * wordSize));
             var delta = T.Load(ref values, at);
             if (!before.IsEmpty)
+            {
+                AskAhead(ref Unsafe.Add(ref origins, at));
                 delta -= T.Load(ref origins, at);
+            }
+
             sum += delta;
 
             var value = weights * delta;
@@ -76,5 +86,13 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
             return 0;
         ClippedCount += (long)T.Sum(clipped);
         return count;
+    }
+
+    /// <summary>The processor does not read ahead into the next page by itself. A mere hint: it may point anywhere.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static unsafe void AskAhead<T>(ref T here)
+    {
+        if (Sse.IsSupported)
+            Sse.Prefetch0((byte*)Unsafe.AsPointer(ref here) + PageSize);
     }
 }

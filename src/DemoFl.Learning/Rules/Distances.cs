@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 
 namespace DemoFl.Learning;
 
@@ -13,6 +14,8 @@ internal static class Distances
     /// <summary>Numbers of each vector at once: their squares stay in a processor's nearest cache.</summary>
     private const int Piece = 32;
 
+    private const int Ahead = 4 * Piece;
+
     /// <summary>Each vector's, on all processors.</summary>
     /// <param name="vectors">As long as the point.</param>
     /// <param name="point">The point.</param>
@@ -20,6 +23,7 @@ internal static class Distances
     public static void Measure(ImmutableArray<long>[] vectors, double[] point, double[] distances) =>
         Parallel.For(0, (vectors.Length + Together - 1) / Together, group => Measure(vectors, group * Together, point, distances));
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void Measure(ImmutableArray<long>[] vectors, int first, ReadOnlySpan<double> point, Span<double> distances)
     {
         Span<double> squares = stackalloc double[Together * Piece], sums = stackalloc double[Together];
@@ -42,14 +46,20 @@ internal static class Distances
         }
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Square(ReadOnlySpan<long> vector, ReadOnlySpan<double> point, Span<double> squares)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static unsafe void Square(ReadOnlySpan<long> vector, ReadOnlySpan<double> point, Span<double> squares)
     {
         var several = MemoryMarshal.Cast<long, Vector<long>>(vector);
         var centre = MemoryMarshal.Cast<double, Vector<double>>(point);
         var to = MemoryMarshal.Cast<double, Vector<double>>(squares);
         for (int i = 0; i < several.Length; i++)
         {
+            // A mere hint, which may point anywhere: memory has nothing else to do while squares are added.
+            if (Sse.IsSupported)
+            {
+                Sse.Prefetch0((long*)Unsafe.AsPointer(in several[i]) + Ahead);
+            }
+
             var apart = NumberLanes.ToDoubles(several[i]) - centre[i];
             to[i] = apart * apart;
         }

@@ -14,11 +14,15 @@ public sealed record RuleOutcome(long[] Sum, int Count, int[] LeftOut)
     /// <summary>Adds some vectors.</summary>
     internal static RuleOutcome SumOf(ImmutableArray<long>[] vectors, int[] chosen)
     {
-        long[] sum = new long[vectors[0].Length];
+        long[] sum = GC.AllocateUninitializedArray<long>(vectors[0].Length);
         Parallel.For(0, (sum.Length + Piece - 1) / Piece, piece =>
         {
             int from = piece * Piece;
-            NumberLanes.Add(vectors, chosen, from, sum.AsSpan(from, Math.Min(Piece, sum.Length - from)));
+            var own = sum.AsSpan(from, Math.Min(Piece, sum.Length - from));
+
+            // As in Zeros.Of, each thread its own pages.
+            own.Clear();
+            NumberLanes.Add(vectors, chosen, from, own);
         });
         return new RuleOutcome(sum, chosen.Length, [.. Enumerable.Range(0, vectors.Length).Except(chosen)]);
     }
