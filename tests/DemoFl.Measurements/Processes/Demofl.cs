@@ -3,12 +3,15 @@ using System.Runtime.InteropServices;
 
 namespace DemoFl.Measurements.Processes;
 
-/// <summary>The command <c>demofl</c> as a process: the one that was built with this program, or what the variable DEMOFL names, such as a published one.</summary>
+/// <summary>The command <c>demofl</c> as a process: what the variable DEMOFL names, such as a published one, or else <see cref="Assembly"/>.</summary>
 internal static partial class Demofl
 {
     private const int ErrorLinesKept = 20;
     private const int Terminate = 15;
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(60);
+
+    /// <summary>The one that was built with this program; compiled ahead of time, as users have it, where the script could do that.</summary>
+    public static string Assembly => Environment.GetEnvironmentVariable("DEMOFL_TESTED") ?? Path.Combine(AppContext.BaseDirectory, "demofl.dll");
 
     /// <summary>Starts it.</summary>
     /// <param name="arguments">The command first.</param>
@@ -17,7 +20,7 @@ internal static partial class Demofl
     {
         string[] program = Environment.GetEnvironmentVariable("DEMOFL") is { Length: > 0 } named
             ? [named]
-            : ["dotnet", Path.Combine(AppContext.BaseDirectory, "demofl.dll")];
+            : ["dotnet", Assembly];
         var process = Process.Start(new ProcessStartInfo(program[0], [.. program[1..], .. arguments])
         {
             RedirectStandardInput = true,
