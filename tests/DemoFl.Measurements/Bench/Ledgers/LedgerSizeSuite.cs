@@ -19,7 +19,7 @@ internal sealed class LedgerSizeSuite : ISuite
         var folder = Directory.CreateTempSubdirectory("demofl-ledger-");
         var large = new LedgerFolder(At("large"));
         var took = await WriteAsync(large, holders, parameters - 1, blocks);
-        var plain = await new IdleFederation(holders, parameters, Layout.Plain).RunAsync(warmUps: 1, rounds: blocks - 1);
+        var plain = await new IdleFederation(holders, parameters, Layout.Plain).MeasureAsync(warmUps: 0, rounds: blocks - 1);
         double bytes = new DirectoryInfo(At("large")).EnumerateFiles("*.block").Average(f => (double)f.Length);
 
         int[] lengths = isQuick ? [20, 200] : [200, 2_000];
@@ -36,7 +36,7 @@ internal sealed class LedgerSizeSuite : ISuite
         folder.Delete(recursive: true);
         return
         [
-            Row.Compare("ledger-block", "s", [.. took.Skip(1)], [.. plain.Rounds.Select(r => r.Seconds)]),
+            Row.Compare("ledger-block", "s", [.. took.Skip(1)], [.. plain.Select(r => r.Seconds)]),
             Row.Compare("ledger-verify", "s a block", check, [.. check.Select(_ => took.Skip(1).Average())]),
             .. numpy.Length == 0 ? Array.Empty<Row>() : [Row.Compare("ledger-verify-numpy", "s a block", check, numpy[WarmUps..], Budget.AtMost(1))],
             Row.Compare("ledger-folder", "MB a block", [bytes / 1e6], [(double)holders * parameters * sizeof(long) / 1e6]),

@@ -41,9 +41,7 @@ internal sealed class FlowerSuite : ISuite
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
         var (parties, parameters, warmUps, rounds) = isQuick ? (5, 10_000, 1, 1) : (Parties, Parameters, 6, 8);
-        var likeNvflare = new IdleFederation(NvflareParties, isQuick ? parameters : NvflareParameters, Layout.Masked);
-        var (masked, plain) = (await likeNvflare.RunAsync(5 * warmUps, 2 * rounds), await (likeNvflare with { Layout = Layout.Plain }).RunAsync(5 * warmUps, 2 * rounds));
-        List<Row> rows = [Row.Compare("nvflare-size", "s", [.. masked.Rounds.Select(r => r.Seconds)], [.. plain.Rounds.Select(r => r.Seconds)])];
+        List<Row> rows = [await LikeNvflareAsync(isQuick ? parameters : NvflareParameters, 2 * warmUps, 2 * rounds)];
         string? folder = Environment.GetEnvironmentVariable("DEMOFL_FLOWER");
         if (!Directory.Exists(folder))
         {
@@ -51,16 +49,24 @@ internal sealed class FlowerSuite : ISuite
             return rows;
         }
 
-        var ours = await new IdleFederation(parties, parameters, Layout.Masked).RunAsync(warmUps, rounds);
+        var ours = await new IdleFederation(parties, parameters, Layout.Masked).MeasureAsync(warmUps, rounds);
         foreach (int shares in (int[])[Few, parties])
         {
             double[][] each = await PeerPython.RunAsync(SecAgg, folder, $"{parameters}", $"{shares}", $"{rounds}");
             if (each.Length > 0)
             {
-                rows.Add(Row.Compare($"flower-{shares}-shares", "CPU-s", [.. ours.Rounds.Select(r => r.CpuSeconds)], [.. each.Select(e => parties * e[0])], Budget.AtMost(1)));
+                rows.Add(Row.Compare($"flower-{shares}-shares", "CPU-s", [.. ours.Select(r => r.CpuSeconds)], [.. each.Select(e => parties * e[0])], Budget.AtMost(1)));
             }
         }
 
         return rows;
+    }
+
+    private static async Task<Row> LikeNvflareAsync(int parameters, int warmUps, int rounds)
+    {
+        await using var masked = await PacedFederation.StartAsync(new IdleFederation(NvflareParties, parameters, Layout.Masked), warmUps + rounds);
+        await using var plain = await PacedFederation.StartAsync(new IdleFederation(NvflareParties, parameters, Layout.Plain), warmUps + rounds);
+        var taken = await InTurn.RunAsync(warmUps, rounds, masked.RoundAsync, plain.RoundAsync);
+        return Row.Compare("nvflare-size", "s", [.. taken[0].Select(r => r.Seconds)], [.. taken[1].Select(r => r.Seconds)]);
     }
 }

@@ -15,13 +15,20 @@ internal sealed record IdleFederation(int Nodes, int Parameters, Layout Layout, 
     /// <summary>N_l, where there are any.</summary>
     public const int Leaders = 3;
 
-    /// <summary>Runs rounds.</summary>
-    /// <param name="warmUps">Further ones at the start, which do not count.</param>
-    /// <param name="rounds">Those that do.</param>
-    /// <exception cref="InvalidOperationException">Not all of them were committed.</exception>
-    public async Task<RoundClock> RunAsync(int warmUps, int rounds)
+    /// <summary>What rounds take, one after the other.</summary>
+    /// <param name="warmUps">Further ones at the start, until code is compiled and windows have grown.</param>
+    /// <param name="rounds">Those that count.</param>
+    public async Task<Cost[]> MeasureAsync(int warmUps, int rounds)
     {
-        var rules = LocalFederation.RulesOf(Nodes, warmUps + rounds, TrainingPlan.ExternalModel, Parameters);
+        await using var paced = await PacedFederation.StartAsync(this, warmUps + rounds);
+        return (await InTurn.RunAsync(warmUps, rounds, paced.RoundAsync))[0];
+    }
+
+    /// <summary>Runs so many rounds.</summary>
+    /// <exception cref="MeasurementException">The run failed.</exception>
+    public async Task RunAsync(int rounds, Watch watch)
+    {
+        var rules = LocalFederation.RulesOf(Nodes, rounds, TrainingPlan.ExternalModel, Parameters);
         rules = rules with
         {
             Leaders = Leaders, Layout = Layout, Encoding = rules.Encoding with { RingBits = RingBits },
@@ -30,10 +37,10 @@ internal sealed record IdleFederation(int Nodes, int Parameters, Layout Layout, 
             Care = LeaderCare.Default with { Heartbeat = TimeSpan.FromMinutes(1), Tenure = 0 },
         };
         var job = new Job($"{this}", new ParameterLayout([new TensorShape("w", [Parameters])]), new float[Parameters], rules);
-        var clock = new RoundClock(warmUps);
-        var watch = new Watch { Happened = clock.On, Reported = clock.On };
         var trainers = Enumerable.Range(1, Nodes).ToDictionary(i => $"node-{i}", ITrainer (_) => new IdleTrainer());
-        string? failure = await LocalFederation.RunAsync(job, trainers, watch, CancellationToken.None) ?? clock.Failure;
-        return failure is null ? clock : throw new InvalidOperationException($"The run failed: {failure}");
+        if (await LocalFederation.RunAsync(job, trainers, watch, CancellationToken.None) is { } failure)
+        {
+            throw new MeasurementException($"The run failed: {failure}");
+        }
     }
 }

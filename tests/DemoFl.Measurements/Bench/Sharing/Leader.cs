@@ -4,11 +4,11 @@ using DemoFl.Sharing;
 namespace DemoFl.Measurements.Bench.Sharing;
 
 /// <summary>A leader that knows the seeds of some parties and adds up their masks.</summary>
-internal sealed class Leader(int parties) : IDisposable
+internal sealed class Leader(int parties, int length = PartyUpdate.Length) : IDisposable
 {
     private readonly MaskSeed[] _seeds = Seeds(parties);
     private readonly RingVector _lanes = new(RingWidth.Bits64, Lanes.Count);
-    private readonly RingVector _sum = new(RingWidth.Bits32, PartyUpdate.Length);
+    private readonly RingVector _sum = new(RingWidth.Bits32, length);
 
     public static MaskSeed[] Seeds(int count) =>
         [.. Enumerable.Range(0, count).Select(_ => new MaskSeed(RandomNumberGenerator.GetBytes(MaskSeed.Size)))];
