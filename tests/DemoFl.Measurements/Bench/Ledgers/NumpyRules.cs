@@ -10,7 +10,7 @@ internal static class NumpyRules
     private const string Script = """
         import sys, time
         import numpy as np
-        folder, count, false, times = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4])
+        folder, count, false, times, least = sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), int(sys.argv[4]), float(sys.argv[5])
         x = np.fromfile(folder + '/updates', np.int64).reshape(count, -1).astype(float)
         squares = lambda: np.einsum('ij,ij->i', x, x)
         def mean(chosen):
@@ -41,9 +41,10 @@ internal static class NumpyRules
         }.items():
             taken = []
             for turn in range(times):
-                begin = time.perf_counter()
-                result = rule()
-                taken.append(time.perf_counter() - begin)
+                begin, calls = time.perf_counter(), 0
+                while calls == 0 or time.perf_counter() - begin < least:
+                    result, calls = rule(), calls + 1
+                taken.append((time.perf_counter() - begin) / calls)
             result.tofile(folder + '/' + name)
             print(*taken)
         """;
@@ -51,8 +52,8 @@ internal static class NumpyRules
     /// <summary>In the order in which they are run.</summary>
     public static readonly string[] Names = ["mean", "median", "trimmed-mean", "krum", "multi-krum", "nearest", "geometric-median", "centred-clipping"];
 
-    /// <summary>Runs all; none where the peers' Python has no numpy.</summary>
-    public static async Task<(double[] Seconds, double[] Result)[]> RunAsync(ImmutableArray<long>[] updates, int mayBeFalse, int times)
+    /// <summary>Runs all, each time over and over for <paramref name="least"/>; none where the peers' Python has no numpy.</summary>
+    public static async Task<(double[] Seconds, double[] Result)[]> RunAsync(ImmutableArray<long>[] updates, int mayBeFalse, int times, TimeSpan least)
     {
         var folder = Directory.CreateTempSubdirectory("demofl-rules-");
         try
@@ -62,7 +63,7 @@ internal static class NumpyRules
                 Array.ForEach(updates, u => file.Write(MemoryMarshal.AsBytes(u.AsSpan())));
             }
 
-            double[][] taken = await PeerPython.RunAsync(Script, folder.FullName, $"{updates.Length}", $"{mayBeFalse}", $"{times}");
+            double[][] taken = await PeerPython.RunAsync(Script, folder.FullName, $"{updates.Length}", $"{mayBeFalse}", $"{times}", $"{least.TotalSeconds}");
             return [.. taken.Zip(Names, (seconds, name) => (seconds, MemoryMarshal.Cast<byte, double>(File.ReadAllBytes(Path.Combine(folder.FullName, name))).ToArray()))];
         }
         finally

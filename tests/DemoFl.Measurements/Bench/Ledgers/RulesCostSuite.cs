@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics;
 using DemoFl.Learning;
 
 namespace DemoFl.Measurements.Bench.Ledgers;
@@ -6,32 +7,42 @@ namespace DemoFl.Measurements.Bench.Ledgers;
 /// <summary>What each rule against false updates takes for one round, beside numpy, which must come to the same. Both have all processors.</summary>
 internal sealed class RulesCostSuite : ISuite
 {
-    private const int Updates = 100, Length = 100_000, MayBeFalse = 30, Blocks = 3, WarmUps = 3, Turns = 5;
+    private const int Updates = 100, Length = 100_000, MayBeFalse = 30, Blocks = 5, WarmUps = 1, Turns = 3;
 
     /// <summary>What numpy's results may differ by, of the longest number: it reckons in doubles, and adds in another order.</summary>
     private const double Rounding = 1e-6;
+
+    /// <summary>A rule of a few milliseconds is over before the system has given each of its threads a processor: it is repeated, on both sides.</summary>
+    private static readonly TimeSpan LeastTurn = TimeSpan.FromMilliseconds(100);
 
     public string Name => "rules-cost";
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
         var updates = Make(isQuick ? 1_000 : Length);
-        var (blocks, warmUps, turns) = isQuick ? (1, 0, 1) : (Blocks, WarmUps, Turns);
+        var (blocks, warmUps, turns, least) = isQuick ? (1, 0, 1, TimeSpan.Zero) : (Blocks, WarmUps, Turns, LeastTurn);
         var taken = NumpyRules.Names.ToDictionary(name => name, _ => (Ours: new List<double>(), Theirs: new List<double>()));
 
         // In blocks that take turns, so that a machine that slows down slows both.
         for (int block = 0; block < blocks; block++)
         {
-            foreach (var (name, (theirs, expected)) in NumpyRules.Names.Zip(await NumpyRules.RunAsync(updates, MayBeFalse, warmUps + turns)))
+            foreach (var (name, (theirs, expected)) in NumpyRules.Names.Zip(await NumpyRules.RunAsync(updates, MayBeFalse, warmUps + turns, least)))
             {
                 var rule = AggregationRule.Parse(name is "trimmed-mean" or "krum" or "multi-krum" ? $"{name}:{MayBeFalse}" : name)!;
                 RequireEqual(name, rule.Of(updates), expected);
-                taken[name].Ours.AddRange(InTurn.Run(warmUps, turns, () => 1e3 * InTurn.SecondsOf(() => rule.Of(updates)))[0]);
+                taken[name].Ours.AddRange(InTurn.Run(warmUps, turns, () => 1e3 * SecondsOf(() => rule.Of(updates), least))[0]);
                 taken[name].Theirs.AddRange(theirs[warmUps..].Select(seconds => 1e3 * seconds));
             }
         }
 
         return [.. taken.Where(t => t.Value.Theirs.Count > 0).Select(t => Row.Compare($"rule-{t.Key}", "ms", t.Value.Ours, t.Value.Theirs, Budget.AtMost(1)))];
+    }
+
+    private static double SecondsOf(Action rule, TimeSpan least)
+    {
+        var (watch, calls) = (Stopwatch.StartNew(), 0);
+        for (; calls == 0 || watch.Elapsed < least; calls++) rule();
+        return watch.Elapsed.TotalSeconds / calls;
     }
 
     /// <summary>Most agree but for noise, and the false ones are all over the place.</summary>

@@ -23,6 +23,9 @@ internal sealed class BareKeys : IDisposable
         _signature = _leader.SignData(Word, HashAlgorithmName.SHA256);
     }
 
+    /// <summary>Signs the server's challenge.</summary>
+    public void Prove() => _own.SignData(Word, HashAlgorithmName.SHA256);
+
     /// <summary>Checks who offers a key, answers it with one of its own, by the curve and by ML-KEM, and signs that.</summary>
     public void Answer()
     {

@@ -38,7 +38,8 @@ internal sealed class BareRole : IWorkerRole
     {
         using var keys = new BareKeys();
         List<IDisposable> opened = [];
-        await Rush.OpenAsync(0, 2 * crowd.Parties, _ => BareStream.OpenAsync(crowd.Server), opened);
+        await Rush.OpenAsync(0, crowd.Parties, _ => BareJoin.OpenAsync(crowd.Server, crowd.Leaders), opened);
+        for (int i = 0; i < crowd.Parties; i++) keys.Prove();
         for (int i = 0; i < crowd.Parties * crowd.Leaders; i++) keys.Answer();
         double seconds = Environment.CpuUsage.TotalTime.TotalSeconds;
         opened.ForEach(o => o.Dispose());

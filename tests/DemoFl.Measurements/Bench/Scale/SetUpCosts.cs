@@ -9,7 +9,6 @@ namespace DemoFl.Measurements.Bench.Scale;
 internal sealed class SetUpCosts : IDisposable
 {
     private const int Leaders = 3;
-    private const int NodesOverLeaders = 100;
 
     /// <summary>Nodes of one program, where there are more than a machine's processes may have connections for.</summary>
     private const int Hosted = 10;
@@ -62,7 +61,7 @@ internal sealed class SetUpCosts : IDisposable
     private async Task<IReadOnlyList<Row>> GrowthAsync(ScaleEffort effort)
     {
         var byNodes = await SweepAsync([.. effort.GrowingNodes.Select(n => (n, Leaders))], effort.SetUps.ByNodes, s => s.Nodes);
-        var byLeaders = await SweepAsync([.. effort.GrowingLeaders.Select(l => (NodesOverLeaders, l))], effort.SetUps.ByLeaders, s => s.Leaders);
+        var byLeaders = await SweepAsync([.. effort.GrowingLeaders.Select(l => (effort.NodesOfLeaders, l))], effort.SetUps.ByLeaders, s => s.Leaders);
 
         Row Line(string name, List<(double X, SetUp Y)> points, Func<SetUp, double> of) => Row.Compare(
             $"setup-growth-{name}", "R²", [LinearFit.Of([.. points.Select(p => (p.X, of(p.Y)))]).RSquared], [1], Budget.AtLeast(Straight));
@@ -106,10 +105,10 @@ internal sealed class SetUpCosts : IDisposable
         return cost;
     }
 
-    /// <summary>CPU milliseconds of a party that does nothing but open its connections and compute its keys.</summary>
+    /// <summary>CPU milliseconds of a party that does nothing but exchange the fewest words and compute its keys.</summary>
     private async Task<double> TakeBareAsync(int parties)
     {
-        var server = await _server.AskAsync<Uri>("bare");
+        var server = await _server.AskAsync<Uri>("twin");
         double before = await _bare.CpuSecondsAsync();
         double after = await _bare.AskAsync<double>("join", new BareRole.Crowd(server, parties, Leaders));
         await _server.TellAsync("close");
