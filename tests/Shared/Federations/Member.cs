@@ -40,6 +40,9 @@ internal sealed class Member : INodeObserver, IAsyncDisposable
     /// <summary>Why it is at no server now, for probes.</summary>
     public string? Absence => _node.Absence;
 
+    /// <summary>The lists of parties that it has fetched.</summary>
+    public FetchedParties Parties => _connection.Parties;
+
     public EventLog<NodeEvent> Events { get; } = new();
 
     /// <summary>Called by the node's loop before it goes on.</summary>
