@@ -9,7 +9,7 @@ public sealed class BenchCommandTests : FolderTests
     [Theory]
     [InlineData("sharing", "party-encode-mask", "leader-masks", "coordinator-sum", "decode", "seal-open")]
     [InlineData("learner", "matmul", "cnn-step", "cnn-step-cores")]
-    [InlineData("rounds", "round-5", "round-5-cpu", "security-cpu", "party-upload", "party-upload-16-bits", "server-traffic")]
+    [InlineData("rounds", "round-5", "round-5-least", "round-5-cpu", "security-cpu", "security-cpu-least", "party-upload", "party-upload-16-bits", "server-traffic")]
     [InlineData("small-rounds", "round-10", "round-10-least", "round-10-plain")]
     [InlineData("start", "node-start", "node-resident")]
     [InlineData("statistics", "statistics", "statistics-cpu")]

@@ -16,11 +16,13 @@ internal sealed class Worker : IDisposable
     /// <param name="role">One of <see cref="WorkerHost"/>'s.</param>
     /// <param name="givesWay">Whether it gets only what the others leave of the processors.</param>
     /// <param name="isCrowd">Whether it stands for a thousand processes, each of which would have filled little of its heap by the end: so this one fills as much before it is cleaned.</param>
-    public static Worker Start(string role, bool givesWay = false, bool isCrowd = false)
+    /// <param name="hasBuffersOfMany">Whether it keeps as many buffers as its hundred nodes would in processes of their own; with those of one, a tenth of its time goes to the collector.</param>
+    public static Worker Start(string role, bool givesWay = false, bool isCrowd = false, bool hasBuffersOfMany = false)
     {
         string[] command = [.. givesWay ? ["nice", "-n", "19"] : Array.Empty<string>(), "dotnet", "exec", typeof(Worker).Assembly.Location, WorkerHost.Argument, role];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         if (isCrowd) (start.Environment["DOTNET_GCgen0size"], start.Environment["DOTNET_gcConcurrent"]) = ("20000000", "0");
+        if (hasBuffersOfMany) start.Environment["DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXARRAYSPERPARTITION"] = "3200";
         return new Worker(Process.Start(start)!);
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Threading.Channels;
+using DemoFl.Measurements.Bench.Rounds;
 using DemoFl.Measurements.Bench.Scale;
 using DemoFl.Measurements.Bench.Tables;
 
@@ -29,6 +30,9 @@ internal static class WorkerHost
     /// <summary>An owner who loads a table.</summary>
     public const string Owner = "owner";
 
+    /// <summary>Whole federations.</summary>
+    public const string Rounds = "rounds";
+
     /// <summary>Answers until the standard input ends.</summary>
     public static async Task RunAsync(string name)
     {
@@ -40,6 +44,7 @@ internal static class WorkerHost
             Parties => new PartiesRole(),
             Bare => new BareRole(),
             Owner => new OwnerRole(),
+            Rounds => new RoundsRole(),
             _ => throw new ArgumentException($"There is no role '{name}'.", nameof(name)),
         };
         var questions = Questions();

@@ -6,16 +6,18 @@ namespace DemoFl.Measurements.Bench.Rounds;
 /// The bytes of a secure round over bare Kestrel and HttpClient, and nothing else: everybody, on a connection of its own, takes a model and then sends a vector, and
 /// the leaders another one.
 /// </summary>
-internal sealed class BareRound(Worker server, BareFlow[] nodes, int pieces) : IDisposable
+internal sealed class BareRound(Worker server, Uri address, BareFlow[] nodes, int pieces) : IDisposable
 {
     public Worker Server => server;
+
+    public Uri Address => address;
 
     public static async Task<BareRound> StartAsync(int nodes, int parameters)
     {
         var server = Worker.Start(WorkerHost.Server);
         var address = await server.AskAsync<Uri>("twin");
         int pieces = (int)Math.Ceiling((double)parameters * sizeof(float) / Payload.Piece.Length);
-        return new BareRound(server, [.. Enumerable.Range(0, nodes).Select(_ => new BareFlow(address))], pieces);
+        return new BareRound(server, address, [.. Enumerable.Range(0, nodes).Select(_ => new BareFlow(address))], pieces);
     }
 
     /// <summary>Does it once; with <paramref name="arithmetic"/>, that is done at its places between the bytes.</summary>

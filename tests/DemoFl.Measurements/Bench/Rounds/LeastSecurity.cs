@@ -1,11 +1,13 @@
+using DemoFl.Learning;
 using DemoFl.Measurements.Bench.Sharing;
+using DemoFl.Measurements.Bench.Streams;
 using DemoFl.Storage;
 
 namespace DemoFl.Measurements.Bench.Rounds;
 
 /// <summary>
-/// A plain round and what no masked one can do without besides. Keystream, for every share at both ends and for every party's rounding, is made on all processors while the round goes on.
-/// Then the coordinator has the sum on its disk, and leaders send theirs as bare bytes. Nobody encodes, announces or signs anything.
+/// A plain round and what no masked one can do without besides. While it goes on, keystream is made on all processors, for every share at both ends and for every party's rounding, and
+/// announcements and their acknowledgements pass a bare server. Then the coordinator has the sum on its disk, and leaders send theirs as bare bytes. Nobody encodes, seals or signs anything.
 /// </summary>
 internal sealed class LeastSecurity(PacedFederation plain, BareRound bare, int parties, int parameters) : IDisposable
 {
@@ -14,19 +16,21 @@ internal sealed class LeastSecurity(PacedFederation plain, BareRound bare, int p
     private readonly Leader[] _makers =
         [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ => new Leader(parties * KeystreamsEach / Environment.ProcessorCount, parameters))];
 
+    private readonly BareTalk[] _links = [.. Enumerable.Range(0, parties).Select(_ => new BareTalk(bare.Address))];
     private readonly byte[] _sum = new byte[parameters * sizeof(uint)];
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("demofl-round-");
 
     public Task<Cost> RoundAsync() => Cost.OfAsync(bare.Server, async () =>
     {
-        await Task.WhenAll([plain.RoundAsync(), .. _makers.Select(maker => Learning.HeavyWork.OnThreadOfItsOwn(maker.AddMasks))]);
+        var keystreams = _makers.Select(maker => HeavyWork.OnThreadOfItsOwn(maker.AddMasks));
+        await Task.WhenAll([plain.RoundAsync(), .. keystreams, .. _links.Select(link => link.ExchangeAsync(IdleFederation.Leaders, times: 2))]);
         DurableFile.Write(Path.Combine(_folder.FullName, "sum"), file => file.Write(_sum));
         await bare.SendSumsAsync();
     });
 
     public void Dispose()
     {
-        Array.ForEach(_makers, maker => maker.Dispose());
+        Array.ForEach<IDisposable>([.. _makers, .. _links], part => part.Dispose());
         _folder.Delete(recursive: true);
     }
 }

@@ -1,0 +1,56 @@
+using System.Text.Json;
+using DemoFl.Relay;
+
+namespace DemoFl.Measurements.Bench.Rounds;
+
+/// <summary>The process of <see cref="RoundSuite"/>: a masked and a plain federation, whose rounds take turns.</summary>
+internal sealed class RoundsRole : IWorkerRole
+{
+    private const double MostCpuSeconds = 0.4;
+
+    public Task<object>? Answer(string question, JsonElement about) => question == "measure" ? MeasureAsync(about.GetBoolean()) : null;
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private static async Task<object> MeasureAsync(bool isQuick)
+    {
+        // For half a minute the runtime compiles beside the rounds.
+        var (many, parameters, warmUps, rounds) = isQuick ? (5, 10_000, 0, 2) : (100, 1_000_000, 10, 31);
+        var masked = new IdleFederation(many, parameters, Layout.Masked);
+        var half = await TrafficAsync(masked with { RingBits = 16 });
+        await using var ours = await PacedFederation.StartAsync(masked, warmUps + rounds);
+        await using var open = await PacedFederation.StartAsync(masked with { Layout = Layout.Plain }, warmUps + (2 * rounds));
+        using var bare = await BareRound.StartAsync(IdleFederation.Leaders, parameters);
+        using var unavoidable = new LeastSecurity(open, bare, many, parameters);
+        await InTurn.RunAsync(warmUps, turns: 0, ours.RoundAsync, unavoidable.RoundAsync);
+        var taken = await InTurn.RunAsync(warmUps: 0, rounds, ours.RoundAsync, open.RoundAsync, unavoidable.RoundAsync);
+        var (secure, plain, least) = (taken[0], taken[1], taken[2]);
+        var (leastTime, leastCpu) = (Time($"round-{many}-least", least, plain), Added("security-cpu-least", least, plain));
+        double vector = (double)parameters * sizeof(float);
+        return new Row[]
+        {
+            Time($"round-{many}", secure, plain, Budget.AtMost(1.15)).BoundBy(leastTime.Name, leastTime.Ratio), leastTime,
+            Row.Compare($"round-{many}-cpu", "CPU-s", [.. secure.Select(r => r.CpuSeconds)], [.. plain.Select(r => r.CpuSeconds)]),
+            Added("security-cpu", secure, plain, Budget.AtMost(1)).BoundBy(leastCpu.Name, leastCpu.Ratio), leastCpu,
+            Bytes("party-upload", ours.Traffic.PartiesUp, open.Traffic.PartiesUp, 1.01),
+            Bytes("party-upload-16-bits", half.PartiesUp, open.Traffic.PartiesUp, 0.51),
+            Bytes("server-traffic", ours.Traffic.Up + ours.Traffic.Down, vector * ((2 * many) + IdleFederation.Leaders), 1.01),
+        };
+    }
+
+    private static async Task<TrafficCount> TrafficAsync(IdleFederation federation)
+    {
+        var paced = await PacedFederation.StartAsync(federation, rounds: 1);
+        await paced.DisposeAsync();
+        return paced.Traffic;
+    }
+
+    private static Row Time(string name, Cost[] rounds, Cost[] plain, Budget? budget = null) =>
+        Row.Compare(name, "s", [.. rounds.Select(r => r.Seconds)], [.. plain.Select(r => r.Seconds)], budget);
+
+    private static Row Added(string name, Cost[] rounds, Cost[] plain, Budget? budget = null) =>
+        Row.Compare(name, "CPU-s", [.. rounds.Zip(plain, (r, p) => r.CpuSeconds - p.CpuSeconds)], [.. plain.Select(_ => MostCpuSeconds)], budget);
+
+    private static Row Bytes(string name, double ours, double reference, double most) =>
+        Row.Compare(name, "MB", [ours / 1e6], [reference / 1e6], Budget.AtMost(most));
+}
