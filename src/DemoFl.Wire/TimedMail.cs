@@ -19,11 +19,24 @@ public static class TimedMail
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timer.Token);
         try
         {
-            return await mail.ReadAsync(either.Token);
+            // Not by the channel's ReadAsync: in .NET 10 one that is cancelled just as it begins is still handed the next item, and drops it (dotnet/runtime, 132094).
+            while (await mail.WaitToReadAsync(either.Token))
+            {
+                if (mail.TryRead(out var item))
+                {
+                    return item;
+                }
+            }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             return null;
         }
+        catch (Exception reason) when (reason is not OperationCanceledException)
+        {
+            throw new ChannelClosedException(reason);
+        }
+
+        throw new ChannelClosedException();
     }
 }

@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -8,6 +8,7 @@ namespace DemoFl.Node.Connections;
 /// The servers that hold a run together: one coordinates it, and the others take no nodes. Finds out which by asking all of them at once, so that one that is silent holds
 /// nobody up, and asks nobody else. Shared by the nodes of a process, of which one asks for all. Thread-safe.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose handle nobody asks for holds nothing.")]
 public sealed class ServerGroup
 {
     /// <summary>From one look at a node's server to the next.</summary>
@@ -22,8 +23,8 @@ public sealed class ServerGroup
     /// <summary>After which somebody wants to know that there is no coordinator.</summary>
     private static readonly TimeSpan Unusual = TimeSpan.FromSeconds(3);
 
-    /// <summary>Holds one while somebody asks: a semaphore that nobody needs to dispose of.</summary>
-    private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
+    /// <summary>Taken while somebody asks.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
 
     private readonly Candidate[] _candidates;
     private readonly ILogger _logger;
@@ -127,14 +128,14 @@ public sealed class ServerGroup
     private async Task<T> InTurnAsync<T>(Func<long, Task<T>> ask, CancellationToken cancellation)
     {
         long began = _clock.GetTimestamp();
-        await _turn.Writer.WriteAsync(true, cancellation);
+        await _turn.WaitAsync(cancellation);
         try
         {
             return await ask(began);
         }
         finally
         {
-            _turn.Reader.TryRead(out _);
+            _turn.Release();
         }
     }
 

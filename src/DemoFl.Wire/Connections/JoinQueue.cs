@@ -1,4 +1,4 @@
-using System.Threading.Channels;
+using System.Diagnostics.CodeAnalysis;
 
 namespace DemoFl.Node.Connections;
 
@@ -6,13 +6,13 @@ namespace DemoFl.Node.Connections;
 /// The joins of a process's nodes. A thousand at once would all be late on a busy machine, and begin again together; in turns each is soon done. And none is late
 /// while others get on: the server is there, and has much to do. Thread-safe.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose handle nobody asks for holds nothing.")]
 public sealed class JoinQueue
 {
     /// <summary>Joins that are under way together: enough for a server that is a tenth of a second away to take hundreds a second.</summary>
     public const int AtATime = 64;
 
-    /// <summary>Holds one for each join that is under way: a semaphore that nobody needs to dispose of.</summary>
-    private readonly Channel<bool> _turns = Channel.CreateBounded<bool>(AtATime);
+    private readonly SemaphoreSlim _turns = new(AtATime);
 
     private long _lastAnswer;
     private long _lastJoin;
@@ -26,7 +26,7 @@ public sealed class JoinQueue
     /// <summary>Waits until fewer than <see cref="AtATime"/> joins are under way. The turn ends with its disposal.</summary>
     public async Task<JoinTurn> TakeTurnAsync(TimeProvider clock, CancellationToken cancellation)
     {
-        await _turns.Writer.WriteAsync(true, cancellation);
+        await _turns.WaitAsync(cancellation);
         return new JoinTurn(this, clock);
     }
 
@@ -37,5 +37,5 @@ public sealed class JoinQueue
     public void Joined(TimeProvider clock) => Interlocked.Exchange(ref _lastJoin, clock.GetTimestamp());
 
     /// <summary>A join is over, however it went.</summary>
-    public void EndTurn() => _turns.Reader.TryRead(out _);
+    public void EndTurn() => _turns.Release();
 }
