@@ -31,7 +31,9 @@ internal sealed record IdleFederation(int Nodes, int Parameters, Layout Layout, 
         var rules = LocalFederation.RulesOf(Nodes, rounds, TrainingPlan.ExternalModel, Parameters);
         rules = rules with
         {
-            Leaders = Leaders, Layout = Layout, Encoding = rules.Encoding with { RingBits = RingBits },
+            Leaders = Leaders,
+            Layout = Layout,
+            Encoding = rules.Encoding with { RingBits = RingBits },
 
             // All share one machine: a leader that gets no core is not lost.
             Care = LeaderCare.Default with { Heartbeat = TimeSpan.FromMinutes(1), Tenure = 0 },
