@@ -14,7 +14,7 @@ internal static class Distances
     /// <summary>Numbers of each vector at once: their squares stay in a processor's nearest cache.</summary>
     private const int Piece = 32;
 
-    private const int Ahead = 4 * Piece;
+    private const int NumbersAskedAhead = 4 * Piece;
 
     /// <summary>Each vector's, on all processors.</summary>
     /// <param name="vectors">As long as the point.</param>
@@ -57,7 +57,7 @@ internal static class Distances
             // A mere hint, which may point anywhere: memory has nothing else to do while squares are added.
             if (Sse.IsSupported)
             {
-                Sse.Prefetch0((long*)Unsafe.AsPointer(in several[i]) + Ahead);
+                Sse.Prefetch0((long*)Unsafe.AsPointer(in several[i]) + NumbersAskedAhead);
             }
 
             var apart = NumberLanes.ToDoubles(several[i]) - centre[i];

@@ -20,7 +20,7 @@ public sealed record RuleOutcome(long[] Sum, int Count, int[] LeftOut)
             int from = piece * Piece;
             var own = sum.AsSpan(from, Math.Min(Piece, sum.Length - from));
 
-            // As in Zeros.Of, each thread its own pages.
+            // Written before it is read, for the reason of Zeros.Of; here each thread clears its own pages.
             own.Clear();
             NumberLanes.Add(vectors, chosen, from, own);
         });
