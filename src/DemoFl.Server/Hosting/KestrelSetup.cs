@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using DemoFl.Relay.Peers;
 using DemoFl.Relay.Tls;
 using DemoFl.Wire;
@@ -20,11 +21,17 @@ internal static class KestrelSetup
     /// What is taken from a socket before it has been worked on; the system's buffer holds the rest. Kestrel stays with a connection for as long as it has something of it: with its usual
     /// megabyte, a hundred uploads keep their threads, and a leader's answer waits for one.
     /// </summary>
-    private const int ReadAheadBytes = 2 * BlockPool.BlockBytes;
+    private const int ReadAheadBytes = BulkTurns.TurnBytes;
 
     public static void Apply(IWebHostBuilder host, ServerSettings settings) => host.UseKestrelHttpsConfiguration()
         .ConfigureServices(services => services.AddSingleton<IMemoryPoolFactory<byte>, BlockPool>())
-        .UseSockets(sockets => sockets.MaxReadBufferSize = ReadAheadBytes)
+        .UseSockets(sockets =>
+        {
+            sockets.MaxReadBufferSize = ReadAheadBytes;
+
+            // Each of Kestrel's own queues is worked off by one thread: a beat would wait behind the uploads that it shares one with, however many threads are free.
+            sockets.IOQueueCount = 0;
+        })
         .ConfigureKestrel(kestrel =>
         {
             Limit(kestrel.Limits, settings.Limits);
@@ -37,6 +44,7 @@ internal static class KestrelSetup
         kestrel.Listen(settings.Address, settings.Port, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
+            InTurns(listen);
             Through(listen, (gate, connection, next) => gate.RunGrpcAsync(connection, next));
             if (settings.Shown is not null)
             {
@@ -53,6 +61,17 @@ internal static class KestrelSetup
                 Through(listen, (gate, connection, next) => gate.RunPagesAsync(connection, next));
             });
         }
+    }
+
+    /// <summary>A turn makes work for about two processors: one reads the socket while the other takes what came.</summary>
+    private static void InTurns(ListenOptions listen)
+    {
+        var turns = new BulkTurns(Math.Max(1, Environment.ProcessorCount / 2), PipeScheduler.ThreadPool);
+        listen.Use(next => connection =>
+        {
+            connection.Transport = turns.Over(connection.Transport);
+            return next(connection);
+        });
     }
 
     private static void Through(ListenOptions listen, Func<ConnectionGate, ConnectionContext, ConnectionDelegate, Task> middleware) => listen.Use(next =>

@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using System.IO.Pipelines;
+using DemoFl.Relay.Hosting;
+
+namespace DemoFl.Relay.Tests.Hosting;
+
+public sealed class BulkTurnsTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly BusyPool _pool = new();
+    private readonly BulkTurns _turns;
+
+    public BulkTurnsTests() => _turns = new BulkTurns(1, _pool);
+
+    [Fact]
+    public async Task ReadAsync_AnotherUploadHasTheTurn_WaitsUntilThePoolHasComeToItsEnd()
+    {
+        var (first, second) = (await AfterAsync(BulkTurns.TurnBytes), await AfterAsync(BulkTurns.TurnBytes));
+        Assert.True(first.PassAsync(10).IsCompletedSuccessfully);
+        var waiting = second.PassAsync(10);
+        Assert.False(waiting.IsCompleted);
+        _pool.Work();
+        await waiting.WaitAsync(Patience);
+    }
+
+    [Fact]
+    public async Task ReadAsync_ConnectionThatBringsLittle_WaitsForNoUpload()
+    {
+        var (upload, beats) = (await AfterAsync(BulkTurns.TurnBytes), await AfterAsync(BulkTurns.TurnBytes - 1));
+        await upload.PassAsync(10);
+        Assert.True(beats.PassAsync(10).IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task ReadAsync_AfterItsTurn_GoesOnUntilItHasBroughtAsMuchAgain()
+    {
+        var upload = await AfterAsync(BulkTurns.TurnBytes);
+        await upload.PassAsync(BulkTurns.TurnBytes - 1);
+        Assert.True(upload.PassAsync(1).IsCompletedSuccessfully);
+        Assert.False(upload.PassAsync(1).IsCompleted);
+    }
+
+    [Fact]
+    public async Task ReadAsync_PeerThatFallsSilentInItsTurn_HoldsNobodyUp()
+    {
+        var (silent, other) = (await AfterAsync(BulkTurns.TurnBytes), await AfterAsync(BulkTurns.TurnBytes));
+        var never = silent.PassAsync(0);
+        _pool.Work();
+        Assert.True(other.PassAsync(10).IsCompletedSuccessfully);
+        Assert.False(never.IsCompleted);
+    }
+
+    private async Task<Connection> AfterAsync(int bytes)
+    {
+        var connection = new Connection(_turns);
+        await connection.PassAsync(bytes);
+        return connection;
+    }
+
+    private sealed class Connection : IDuplexPipe
+    {
+        private readonly Pipe _pipe = new(new PipeOptions(pauseWriterThreshold: 0));
+        private readonly PipeReader _inTurns;
+
+        public Connection(BulkTurns turns) => _inTurns = turns.Over(this).Input;
+
+        public PipeReader Input => _pipe.Reader;
+
+        public PipeWriter Output => _pipe.Writer;
+
+        /// <summary>So many bytes come, and the server takes them.</summary>
+        public async Task PassAsync(int bytes)
+        {
+            await Output.WriteAsync(new byte[bytes]);
+            var read = await _inTurns.ReadAsync();
+            Assert.Equal(bytes, read.Buffer.Length);
+            _inTurns.AdvanceTo(read.Buffer.End);
+        }
+    }
+
+    /// <summary>Comes to what is queued when it is told to.</summary>
+    private sealed class BusyPool : PipeScheduler
+    {
+        private readonly ConcurrentQueue<Action> _queued = new();
+
+        public override void Schedule(Action<object?> action, object? state) => _queued.Enqueue(() => action(state));
+
+        public void Work()
+        {
+            while (_queued.TryDequeue(out var work))
+            {
+                work();
+            }
+        }
+    }
+}
