@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics.X86;
+using System.Runtime.Intrinsics;
 
 namespace DemoFl.Learning;
 
@@ -12,9 +11,7 @@ internal static class Distances
     private const int Together = 8;
 
     /// <summary>Numbers of each vector at once: their squares stay in a processor's nearest cache.</summary>
-    private const int Piece = 32;
-
-    private const int NumbersAskedAhead = 4 * Piece;
+    private const int Piece = 64;
 
     /// <summary>Each vector's, on all processors.</summary>
     /// <param name="vectors">As long as the point.</param>
@@ -47,24 +44,18 @@ internal static class Distances
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static unsafe void Square(ReadOnlySpan<long> vector, ReadOnlySpan<double> point, Span<double> squares)
+    private static void Square(ReadOnlySpan<long> vector, ReadOnlySpan<double> point, Span<double> squares)
     {
-        var several = MemoryMarshal.Cast<long, Vector<long>>(vector);
-        var centre = MemoryMarshal.Cast<double, Vector<double>>(point);
-        var to = MemoryMarshal.Cast<double, Vector<double>>(squares);
+        var several = MemoryMarshal.Cast<long, Vector512<long>>(vector);
+        var centre = MemoryMarshal.Cast<double, Vector512<double>>(point);
+        var to = MemoryMarshal.Cast<double, Vector512<double>>(squares);
         for (int i = 0; i < several.Length; i++)
         {
-            // A mere hint, which may point anywhere: memory has nothing else to do while squares are added.
-            if (Sse.IsSupported)
-            {
-                Sse.Prefetch0((long*)Unsafe.AsPointer(in several[i]) + NumbersAskedAhead);
-            }
-
-            var apart = NumberLanes.ToDoubles(several[i]) - centre[i];
+            var apart = NumberLanes.ToDoubles(NumberLanes.Passing(several[i])) - centre[i];
             to[i] = apart * apart;
         }
 
-        for (int i = several.Length * Vector<long>.Count; i < vector.Length; i++)
+        for (int i = several.Length * Vector512<long>.Count; i < vector.Length; i++)
         {
             double apart = vector[i] - point[i];
             squares[i] = apart * apart;

@@ -15,9 +15,6 @@ internal static class NearestDirections
     /// <summary>A direction's length. With those of all holders it stays in 64 bits, squared as well.</summary>
     private const double Unit = 1 << 22;
 
-    /// <summary>Numbers of all vectors that one thread multiplies at a time.</summary>
-    private const int Piece = 1 << 14;
-
     /// <summary>Which vectors count, in their order.</summary>
     /// <param name="vectors">Of one length.</param>
     /// <param name="count">So many do.</param>
@@ -46,12 +43,11 @@ internal static class NearestDirections
 
             ArrayPool<long>.Shared.Return(own);
         });
-        Parallel.For(0, (length + Piece - 1) / Piece, piece =>
+        Stretches.ForEach(length, (from, to) =>
         {
-            int from = piece * Piece, count = Math.Min(Piece, length - from);
             for (int v = 0; v < likeness.Length; v++)
             {
-                Interlocked.Add(ref likeness[v], ProductOf(vectors[v].AsSpan().Slice(from, count), factors[v], all.AsSpan(from, count)));
+                Interlocked.Add(ref likeness[v], ProductOf(vectors[v].AsSpan()[from..to], factors[v], all.AsSpan(from..to)));
             }
         });
         ArrayPool<long>.Shared.Return(all);
@@ -74,10 +70,10 @@ internal static class NearestDirections
         int i = 0;
         for (; i + 3 < several.Length; i += 4)
         {
-            a = NumberLanes.PlusSquare(a, NumberLanes.ToDoubles(several[i]));
-            b = NumberLanes.PlusSquare(b, NumberLanes.ToDoubles(several[i + 1]));
-            c = NumberLanes.PlusSquare(c, NumberLanes.ToDoubles(several[i + 2]));
-            d = NumberLanes.PlusSquare(d, NumberLanes.ToDoubles(several[i + 3]));
+            a = NumberLanes.PlusSquare(a, NumberLanes.ToDoubles(NumberLanes.Passing(several[i])));
+            b = NumberLanes.PlusSquare(b, NumberLanes.ToDoubles(NumberLanes.Passing(several[i + 1])));
+            c = NumberLanes.PlusSquare(c, NumberLanes.ToDoubles(NumberLanes.Passing(several[i + 2])));
+            d = NumberLanes.PlusSquare(d, NumberLanes.ToDoubles(NumberLanes.Passing(several[i + 3])));
         }
 
         Span<double> sums = stackalloc double[Vector512<double>.Count];
@@ -120,7 +116,7 @@ internal static class NearestDirections
         var products = Vector512<long>.Zero;
         for (int i = 0; i < several.Length; i++)
         {
-            products += Direction(several[i], factor) * others[i];
+            products += Direction(NumberLanes.Passing(several[i]), factor) * others[i];
         }
 
         long product = Vector512.Sum(products);

@@ -3,6 +3,7 @@ using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace DemoFl.Learning;
 
@@ -11,6 +12,21 @@ internal static class NumberLanes
 {
     /// <summary>2^52 and half of it: added to a number, the last bits of the double are the whole number's.</summary>
     private const double Whole = 3L << 51;
+
+    /// <summary>How many lines of the cache before their use numbers are asked for.</summary>
+    private const int LinesAhead = 8;
+
+    /// <summary>The numbers, from a vector that is read through. What follows them is asked for meanwhile, since processors do not look beyond a page: a mere hint, which may point anywhere.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static unsafe Vector512<long> Passing(in Vector512<long> numbers)
+    {
+        if (Sse.IsSupported)
+        {
+            Sse.Prefetch0((Vector512<long>*)Unsafe.AsPointer(in numbers) + LinesAhead);
+        }
+
+        return numbers;
+    }
 
     /// <summary>Those from a place on; zeros behind the end.</summary>
     public static Vector<long> At(ReadOnlySpan<long> numbers, int place)
@@ -51,7 +67,7 @@ internal static class NumberLanes
             ReadOnlySpan<Vector512<long>> e = Several(chosen[next + 4]), f = Several(chosen[next + 5]), g = Several(chosen[next + 6]), h = Several(chosen[next + 7]);
             for (int i = 0; i < sums.Length; i++)
             {
-                sums[i] += a[i] + b[i] + (c[i] + d[i]) + (e[i] + f[i] + (g[i] + h[i]));
+                sums[i] += Passing(a[i]) + Passing(b[i]) + (Passing(c[i]) + Passing(d[i])) + (Passing(e[i]) + Passing(f[i]) + (Passing(g[i]) + Passing(h[i])));
             }
         }
 
@@ -60,7 +76,7 @@ internal static class NumberLanes
             var a = Several(chosen[next]);
             for (int i = 0; i < sums.Length; i++)
             {
-                sums[i] += a[i];
+                sums[i] += Passing(a[i]);
             }
         }
 
@@ -76,10 +92,6 @@ internal static class NumberLanes
     }
 
     /// <summary>The same numbers as doubles. Not every processor has an instruction for it.</summary>
-    public static Vector<double> ToDoubles(Vector<long> values) =>
-        Vector.AsVectorDouble(values + Vector.AsVectorInt64(new Vector<double>(Whole))) - new Vector<double>(Whole);
-
-    /// <inheritdoc cref="ToDoubles(Vector{long})"/>
     public static Vector512<double> ToDoubles(Vector512<long> values) =>
         (values + Vector512.Create(Whole).AsInt64()).AsDouble() - Vector512.Create(Whole);
 

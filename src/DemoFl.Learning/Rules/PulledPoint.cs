@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace DemoFl.Learning;
 
@@ -13,9 +13,6 @@ internal static class PulledPoint
 
     /// <summary>The point is remembered every so many steps. Once it is as near as doubles go, it stands still or goes round in a circle, mostly a shorter one.</summary>
     private const int LongestCircle = 4;
-
-    /// <summary>Numbers of the point that one thread moves at a time.</summary>
-    private const int Piece = 1 << 13;
 
     /// <summary>By Weiszfeld's steps: each vector pulls with one strength, however far it is.</summary>
     public static RuleOutcome GeometricMedianOf(ImmutableArray<long>[] vectors) => Of(vectors, distances =>
@@ -55,11 +52,7 @@ internal static class PulledPoint
             Distances.Measure(vectors, point, distances);
             var (left, shares) = sharesAt(distances);
             Array.Resize(ref shares, fours.Length);
-            Parallel.For(0, (point.Length + Piece - 1) / Piece, piece =>
-            {
-                int from = piece * Piece;
-                Move(point.AsSpan(from, Math.Min(Piece, point.Length - from)), from, left, fours, shares);
-            });
+            Stretches.ForEach(point.Length, (from, to) => Move(point.AsSpan(from..to), from, left, fours, shares));
             if (point.AsSpan().SequenceEqual(earlier))
             {
                 // Whole circles change nothing: the last step's point is the same, to the last bit.
@@ -78,19 +71,18 @@ internal static class PulledPoint
             point[i] *= left;
         }
 
-        var lanes = MemoryMarshal.Cast<double, Vector<double>>(point);
+        var lanes = MemoryMarshal.Cast<double, Vector512<double>>(point);
         for (int v = 0; v < fours.Length; v += 4)
         {
-            ReadOnlySpan<Vector<long>> a = Several(v), b = Several(v + 1), c = Several(v + 2), d = Several(v + 3);
-            Vector<double> ofA = new(shares[v]), ofB = new(shares[v + 1]), ofC = new(shares[v + 2]), ofD = new(shares[v + 3]);
+            ReadOnlySpan<Vector512<long>> a = Several(v), b = Several(v + 1), c = Several(v + 2), d = Several(v + 3);
+            Vector512<double> ofA = Vector512.Create(shares[v]), ofB = Vector512.Create(shares[v + 1]), ofC = Vector512.Create(shares[v + 2]), ofD = Vector512.Create(shares[v + 3]);
             for (int i = 0; i < lanes.Length; i++)
             {
-                lanes[i] = lanes[i] + (ofA * NumberLanes.ToDoubles(a[i])) + (ofB * NumberLanes.ToDoubles(b[i]))
-                    + (ofC * NumberLanes.ToDoubles(c[i])) + (ofD * NumberLanes.ToDoubles(d[i]));
+                lanes[i] = lanes[i] + Pull(ofA, a[i]) + Pull(ofB, b[i]) + Pull(ofC, c[i]) + Pull(ofD, d[i]);
             }
         }
 
-        for (int i = lanes.Length * Vector<double>.Count; i < point.Length; i++)
+        for (int i = lanes.Length * Vector512<double>.Count; i < point.Length; i++)
         {
             for (int v = 0; v < fours.Length; v++)
             {
@@ -98,6 +90,9 @@ internal static class PulledPoint
             }
         }
 
-        ReadOnlySpan<Vector<long>> Several(int v) => MemoryMarshal.Cast<long, Vector<long>>(fours[v].AsSpan()[from..]);
+        ReadOnlySpan<Vector512<long>> Several(int v) => MemoryMarshal.Cast<long, Vector512<long>>(fours[v].AsSpan()[from..]);
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector512<double> Pull(Vector512<double> share, in Vector512<long> numbers) => share * NumberLanes.ToDoubles(NumberLanes.Passing(numbers));
 }

@@ -8,17 +8,13 @@ namespace DemoFl.Learning;
 /// <param name="LeftOut">Vectors of which nothing is in it; none where a rule takes something of all.</param>
 public sealed record RuleOutcome(long[] Sum, int Count, int[] LeftOut)
 {
-    /// <summary>Numbers that one thread adds up at a time.</summary>
-    private const int Piece = 1 << 13;
-
     /// <summary>Adds some vectors.</summary>
     internal static RuleOutcome SumOf(ImmutableArray<long>[] vectors, int[] chosen)
     {
         long[] sum = GC.AllocateUninitializedArray<long>(vectors[0].Length);
-        Parallel.For(0, (sum.Length + Piece - 1) / Piece, piece =>
+        Stretches.ForEach(sum.Length, (from, to) =>
         {
-            int from = piece * Piece;
-            var own = sum.AsSpan(from, Math.Min(Piece, sum.Length - from));
+            var own = sum.AsSpan(from..to);
 
             // Written before it is read, for the reason of Zeros.Of; here each thread clears its own pages.
             own.Clear();

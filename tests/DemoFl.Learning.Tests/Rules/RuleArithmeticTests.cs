@@ -40,6 +40,18 @@ public sealed class RuleArithmeticTests
         Assert.Equal(vectors.Select(v => Math.Sqrt(v.Zip(point).Aggregate(0.0, (sum, pair) => sum + ((pair.First - pair.Second) * (pair.First - pair.Second))))), distances);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    [InlineData(4_905)]
+    [InlineData(100_003)]
+    public void ForEach_Places_TakesEachOnce(int places)
+    {
+        int[] taken = new int[places];
+        Stretches.ForEach(places, (from, to) => Array.ForEach([.. Enumerable.Range(from, to - from)], place => Interlocked.Increment(ref taken[place])));
+        Assert.Equal(Enumerable.Repeat(1, places), taken);
+    }
+
     /// <summary>With numbers this large a double's last bit shows in the result, and so does where in its circle the point stops.</summary>
     [Fact]
     public void GeometricMedianOf_PointsThatGoRoundInCircles_EndWhereAllFiftySteps()
@@ -104,6 +116,5 @@ public sealed class RuleArithmeticTests
         long expected = (long)Math.Round(number);
         Assert.Equal(expected, NumberLanes.Rounded(Vector512.Create(number))[0]);
         Assert.Equal(expected, NumberLanes.ToDoubles(Vector512.Create(expected))[0]);
-        Assert.Equal(expected, NumberLanes.ToDoubles(new Vector<long>(expected))[0]);
     }
 }
