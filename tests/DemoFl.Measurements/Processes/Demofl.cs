@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using DemoFl.Chaos;
 
 namespace DemoFl.Measurements.Processes;
 
@@ -13,14 +14,15 @@ internal static partial class Demofl
     /// <summary>The one that was built with this program; compiled ahead of time, as users have it, where the script could do that.</summary>
     public static string Assembly => Environment.GetEnvironmentVariable("DEMOFL_TESTED") ?? Path.Combine(AppContext.BaseDirectory, "demofl.dll");
 
+    /// <summary>Its file.</summary>
+    public static string Program => Environment.GetEnvironmentVariable("DEMOFL") is { Length: > 0 } named ? named : Assembly;
+
     /// <summary>Starts it.</summary>
     /// <param name="arguments">The command first.</param>
     /// <param name="errors">The last lines of its standard error. What nobody reads would stop it once the pipe is full.</param>
     public static Process Start(IEnumerable<string> arguments, out Queue<string> errors)
     {
-        string[] program = Environment.GetEnvironmentVariable("DEMOFL") is { Length: > 0 } named
-            ? [named]
-            : ["dotnet", Assembly];
+        string[] program = [.. Workshop.CommandOf(Program)];
         var process = Process.Start(new ProcessStartInfo(program[0], [.. program[1..], .. arguments])
         {
             RedirectStandardInput = true,

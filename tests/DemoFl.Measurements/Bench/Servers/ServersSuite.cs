@@ -25,7 +25,7 @@ internal sealed class ServersSuite : ISuite
 
     private static async Task<List<Row>> OfAsync(int servers, bool isQuick)
     {
-        await using var cluster = await ProcessCluster.StartAsync(new Workshop(Demofl.Assembly, Console.Error, Patience) { KeepsFailures = true }, ServerFaults.Plan, servers, default);
+        await using var cluster = await ProcessCluster.StartAsync(new Workshop(Demofl.Program, Console.Error, Patience) { KeepsFailures = true }, ServerFaults.Plan, servers, default);
         await cluster.WarmUpAsync(default);
         var rows = new List<Row>();
         string lost = servers == 3 ? "the coordinating one" : "the coordinating one and another";
