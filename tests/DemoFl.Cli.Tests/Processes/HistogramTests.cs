@@ -34,7 +34,7 @@ public sealed class HistogramTests : FolderTests
         for (int attempt = 1; ; attempt++)
         {
             string[] place = ["--folder", Folder[$"run{attempt}"], "--set", "election-window=50ms"];
-            using var killed = Demofl.Start("stats histogram --column age --json --port 0", place);
+            using var killed = Demofl.Start($"stats histogram --column age --json --port {ReservedPorts.ForRestarts()}", place);
             string address = (await killed.EventAsync("listening")).Text("address");
             using var alice = Node(address, "alice", "age\n31\n47\n");
             using var bob = Node(address, "bob", "age\n52\n33\n");

@@ -13,7 +13,7 @@ public sealed class OlderCopyTests : FolderTests
         try
         {
             string address;
-            using (var server = Serve("--port 0"))
+            using (var server = Serve($"--port {ReservedPorts.ForRestarts()}"))
             {
                 address = (await server.EventAsync("listening")).Text("address");
                 nodes = [.. Enumerable.Range(0, 3).Select(i => Small.Third(Folder, address, i))];

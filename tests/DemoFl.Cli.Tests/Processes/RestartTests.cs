@@ -11,7 +11,7 @@ public sealed class RestartTests : FolderTests
     {
         string[] job = Small.Job("rounds=40");
         int port;
-        using var first = Server(0, job);
+        using var first = Server(ReservedPorts.ForRestarts(), job);
         port = new Uri((await first.EventAsync("listening")).Text("address")).Port;
         using var alice = Node(port, "alice", 0);
         using var bob = Node(port, "bob", 1);

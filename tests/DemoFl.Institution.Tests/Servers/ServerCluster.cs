@@ -158,7 +158,7 @@ internal sealed class ServerCluster : IAsyncDisposable
 
     private ClusterSettings Settings(OneOfServers self, int server) => new()
     {
-        Server = With(Alone(server) with { Port = self.Address?.Port ?? 0 }),
+        Server = With(Alone(server) with { Port = self.Address?.Port ?? ReservedPorts.ForRestarts() }),
         Servers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i}", Streets.AddressOf(server, i), key.PublicKey))]),
         Port = 0,
         Heartbeat = TimeSpan.FromMilliseconds(200),

@@ -32,7 +32,7 @@ internal sealed class Federation : RunningServer
     public static async Task<Federation> StartAsync(Job job, Func<ServerSettings, ServerSettings>? with = null, LogLevel level = LogLevel.Information)
     {
         var federation = new Federation(new TemporaryFolder(), job, level);
-        await federation.StartServerAsync(with);
+        await federation.StartServerAsync(s => (with ?? (same => same))(s with { Port = ReservedPorts.ForRestarts() }));
         return federation;
     }
 

@@ -38,7 +38,7 @@ internal sealed class MarketProcesses : IAsyncDisposable
     public async Task StartServerAsync()
     {
         Server?.Dispose();
-        Server = Run("market", "serve", "--json", "--folder", _folder["market"], "--port", $"{Address?.Port ?? 0}", "--log", "Trace");
+        Server = Run("market", "serve", "--json", "--folder", _folder["market"], "--port", $"{Address?.Port ?? ReservedPorts.ForRestarts()}", "--log", "Trace");
         Address = new Uri((string)(await ListeningAsync(Server))["address"]!);
     }
 
@@ -50,7 +50,7 @@ internal sealed class MarketProcesses : IAsyncDisposable
         var earlier = _members.GetValueOrDefault(name);
         earlier?.Process.Dispose();
         market ??= earlier?.Market ?? Address;
-        var process = Run("market", "join", "--json", "--name", name, "--folder", _folder[name], "--port", $"{earlier?.Web.BaseAddress!.Port ?? 0}", "--market", market.ToString());
+        var process = Run("market", "join", "--json", "--name", name, "--folder", _folder[name], "--port", $"{earlier?.Web.BaseAddress!.Port ?? ReservedPorts.ForRestarts()}", "--market", market.ToString());
         var listening = await ListeningAsync(process);
         var web = earlier?.Web ?? new HttpClient(new HttpClientHandler { CookieContainer = new CookieContainer() }) { BaseAddress = new Uri((string)listening["address"]!), Timeout = Patience };
         _members[name] = new Member(process, web, market);

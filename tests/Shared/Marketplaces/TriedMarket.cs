@@ -68,7 +68,7 @@ internal sealed class TriedMarket : IAsyncDisposable
     }
 
     public async Task StartServerAsync() => Server = await MarketServer.StartAsync(
-        new MarketSettings { Folder = _folder["market"], Port = Server?.Address.Port ?? 0 }, _logs.Configure, TimeProvider.System, default);
+        new MarketSettings { Folder = _folder["market"], Port = Server?.Address.Port ?? ReservedPorts.ForRestarts() }, _logs.Configure, TimeProvider.System, default);
 
     public async Task StopServerAsync() => await Server.DisposeAsync();
 

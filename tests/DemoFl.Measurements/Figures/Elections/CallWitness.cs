@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DemoFl.Tests;
 using DemoFl.V1;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;

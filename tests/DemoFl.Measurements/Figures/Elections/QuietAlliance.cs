@@ -4,6 +4,7 @@ using DemoFl.Institution;
 using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Measurements.Federations;
+using DemoFl.Tests;
 
 namespace DemoFl.Measurements.Figures.Elections;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DemoFl.Identity;
 using DemoFl.Measurements.Figures.Runs;
+using DemoFl.Tests;
 
 namespace DemoFl.Measurements.Figures.WithoutServer;
 
