@@ -21,8 +21,8 @@ internal sealed class ServerRole : IWorkerRole
     private TaskCompletionSource<long> _keys = new();
     private IAsyncDisposable? _server;
 
-    /// <param name="Seconds">What each round took that all its parties were in.</param>
-    /// <param name="Last">The bytes of the last one.</param>
+    /// <param name="Seconds">What the last rounds took, as far back as every node was summed.</param>
+    /// <param name="Last">The bytes of the last round.</param>
     public sealed record Rounds(double[] Seconds, TrafficCount Last);
 
     public Task<object>? Answer(string question, JsonElement about) => question switch
@@ -72,7 +72,9 @@ internal sealed class ServerRole : IWorkerRole
             Happened = happened =>
             {
                 if (happened is CoordinatorEvent.KeysReady) _keys.TrySetResult(_signals.TrafficBytes());
-                if (happened is CoordinatorEvent.Committed committed && committed.Intersection == committed.Selected) _rounds.Add(committed.Took.TotalSeconds);
+                if (happened is not CoordinatorEvent.Committed committed) return;
+                _rounds.Add(committed.Took.TotalSeconds);
+                if (committed.Intersection != order.Nodes) _rounds.Clear();
             },
             Reported = report => _traffic = report.Traffic,
         };
