@@ -63,10 +63,10 @@ internal static class KestrelSetup
         }
     }
 
-    /// <summary>A turn makes work for about two processors: one reads the socket while the other takes what came.</summary>
+    /// <summary>A turn makes work for about two processors: one reads the socket while the other takes what came. Few uploads leave threads over for all else.</summary>
     private static void InTurns(ListenOptions listen)
     {
-        var turns = new BulkTurns(Math.Max(1, Environment.ProcessorCount / 2), PipeScheduler.ThreadPool);
+        var turns = new BulkTurns(Math.Max(1, Environment.ProcessorCount / 2), few: PoolThreads.Least * 3 / 4, PipeScheduler.ThreadPool, TimeProvider.System);
         listen.Use(next => connection =>
         {
             connection.Transport = turns.Over(connection.Transport);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using DemoFl.Relay.Hosting;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Relay.Tests.Hosting;
 
@@ -9,9 +10,23 @@ public sealed class BulkTurnsTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly BusyPool _pool = new();
-    private readonly BulkTurns _turns;
+    private readonly FakeTimeProvider _clock = new();
+    private BulkTurns _turns;
 
-    public BulkTurnsTests() => _turns = new BulkTurns(1, _pool);
+    public BulkTurnsTests() => _turns = new BulkTurns(1, few: 0, _pool, _clock);
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task ReadAsync_FewUploads_NeedNoTurnsUnlessManyWereThereOfLate(int periodsSinceMany, bool isFree)
+    {
+        _turns = new BulkTurns(1, few: 2, _pool, _clock);
+        var (first, second, third) = (await AfterAsync(BulkTurns.TurnBytes), await AfterAsync(BulkTurns.TurnBytes), await AfterAsync(BulkTurns.TurnBytes));
+        Assert.All([first, second, first, second, third], upload => Assert.True(upload.PassAsync(BulkTurns.TurnBytes).IsCompletedSuccessfully));
+        _clock.Advance(periodsSinceMany * BulkTurns.Period);
+        Assert.Equal(isFree, first.PassAsync(10).IsCompleted);
+    }
 
     [Fact]
     public async Task ReadAsync_AnotherUploadHasTheTurn_WaitsUntilThePoolHasComeToItsEnd()
