@@ -9,7 +9,7 @@ namespace DemoFl.Relay.Hosting;
 /// so these wait here, and the queue stays short. A turn ends when the pool has come to what was queued with its beginning: no peer can keep one. Thread-safe.
 /// </summary>
 /// <param name="atOnce">So many turns.</param>
-/// <param name="few">While no more connections bring much, they need no turns, which cost a tenth of what reading does.</param>
+/// <param name="few">While no more connections bring much, they need no turns, each of which wakes a thread.</param>
 /// <param name="pool">Where the connections' work is queued.</param>
 /// <param name="clock">For counting them.</param>
 [SuppressMessage("Design", "CA1001", Justification = "A semaphore whose handle nobody asks for holds nothing, and connections are still read while the server stops.")]
