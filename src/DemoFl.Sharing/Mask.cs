@@ -39,21 +39,21 @@ public static class Mask
     /// <summary>By the processor's AES: each block of keystream goes from the registers into the words.</summary>
     internal static void ApplyInPlace(ReadOnlySpan<byte> key, RingVector vector, bool subtract)
     {
-        Span<Vector128<byte>> roundKeys = stackalloc Vector128<byte>[AesBlocks.KeyCount];
-        AesBlocks.ExpandKey(key, roundKeys);
+        Span<Vector128<byte>> schedule = stackalloc Vector128<byte>[AesBlocks.ScheduleLength];
+        AesBlocks.ExpandKey(key, schedule);
         var words = vector.Bytes;
         var whole = words.Length - (words.Length % AesCtr.BlockSize);
-        Apply(roundKeys, vector.Ring, subtract, UInt128.Zero, words[..whole]);
+        Apply(schedule, vector.Ring, subtract, UInt128.Zero, words[..whole]);
         if (whole < words.Length)
         {
             Span<byte> last = stackalloc byte[AesCtr.BlockSize];
             words[whole..].CopyTo(last);
-            Apply(roundKeys, vector.Ring, subtract, (uint)(whole / AesCtr.BlockSize), last);
+            Apply(schedule, vector.Ring, subtract, (uint)(whole / AesCtr.BlockSize), last);
             last[..(words.Length - whole)].CopyTo(words[whole..]);
             CryptographicOperations.ZeroMemory(last);
         }
 
-        CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(roundKeys));
+        CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(schedule));
     }
 
     /// <summary>By any keystream, a piece at a time.</summary>
@@ -87,18 +87,18 @@ public static class Mask
         ApplyByPieces(stream, vector, subtract);
     }
 
-    private static void Apply(ReadOnlySpan<Vector128<byte>> roundKeys, RingWidth ring, bool subtract, UInt128 counter, Span<byte> blocks)
+    private static void Apply(ReadOnlySpan<Vector128<byte>> schedule, RingWidth ring, bool subtract, UInt128 counter, Span<byte> blocks)
     {
         switch (ring, subtract)
         {
-            case (RingWidth.Bits8, false): AesBlocks.Apply<Adding<byte>>(roundKeys, counter, blocks); break;
-            case (RingWidth.Bits8, true): AesBlocks.Apply<Subtracting<byte>>(roundKeys, counter, blocks); break;
-            case (RingWidth.Bits16, false): AesBlocks.Apply<Adding<ushort>>(roundKeys, counter, blocks); break;
-            case (RingWidth.Bits16, true): AesBlocks.Apply<Subtracting<ushort>>(roundKeys, counter, blocks); break;
-            case (RingWidth.Bits32, false): AesBlocks.Apply<Adding<uint>>(roundKeys, counter, blocks); break;
-            case (RingWidth.Bits32, true): AesBlocks.Apply<Subtracting<uint>>(roundKeys, counter, blocks); break;
-            case (_, false): AesBlocks.Apply<Adding<ulong>>(roundKeys, counter, blocks); break;
-            default: AesBlocks.Apply<Subtracting<ulong>>(roundKeys, counter, blocks); break;
+            case (RingWidth.Bits8, false): AesBlocks.Apply<Adding<byte>>(schedule, counter, blocks); break;
+            case (RingWidth.Bits8, true): AesBlocks.Apply<Subtracting<byte>>(schedule, counter, blocks); break;
+            case (RingWidth.Bits16, false): AesBlocks.Apply<Adding<ushort>>(schedule, counter, blocks); break;
+            case (RingWidth.Bits16, true): AesBlocks.Apply<Subtracting<ushort>>(schedule, counter, blocks); break;
+            case (RingWidth.Bits32, false): AesBlocks.Apply<Adding<uint>>(schedule, counter, blocks); break;
+            case (RingWidth.Bits32, true): AesBlocks.Apply<Subtracting<uint>>(schedule, counter, blocks); break;
+            case (_, false): AesBlocks.Apply<Adding<ulong>>(schedule, counter, blocks); break;
+            default: AesBlocks.Apply<Subtracting<ulong>>(schedule, counter, blocks); break;
         }
     }
 }

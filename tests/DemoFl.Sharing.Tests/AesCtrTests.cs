@@ -59,7 +59,10 @@ public sealed class AesCtrTests
     {
         var random = new Random(72);
         var key = new byte[AesCtr.KeySize];
-        UInt128[] starts = [0, 1, ulong.MaxValue - 3, ((UInt128)ulong.MaxValue << 64) + ulong.MaxValue - 5, UInt128.MaxValue];
+
+        // Each of the counter's last six bytes is carried into: up to the fifth, blocks have their first two rounds in common.
+        UInt128[] carries = [.. Enumerable.Range(1, 5).Select(bytes => (UInt128.One << (8 * bytes)) - 203)];
+        UInt128[] starts = [0, 1, .. carries, ulong.MaxValue - 3, ((UInt128)ulong.MaxValue << 64) + ulong.MaxValue - 5, UInt128.MaxValue];
         int[] lengths = [0, 1, 15, 16, 17, 127, 128, 129, 255, 4095, 4096, 4097, 8192 + 144];
         foreach (var start in starts)
         {

@@ -11,47 +11,69 @@ namespace DemoFl.Sharing.Prg;
 /// AES-128 in counter mode by the processor's instructions, which run in constant time. Eight blocks are in flight because one
 /// round takes several cycles but new ones can start each cycle.
 /// </summary>
+/// <remarks>
+/// Two rounds of ten are not done for each block (Park and Lee, "FACE", CHES 2018). The first round takes a counter's last byte
+/// into another column than the four before it, and the second adds up what each column gives. So after both, a block is what
+/// its counter gives with a last byte of 0, plus what that byte gives, which is kept with the key. It is looked up by the counter,
+/// which is no secret.
+/// </remarks>
 internal static class AesBlocks
 {
-    /// <summary>Round keys of an expanded key.</summary>
-    public const int KeyCount = Rounds + 1;
+    /// <summary>An expanded key: the round keys, then what each last byte adds after two rounds.</summary>
+    public const int ScheduleLength = KeyCount + LastBytes;
 
     private const int Rounds = 10;
+    private const int KeyCount = Rounds + 1;
     private const int InFlight = 8;
+    private const int LastBytes = 256;
+
+    /// <summary>From here on, 16 TiB into a stream, a second byte changes in the last byte's column.</summary>
+    private const ulong SharedColumn = 1UL << 40;
 
     public static bool IsSupported => X86Aes.IsSupported && Sse2.IsSupported;
 
     /// <summary>Applies the keystream from a counter on to whole blocks of bytes, of any alignment.</summary>
     /// <remarks>Never inlined: within a caller that the runtime is still observing, this would be observed, too, and take ten times as long.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    public static void Apply<TUse>(ReadOnlySpan<Vector128<byte>> roundKeys, UInt128 counter, Span<byte> blocks)
+    public static void Apply<TUse>(ReadOnlySpan<Vector128<byte>> schedule, UInt128 counter, Span<byte> blocks)
         where TUse : struct, IKeystreamUse
     {
-        ref var keys = ref MemoryMarshal.GetReference(roundKeys);
+        ref var keys = ref MemoryMarshal.GetReference(schedule[..ScheduleLength]);
         ref var at = ref MemoryMarshal.GetReference(blocks);
-        var left = blocks.Length / AesCtr.BlockSize;
-        while (left > 0)
+        for (var left = blocks.Length / AesCtr.BlockSize; left > 0;)
         {
-            // From a multiple of eight on, the next seven counters differ from it in three bits of the last byte alone.
-            if (left >= InFlight && ((uint)counter & (InFlight - 1)) == 0)
+            int last = (byte)counter;
+            var count = counter < SharedColumn ? Math.Min(left, LastBytes - last) / InFlight * InFlight : 0;
+            if (count > 0)
             {
-                ApplyEight<TUse>(ref keys, CounterBlock(counter), ref at);
-                at = ref Unsafe.Add(ref at, InFlight * AesCtr.BlockSize);
-                counter = unchecked(counter + InFlight);
-                left -= InFlight;
+                var common = TwoRounds(ref keys, CounterBlock(counter - (uint)last));
+                for (var i = 0; i < count; i += InFlight)
+                    ApplyEight<TUse>(ref keys, common, ref Unsafe.Add(ref keys, KeyCount + last + i), ref Unsafe.Add(ref at, i * AesCtr.BlockSize));
             }
             else
             {
-                TUse.Apply(Vector128.LoadUnsafe(ref at), EncryptOne(ref keys, CounterBlock(counter))).StoreUnsafe(ref at);
-                at = ref Unsafe.Add(ref at, AesCtr.BlockSize);
-                counter = unchecked(counter + 1);
-                left--;
+                Use<TUse>(ref at, 0, EncryptOne(ref keys, CounterBlock(counter)));
+                count = 1;
             }
+
+            at = ref Unsafe.Add(ref at, count * AesCtr.BlockSize);
+            counter = unchecked(counter + (uint)count);
+            left -= count;
         }
     }
 
+    /// <summary>Fills a schedule of <see cref="ScheduleLength"/>, all of which is as secret as the key.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void ExpandKey(ReadOnlySpan<byte> key, Span<Vector128<byte>> schedule)
+    {
+        MakeRoundKeys(key, schedule);
+        var ofZero = TwoRounds(ref schedule[0], Vector128<byte>.Zero);
+        for (var last = 0u; last < LastBytes; last++)
+            schedule[KeyCount + (int)last] = TwoRounds(ref schedule[0], CounterBlock(last)) ^ ofZero;
+    }
+
     /// <summary>FIPS 197, section 5.2. The instruction wants its round constant as an immediate, hence no loop.</summary>
-    public static void ExpandKey(ReadOnlySpan<byte> key, Span<Vector128<byte>> roundKeys)
+    private static void MakeRoundKeys(ReadOnlySpan<byte> key, Span<Vector128<byte>> roundKeys)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(key.Length, AesCtr.KeySize);
         var last = Vector128.Create(key);
@@ -69,18 +91,18 @@ internal static class AesBlocks
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void ApplyEight<TUse>(ref Vector128<byte> keys, Vector128<byte> counter, ref byte target)
+    private static void ApplyEight<TUse>(ref Vector128<byte> keys, Vector128<byte> common, ref Vector128<byte> ofLastBytes, ref byte target)
         where TUse : struct, IKeystreamUse
     {
-        var b0 = Sse2.Xor(counter, keys);
-        var b1 = Sse2.Xor(b0, Last(1));
-        var b2 = Sse2.Xor(b0, Last(2));
-        var b3 = Sse2.Xor(b0, Last(3));
-        var b4 = Sse2.Xor(b0, Last(4));
-        var b5 = Sse2.Xor(b0, Last(5));
-        var b6 = Sse2.Xor(b0, Last(6));
-        var b7 = Sse2.Xor(b0, Last(7));
-        for (var round = 1; round < Rounds; round++)
+        var b0 = common ^ ofLastBytes;
+        var b1 = common ^ Unsafe.Add(ref ofLastBytes, 1);
+        var b2 = common ^ Unsafe.Add(ref ofLastBytes, 2);
+        var b3 = common ^ Unsafe.Add(ref ofLastBytes, 3);
+        var b4 = common ^ Unsafe.Add(ref ofLastBytes, 4);
+        var b5 = common ^ Unsafe.Add(ref ofLastBytes, 5);
+        var b6 = common ^ Unsafe.Add(ref ofLastBytes, 6);
+        var b7 = common ^ Unsafe.Add(ref ofLastBytes, 7);
+        for (var round = 3; round < Rounds; round++)
         {
             var key = Unsafe.Add(ref keys, round);
             b0 = X86Aes.Encrypt(b0, key);
@@ -114,8 +136,8 @@ internal static class AesBlocks
 
     private static Vector128<byte> EncryptOne(ref Vector128<byte> keys, Vector128<byte> block)
     {
-        block = Sse2.Xor(block, keys);
-        for (var round = 1; round < Rounds; round++)
+        block = TwoRounds(ref keys, block);
+        for (var round = 3; round < Rounds; round++)
             block = X86Aes.Encrypt(block, Unsafe.Add(ref keys, round));
         return X86Aes.EncryptLast(block, Unsafe.Add(ref keys, Rounds));
     }
@@ -126,7 +148,8 @@ internal static class AesBlocks
         BinaryPrimitives.ReverseEndianness((ulong)counter)).AsByte();
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector128<byte> Last(byte value) => Vector128.Create(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, value);
+    private static Vector128<byte> TwoRounds(ref Vector128<byte> keys, Vector128<byte> block) =>
+        X86Aes.Encrypt(X86Aes.Encrypt(block ^ keys, Unsafe.Add(ref keys, 1)), Unsafe.Add(ref keys, 2));
 
     private static Vector128<byte> NextKey(Vector128<byte> key, Vector128<byte> assist)
     {

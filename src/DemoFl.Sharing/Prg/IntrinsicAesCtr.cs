@@ -8,12 +8,12 @@ namespace DemoFl.Sharing.Prg;
 internal sealed class IntrinsicAesCtr : AesCtr
 {
     // Pinned so that the collector leaves no copies of the key behind.
-    private readonly Vector128<byte>[] _roundKeys = GC.AllocateArray<Vector128<byte>>(AesBlocks.KeyCount, pinned: true);
+    private readonly Vector128<byte>[] _schedule = GC.AllocateArray<Vector128<byte>>(AesBlocks.ScheduleLength, pinned: true);
 
     public IntrinsicAesCtr(ReadOnlySpan<byte> key, UInt128 initialCounter)
-        : base(initialCounter) => AesBlocks.ExpandKey(key, _roundKeys);
+        : base(initialCounter) => AesBlocks.ExpandKey(key, _schedule);
 
-    protected override void WriteBlocks(UInt128 counter, Span<byte> blocks) => AesBlocks.Apply<Overwrite>(_roundKeys, counter, blocks);
+    protected override void WriteBlocks(UInt128 counter, Span<byte> blocks) => AesBlocks.Apply<Overwrite>(_schedule, counter, blocks);
 
-    protected override void DisposeKey() => CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(_roundKeys.AsSpan()));
+    protected override void DisposeKey() => CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(_schedule.AsSpan()));
 }
