@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
@@ -17,11 +18,13 @@ internal static class Distances
     /// <param name="vectors">As long as the point.</param>
     /// <param name="point">The point.</param>
     /// <param name="distances">Takes them.</param>
-    public static void Measure(ImmutableArray<long>[] vectors, double[] point, double[] distances) =>
+    public static void Measure<T>(ImmutableArray<T>[] vectors, double[] point, double[] distances)
+        where T : unmanaged, IBinaryInteger<T> =>
         Parallel.For(0, (vectors.Length + Together - 1) / Together, group => Measure(vectors, group * Together, point, distances));
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Measure(ImmutableArray<long>[] vectors, int first, ReadOnlySpan<double> point, Span<double> distances)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static void Measure<T>(ImmutableArray<T>[] vectors, int first, ReadOnlySpan<double> point, Span<double> distances)
+        where T : unmanaged, IBinaryInteger<T>
     {
         Span<double> squares = stackalloc double[Together * Piece], sums = stackalloc double[Together];
         sums.Clear();
@@ -44,25 +47,26 @@ internal static class Distances
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Square(ReadOnlySpan<long> vector, ReadOnlySpan<double> point, Span<double> squares)
+    private static void Square<T>(ReadOnlySpan<T> vector, ReadOnlySpan<double> point, Span<double> squares)
+        where T : unmanaged, IBinaryInteger<T>
     {
-        var several = MemoryMarshal.Cast<long, Vector512<long>>(vector);
+        var several = NumberLanes.Eights(vector);
         var centre = MemoryMarshal.Cast<double, Vector512<double>>(point);
         var to = MemoryMarshal.Cast<double, Vector512<double>>(squares);
         for (int i = 0; i < several.Length; i++)
         {
-            var apart = NumberLanes.ToDoubles(NumberLanes.Passing(several[i])) - centre[i];
+            var apart = NumberLanes.ToDoubles(in several[i]) - centre[i];
             to[i] = apart * apart;
         }
 
-        for (int i = several.Length * Vector512<long>.Count; i < vector.Length; i++)
+        for (int i = several.Length * Vector512<double>.Count; i < vector.Length; i++)
         {
-            double apart = vector[i] - point[i];
+            double apart = double.CreateTruncating(vector[i]) - point[i];
             squares[i] = apart * apart;
         }
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static void Add(ReadOnlySpan<double> squares, int length, Span<double> sums)
     {
         var (a, b, c, d) = (sums[0], sums[1], sums[2], sums[3]);

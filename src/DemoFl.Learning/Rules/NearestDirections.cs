@@ -62,7 +62,7 @@ internal static class NearestDirections
     }
 
     /// <summary>Always added up in the same order, whatever the processor.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static double LengthOf(ReadOnlySpan<long> vector)
     {
         var several = MemoryMarshal.Cast<long, Vector512<long>>(vector);
@@ -92,7 +92,7 @@ internal static class NearestDirections
         return Math.Sqrt(sum);
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static void Add(ReadOnlySpan<long> vector, double factor, Span<long> sum)
     {
         var several = MemoryMarshal.Cast<long, Vector512<long>>(vector);
@@ -108,7 +108,7 @@ internal static class NearestDirections
         }
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static long ProductOf(ReadOnlySpan<long> vector, double factor, ReadOnlySpan<long> all)
     {
         var several = MemoryMarshal.Cast<long, Vector512<long>>(vector);

@@ -18,7 +18,8 @@ internal static class NumberLanes
 
     /// <summary>The numbers, from a vector that is read through. What follows them is asked for meanwhile, since processors do not look beyond a page: a mere hint, which may point anywhere.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static unsafe Vector512<long> Passing(in Vector512<long> numbers)
+    public static unsafe T Passing<T>(in T numbers)
+        where T : unmanaged
     {
         if (Sse.IsSupported)
         {
@@ -27,6 +28,17 @@ internal static class NumberLanes
 
         return numbers;
     }
+
+    /// <summary>The numbers in eights, without what is left over.</summary>
+    public static ReadOnlySpan<InlineArray8<T>> Eights<T>(ReadOnlySpan<T> numbers)
+        where T : unmanaged => MemoryMarshal.Cast<T, InlineArray8<T>>(numbers);
+
+    /// <summary>Eight numbers of 32 or 64 bits, from a vector that is read through, as doubles.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector512<double> ToDoubles<T>(in InlineArray8<T> numbers)
+        where T : unmanaged => ToDoubles(typeof(T) == typeof(int)
+        ? Vector512.WidenLower(Passing(in Unsafe.As<InlineArray8<T>, Vector256<int>>(ref Unsafe.AsRef(in numbers))).ToVector512Unsafe())
+        : Passing(in Unsafe.As<InlineArray8<T>, Vector512<long>>(ref Unsafe.AsRef(in numbers))));
 
     /// <summary>Those from a place on; zeros behind the end.</summary>
     public static Vector<long> At(ReadOnlySpan<long> numbers, int place)
@@ -56,7 +68,7 @@ internal static class NumberLanes
     /// <param name="chosen">Which of them.</param>
     /// <param name="from">The place.</param>
     /// <param name="sum">Takes as many numbers as it has.</param>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     public static void Add(ImmutableArray<long>[] vectors, ReadOnlySpan<int> chosen, int from, Span<long> sum)
     {
         var sums = MemoryMarshal.Cast<long, Vector512<long>>(sum);
@@ -96,7 +108,7 @@ internal static class NumberLanes
         (values + Vector512.Create(Whole).AsInt64()).AsDouble() - Vector512.Create(Whole);
 
     /// <summary>Likewise many.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     public static void ToDoubles(ReadOnlySpan<long> numbers, Span<double> to)
     {
         var several = MemoryMarshal.Cast<long, Vector512<long>>(numbers);

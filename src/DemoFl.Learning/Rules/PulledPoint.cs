@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
@@ -13,6 +14,9 @@ internal static class PulledPoint
 
     /// <summary>The point is remembered every so many steps. Once it is as near as doubles go, it stands still or goes round in a circle, mostly a shorter one.</summary>
     private const int LongestCircle = 4;
+
+    /// <summary>By the vectors' distances: what is left of the point in the next one, and each vector's share in it.</summary>
+    private delegate (double Left, double[] Shares) SharesAt(double[] distances);
 
     /// <summary>By Weiszfeld's steps: each vector pulls with one strength, however far it is.</summary>
     public static RuleOutcome GeometricMedianOf(ImmutableArray<long>[] vectors) => Of(vectors, distances =>
@@ -33,14 +37,17 @@ internal static class PulledPoint
         return (1 - shares.Sum(), shares);
     });
 
-    /// <param name="vectors">Of one length.</param>
-    /// <param name="sharesAt">By the vectors' distances: what is left of the point in the next one, and each vector's share in it.</param>
-    private static RuleOutcome Of(ImmutableArray<long>[] vectors, Func<double[], (double Left, double[] Shares)> sharesAt)
+    /// <summary>The vectors are read a hundred times, and memory is what that waits for: where half as many bytes hold them, those are read.</summary>
+    private static RuleOutcome Of(ImmutableArray<long>[] vectors, SharesAt sharesAt) =>
+        NarrowVectors.Of(vectors) is { } narrow ? Walk(narrow, sharesAt) : Walk(vectors, sharesAt);
+
+    private static RuleOutcome Walk<T>(ImmutableArray<T>[] vectors, SharesAt sharesAt)
+        where T : unmanaged, IBinaryInteger<T>
     {
         double[] point = new double[vectors[0].Length], distances = new double[vectors.Length];
 
         // They pull in fours: the last may have to stand in for others, with no share.
-        ImmutableArray<long>[] fours = [.. vectors, .. Enumerable.Repeat(vectors[^1], -vectors.Length & 3)];
+        ImmutableArray<T>[] fours = [.. vectors, .. Enumerable.Repeat(vectors[^1], -vectors.Length & 3)];
         double[] earlier = new double[point.Length];
         for (int step = 0, steps = Steps; step < steps; step++)
         {
@@ -63,8 +70,9 @@ internal static class PulledPoint
         return new RuleOutcome(Array.ConvertAll(point, value => (long)Math.Round(value)), 1, []);
     }
 
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Move(Span<double> point, int from, double left, ImmutableArray<long>[] fours, double[] shares)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static void Move<T>(Span<double> point, int from, double left, ImmutableArray<T>[] fours, double[] shares)
+        where T : unmanaged, IBinaryInteger<T>
     {
         for (int i = 0; i < point.Length; i++)
         {
@@ -74,7 +82,7 @@ internal static class PulledPoint
         var lanes = MemoryMarshal.Cast<double, Vector512<double>>(point);
         for (int v = 0; v < fours.Length; v += 4)
         {
-            ReadOnlySpan<Vector512<long>> a = Several(v), b = Several(v + 1), c = Several(v + 2), d = Several(v + 3);
+            ReadOnlySpan<InlineArray8<T>> a = Several(v), b = Several(v + 1), c = Several(v + 2), d = Several(v + 3);
             Vector512<double> ofA = Vector512.Create(shares[v]), ofB = Vector512.Create(shares[v + 1]), ofC = Vector512.Create(shares[v + 2]), ofD = Vector512.Create(shares[v + 3]);
             for (int i = 0; i < lanes.Length; i++)
             {
@@ -86,13 +94,14 @@ internal static class PulledPoint
         {
             for (int v = 0; v < fours.Length; v++)
             {
-                point[i] += shares[v] * fours[v][from + i];
+                point[i] += shares[v] * double.CreateTruncating(fours[v][from + i]);
             }
         }
 
-        ReadOnlySpan<Vector512<long>> Several(int v) => MemoryMarshal.Cast<long, Vector512<long>>(fours[v].AsSpan()[from..]);
+        ReadOnlySpan<InlineArray8<T>> Several(int v) => NumberLanes.Eights(fours[v].AsSpan()[from..]);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector512<double> Pull(Vector512<double> share, in Vector512<long> numbers) => share * NumberLanes.ToDoubles(NumberLanes.Passing(numbers));
+    private static Vector512<double> Pull<T>(Vector512<double> share, in InlineArray8<T> numbers)
+        where T : unmanaged => share * NumberLanes.ToDoubles(in numbers);
 }

@@ -40,6 +40,25 @@ public sealed class RuleArithmeticTests
         Assert.Equal(vectors.Select(v => Math.Sqrt(v.Zip(point).Aggregate(0.0, (sum, pair) => sum + ((pair.First - pair.Second) * (pair.First - pair.Second))))), distances);
     }
 
+    [Fact]
+    public void Measure_NarrowVectors_GivesTheBitsOfWideOnes()
+    {
+        var random = new Random(1);
+        ImmutableArray<long>[] vectors = [.. Enumerable.Range(0, 11).Select(_ => Enumerable.Range(0, 1_027).Select(_ => random.NextInt64(int.MinValue, int.MaxValue)).ToImmutableArray())];
+        double[] point = [.. Enumerable.Range(0, 1_027).Select(_ => random.NextDouble() * int.MaxValue)], wide = new double[11], narrow = new double[11];
+        Distances.Measure(vectors, point, wide);
+        Distances.Measure(NarrowVectors.Of(vectors)!, point, narrow);
+        Assert.Equal(wide, narrow);
+    }
+
+    [Theory]
+    [InlineData(int.MaxValue, true)]
+    [InlineData(int.MinValue, true)]
+    [InlineData(int.MaxValue + 1L, false)]
+    [InlineData(int.MinValue - 1L, false)]
+    public void NarrowVectors_OneNumberAtTheEdge_AreThereWhereItFits(long number, bool fits) =>
+        Assert.Equal(fits ? (int?)number : null, NarrowVectors.Of([[1, 2], [3, 4], [5, number]])?[2][1]);
+
     [Theory]
     [InlineData(0)]
     [InlineData(5)]
@@ -52,14 +71,16 @@ public sealed class RuleArithmeticTests
         Assert.Equal(Enumerable.Repeat(1, places), taken);
     }
 
-    /// <summary>With numbers this large a double's last bit shows in the result, and so does where in its circle the point stops.</summary>
-    [Fact]
-    public void GeometricMedianOf_PointsThatGoRoundInCircles_EndWhereAllFiftySteps()
+    /// <summary>With numbers of 48 bits a double's last bit shows in the result, and so does where in its circle the point stops. Those of 31 are read as narrow ones.</summary>
+    [Theory]
+    [InlineData(48)]
+    [InlineData(31)]
+    public void GeometricMedianOf_PointsThatGoRoundInCircles_EndWhereAllFiftySteps(int bits)
     {
         for (int seed = 0; seed < 20; seed++)
         {
             var random = new Random(seed);
-            ImmutableArray<long>[] vectors = [.. Enumerable.Range(0, 20).Select(_ => Enumerable.Range(0, 500).Select(_ => random.NextInt64(1L << 47, 1L << 48)).ToImmutableArray())];
+            ImmutableArray<long>[] vectors = [.. Enumerable.Range(0, 20).Select(_ => Enumerable.Range(0, 500).Select(_ => random.NextInt64(1L << (bits - 1), 1L << bits)).ToImmutableArray())];
             double[] point = new double[500], distances = new double[vectors.Length];
             for (int step = 0; step < 50; step++)
             {
