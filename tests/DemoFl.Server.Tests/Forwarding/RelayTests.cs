@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Sessions;
+using DemoFl.Relay.Services;
 using Google.Protobuf;
 
 namespace DemoFl.Relay.Tests.Forwarding;
@@ -103,21 +104,13 @@ public sealed class RelayTests : FolderTests, IAsyncLifetime
     [Fact]
     public async Task Send_ToAReceiverThatReadsNothing_IsGivenUpAloneAtTheDeadline()
     {
-        var clock = Some.Clock();
         using var folder = new TemporaryFolder();
-        await using var server = await TestServer.StartAsync(folder.Path, clock: clock);
+        await using var server = await TestServer.StartAsync(folder.Path, clock: new ImpatientClock());
         var (alice, bob, carol) = (await server.JoinAsync("alice"), await server.JoinAsync("bob"), await server.JoinAsync("carol"));
         using var toBob = await bob.LinkAsync();
         using var toCarol = await carol.LinkAsync();
         using var send = alice.Relay.Send(alice.Call);
         var sending = SendUntilRefusedAsync(send, bob.Id);
-
-        // The relay starts to wait once its queue is full; its clock runs until it has waited long enough.
-        while (!send.ResponseAsync.IsCompleted)
-        {
-            clock.Advance(TimeSpan.FromSeconds(1));
-            await Task.WhenAny(send.ResponseAsync, Task.Run(() => Task.Yield()));
-        }
 
         var refused = await Assert.ThrowsAsync<RpcException>(() => send.ResponseAsync);
         Assert.Equal(StatusCode.ResourceExhausted, refused.StatusCode);
@@ -260,5 +253,12 @@ public sealed class RelayTests : FolderTests, IAsyncLifetime
         }
 
         return numbers;
+    }
+
+    /// <summary>The wait for a slow receiver is soon over, and nothing else is: a clock that raced ahead would end the connections that are still to join, too.</summary>
+    private sealed class ImpatientClock : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime == RelayService.SlowReceiverPatience ? TimeSpan.FromMilliseconds(200) : dueTime, period);
     }
 }
