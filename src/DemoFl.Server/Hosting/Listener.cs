@@ -147,9 +147,11 @@ public sealed class Listener : IAsyncDisposable
         builder.Services.AddSingleton(clock).AddSingleton<KeepAlives>().AddSingleton(settings.Limits).AddSingleton(connections)
             .AddSingleton(provider => new AuditLog(new AuditFile(auditPath, AuditFile.DefaultMaxBytes), clock, provider.GetRequiredService<ILogger<AuditLog>>()))
             .AddSingleton(settings).AddSingleton<CertificateWatch>().AddSingleton<ServerHandshake>()
-            .AddSingleton<ConnectionGate>().AddSingleton<AccessGate>().AddSingleton<CallWatch>().AddSingleton<CurrentRun>().AddSingleton<HttpPages>().AddSingleton<HealthService>()
-            .AddSingleton<LiveUpdates>().AddSingleton<Operations>().AddSingleton<MetricsText>().AddSingleton<Readiness>()
-            .AddTransient(provider => provider.GetRequiredService<CurrentRun>().Require().Relay);
+            .AddSingleton<ConnectionGate>().AddSingleton<AccessGate>().AddSingleton<CallWatch>().AddSingleton<CurrentRun>().AddSingleton<HttpPages>()
+            .AddSingleton<LiveUpdates>().AddSingleton<Operations>().AddSingleton<MetricsText>().AddSingleton<Readiness>();
+
+        // For a service that is not named here, gRPC would load a compiler of expressions to make one for each call.
+        builder.Services.AddSingleton<CoordinatorCalls>().AddSingleton<HealthService>().AddTransient(provider => provider.GetRequiredService<CurrentRun>().Require().Relay);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownPatience);
         builder.Logging.AddFilter(CallSurprises.Category, LogLevel.None);
         builder.Services.AddSingleton<CallSurprises>().AddGrpc(grpc =>
