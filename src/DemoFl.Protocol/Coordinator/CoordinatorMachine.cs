@@ -119,7 +119,7 @@ public sealed class CoordinatorMachine
 
         _round.Step(input, now, effects);
         Advance(input, now, effects);
-        _heartbeats.Watch(_leaders.Seated, now);
+        _heartbeats.Watch(_leaders.Held, now);
     }
 
     private void OnSaid(NodeId node, NodeMessage message, TimeSpan now, List<CoordinatorEffect> effects)
@@ -144,7 +144,7 @@ public sealed class CoordinatorMachine
             case NodeMessage.HolderSilent m when _round.Complain(node, m) is { } accused:
                 _heartbeats.Probe(accused, now, effects);
                 break;
-            case NodeMessage.BeatAnswered m when _leaders.Seated?.SeatOf(node) is { } seat:
+            case NodeMessage.BeatAnswered m when _leaders.HeldBy(node) is { } seat:
                 _heartbeats.OnAnswer(seat, m.Number);
                 break;
             case NodeMessage.LeaderRefused m when m.Round == _run.LastRound && _leaders.HasLed(node):

@@ -16,19 +16,19 @@ internal sealed class Heartbeats(LeaderCare care)
     public TimeSpan? Deadline => _pulses.Values.Select(p => p.ProbeEnds).Append(_next).Min();
 
     /// <summary>From now on these are watched; who was watched before keeps its count.</summary>
-    public void Watch(LeaderSet? leaders, TimeSpan now)
+    public void Watch(ImmutableArray<Seat> seats, TimeSpan now)
     {
-        foreach (var gone in _pulses.Keys.Where(s => leaders?.Seats.Contains(s) != true).ToArray())
+        foreach (var gone in _pulses.Keys.Where(s => !seats.Contains(s)).ToArray())
         {
             _pulses.Remove(gone);
         }
 
-        foreach (var seat in leaders?.Seats ?? [])
+        foreach (var seat in seats)
         {
             _pulses.TryAdd(seat, new Pulse());
         }
 
-        _next = leaders is null ? null : _next ?? (now + care.Heartbeat);
+        _next = seats.IsEmpty ? null : _next ?? (now + care.Heartbeat);
     }
 
     /// <summary>Time has passed: sends the beats that are due and returns who is silent, with the reason.</summary>

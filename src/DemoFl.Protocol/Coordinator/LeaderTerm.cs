@@ -30,6 +30,11 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
     /// <summary>L; null while another set is elected.</summary>
     public LeaderSet? Seated { get; private set; }
 
+    /// <summary>The seats that are held. Between two sets, a seat is held by who keeps it in the election.</summary>
+    public ImmutableArray<Seat> Held => Seated?.Seats ?? _election?.Kept ?? [];
+
+    public Seat? HeldBy(NodeId node) => Held.FirstOrDefault(s => s.Holder == node);
+
     /// <summary>
     /// Opens the next term. Leaders that are there and have given no reason against it keep their seats, and their channels with everyone; where nobody
     /// is known to be gone, all slots are filled anew.
@@ -159,8 +164,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
     /// <summary>A holder that joined again has lost its channels, and one that is silent or refuses a round its use.</summary>
     public void Vacate(NodeId node, LossCause cause, string reason)
     {
-        // Between two sets, a seat is held by who keeps it in the election.
-        if ((Seated?.SeatOf(node) ?? _election?.Kept.FirstOrDefault(s => s.Holder == node)) is { } seat)
+        if (HeldBy(node) is { } seat)
         {
             _vacated.TryAdd(seat, (cause, reason));
         }
@@ -169,7 +173,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
     /// <summary>A holder that answers no more. It may be connected still: until it speaks, nobody counts on its coming forward.</summary>
     public void LoseSilent(NodeId node, string reason)
     {
-        if (Seated?.SeatOf(node) is { } seat && _vacated.TryAdd(seat, (LossCause.Silent, reason)))
+        if (HeldBy(node) is { } seat && _vacated.TryAdd(seat, (LossCause.Silent, reason)))
         {
             _silent.Add(node);
         }
@@ -216,7 +220,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
     public bool IsIntact(Membership members) => rules.EffectiveLeaders == 0 || (!_retired && (Seated?.Seats.All(s => Stays(s, members)) ?? false));
 
     public IEnumerable<(Seat Seat, LossCause Cause, string Reason)> Lost(Membership members) =>
-        from seat in Seated?.Seats ?? []
+        from seat in Held
         let loss = Loss(seat, members)
         where loss is not null
         select (seat, loss.Value.Cause, loss.Value.Reason);

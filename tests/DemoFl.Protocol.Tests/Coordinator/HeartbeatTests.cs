@@ -166,6 +166,39 @@ public class HeartbeatTests
         Assert.Equal((new Term(2), 1), (opened.Term, opened.Seats));
     }
 
+    [Fact]
+    public void Unanswered_WhileAnothersSlotIsHandedOn_LosesTheLeaderBeforeThatElectionEnds()
+    {
+        var coordinator = HandingOn();
+        for (int i = 0; i < 3; i++)
+        {
+            coordinator.Answer(coordinator.PassDeadline().Beats(), except: 1);
+        }
+
+        var effects = coordinator.PassDeadline();
+        Assert.Equal(Some.Node(1), effects.Reports<CoordinatorEvent.LeaderLost>().Node);
+        Assert.Equal(new Term(3), effects.Says<ServerMessage.ElectionOpened>().Term);
+
+        // As after a lost connection: the lost slot goes first, and the other is handed on another time.
+        coordinator.Recommend(4);
+        Assert.Equal([0, 4, 2], coordinator.Holders);
+    }
+
+    [Fact]
+    public void Answered_WhileAnothersSlotIsHandedOn_KeepsTheSeats()
+    {
+        var coordinator = HandingOn();
+        for (int i = 0; i < 4; i++)
+        {
+            var beats = coordinator.PassDeadline().Beats();
+            Assert.Equal([1, 2], beats.Keys.Order());
+            coordinator.Answer(beats);
+        }
+
+        coordinator.Recommend(4);
+        Assert.Equal([4, 1, 2], coordinator.Holders);
+    }
+
     /// <summary>What the next beat brings; nobody is lost by it.</summary>
     private Dictionary<int, ulong> NextBeats()
     {
@@ -183,6 +216,15 @@ public class HeartbeatTests
     {
         var coordinator = new CoordinatorUnderTest(Rules());
         coordinator.ToUploading(6);
+        return coordinator;
+    }
+
+    /// <summary>Nodes 1 and 2 keep their seats, and nobody has come forward for that of node 0.</summary>
+    private static CoordinatorUnderTest HandingOn()
+    {
+        var coordinator = new CoordinatorUnderTest(ReorganisationUnderTest.Rules(new LeaderCare(Heartbeat, Tenure: 1)));
+        coordinator.ToUploading(6);
+        coordinator.CommitOpenRound().Says<ServerMessage.ElectionOpened>();
         return coordinator;
     }
 }
