@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using DemoFl.Channels.Curve;
 
 namespace DemoFl.Channels;
 
@@ -9,31 +10,22 @@ namespace DemoFl.Channels;
 public sealed class AgreementKey : IDisposable
 {
     /// <summary>The size of a public key: an uncompressed point, 0x04 || X || Y (SEC 1, section 2.3.3).</summary>
-    public const int PublicKeySize = 1 + (2 * CoordinateSize);
+    public const int PublicKeySize = CurveKey.PointSize;
 
     /// <summary>The size of a transcript hash: SHA-256.</summary>
     public const int TranscriptHashSize = KeySchedule.TranscriptHashSize;
 
-    private const int CoordinateSize = 32;
-    private const byte Uncompressed = 0x04;
-
     private readonly Lock _gate = new();
-    private readonly ECDiffieHellman _key;
-    private readonly byte[] _publicKey;
+    private readonly CurveKey _key;
     private bool _disposed;
 
-    internal AgreementKey(ECDiffieHellman key)
-    {
-        _key = key;
-        ECPoint point = key.ExportParameters(includePrivateParameters: false).Q;
-        _publicKey = [Uncompressed, .. point.X!, .. point.Y!];
-    }
+    internal AgreementKey(CurveKey key) => _key = key;
 
     /// <summary>Makes a new random key.</summary>
-    public static AgreementKey Create() => new(ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256));
+    public static AgreementKey Create() => new(CurveKey.Create());
 
     /// <summary>The uncompressed point, 65 bytes.</summary>
-    public ReadOnlyMemory<byte> PublicKey => _publicKey;
+    public ReadOnlyMemory<byte> PublicKey => _key.Point;
 
     /// <summary>Opens the pair channel with the owner of <paramref name="peerPublicKey"/>.</summary>
     /// <param name="peerPublicKey">The peer's <see cref="PublicKey"/>, from an untrusted source.</param>
@@ -61,35 +53,20 @@ public sealed class AgreementKey : IDisposable
         }
 
         // A reflected key would make this process its own peer.
-        if (peerPublicKey.SequenceEqual(_publicKey))
+        if (peerPublicKey.SequenceEqual(_key.Point))
         {
             throw new ArgumentException("The peer's key is this end's own key.", nameof(peerPublicKey));
         }
 
-        using ECDiffieHellman peer = Import(peerPublicKey);
-        using ECDiffieHellmanPublicKey peerKey = peer.PublicKey;
-        byte[]? agreed = null;
-        Span<byte> secrets = stackalloc byte[CoordinateSize + EncapsulatedSecret.Size];
+        Span<byte> secrets = stackalloc byte[CurveKey.CoordinateSize + (encapsulated is null ? 0 : EncapsulatedSecret.Size)];
         try
         {
-            lock (_gate)
-            {
-                ObjectDisposedException.ThrowIf(_disposed, this);
-                agreed = _key.DeriveRawSecretAgreement(peerKey);
-            }
-
-            if (encapsulated is null)
-            {
-                return new PairChannel(agreed, transcriptHash, role, firstRound);
-            }
-
-            agreed.CopyTo(secrets);
-            encapsulated.Bytes.CopyTo(secrets[CoordinateSize..]);
+            Multiply(peerPublicKey, secrets);
+            encapsulated?.Bytes.CopyTo(secrets[CurveKey.CoordinateSize..]);
             return new PairChannel(secrets, transcriptHash, role, firstRound);
         }
         finally
         {
-            CryptographicOperations.ZeroMemory(agreed);
             CryptographicOperations.ZeroMemory(secrets);
         }
     }
@@ -107,30 +84,15 @@ public sealed class AgreementKey : IDisposable
     /// <summary>The type's name; nothing secret.</summary>
     public override string ToString() => "AgreementKey(redacted)";
 
-    private static ECDiffieHellman Import(ReadOnlySpan<byte> publicKey)
+    private void Multiply(ReadOnlySpan<byte> publicKey, Span<byte> secret)
     {
-        const string Malformed = "The peer's key is not an uncompressed point on P-256.";
-        if (publicKey.Length != PublicKeySize || publicKey[0] != Uncompressed)
+        lock (_gate)
         {
-            throw new ArgumentException(Malformed, nameof(publicKey));
-        }
-
-        try
-        {
-            // The platform refuses points that are not on the curve; P-256 has prime order, so there are no small subgroups.
-            return ECDiffieHellman.Create(new ECParameters
+            ObjectDisposedException.ThrowIf(_disposed, this);
+            if (!_key.TryAgree(publicKey, secret))
             {
-                Curve = ECCurve.NamedCurves.nistP256,
-                Q = new ECPoint
-                {
-                    X = publicKey.Slice(1, CoordinateSize).ToArray(),
-                    Y = publicKey[(1 + CoordinateSize)..].ToArray(),
-                },
-            });
-        }
-        catch (CryptographicException cause)
-        {
-            throw new ArgumentException(Malformed, nameof(publicKey), cause);
+                throw new ArgumentException("The peer's key is not an uncompressed point on P-256.", nameof(publicKey));
+            }
         }
     }
 }

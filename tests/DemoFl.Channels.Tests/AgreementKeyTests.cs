@@ -1,4 +1,6 @@
 using System.Numerics;
+using System.Security.Cryptography;
+using DemoFl.Channels.Curve;
 
 namespace DemoFl.Channels.Tests;
 
@@ -58,10 +60,12 @@ public sealed class AgreementKeyTests
         Assert.Equal(OpenFailure.NotAuthentic, party.Open(8, holder.Seal(8, "m"), out _));
     }
 
-    [Fact]
-    public void Agree_PointNotOnTheCurve_ThrowsArgumentException()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Agree_PointNotOnTheCurve_ThrowsArgumentException(bool isPlatforms)
     {
-        using AgreementKey key = AgreementKey.Create();
+        using AgreementKey key = Key(isPlatforms);
         using AgreementKey peer = AgreementKey.Create();
         for (int index = 1; index < AgreementKey.PublicKeySize; index++)
         {
@@ -71,10 +75,12 @@ public sealed class AgreementKeyTests
         }
     }
 
-    [Fact]
-    public void Agree_MalformedEncoding_ThrowsArgumentException()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Agree_MalformedEncoding_ThrowsArgumentException(bool isPlatforms)
     {
-        using AgreementKey key = AgreementKey.Create();
+        using AgreementKey key = Key(isPlatforms);
         using AgreementKey peer = AgreementKey.Create();
         byte[] point = peer.PublicKey.ToArray();
         byte[][] malformed =
@@ -95,14 +101,16 @@ public sealed class AgreementKeyTests
         }
     }
 
-    [Fact]
-    public void Agree_CoordinateNotReducedModuloThePrime_ThrowsArgumentException()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Agree_CoordinateNotReducedModuloThePrime_ThrowsArgumentException(bool isPlatforms)
     {
         // The curve has a point with x = 0: y = sqrt(b). Writing x as p gives a second encoding of it, which must not pass.
         byte[] curveB = Convert.FromHexString("5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604b");
         var b = new BigInteger(curveB, isUnsigned: true, isBigEndian: true);
         byte[] y = Coordinate(BigInteger.ModPow(b, (Prime + 1) / 4, Prime));
-        using AgreementKey key = AgreementKey.Create();
+        using AgreementKey key = Key(isPlatforms);
         Agree(key, [0x04, .. Coordinate(0), .. y]);
         Assert.Throws<ArgumentException>("publicKey", () => Agree(key, [0x04, .. Coordinate(Prime), .. y]));
     }
@@ -150,6 +158,10 @@ public sealed class AgreementKeyTests
         Assert.Throws<ObjectDisposedException>(() => Agree(key, peer.PublicKey.ToArray()));
         Assert.Equal("AgreementKey(redacted)", key.ToString());
     }
+
+    /// <summary>A key of the kind that every machine has, or of this machine's fastest.</summary>
+    private static AgreementKey Key(bool isPlatforms) =>
+        isPlatforms ? new(new PlatformCurveKey(ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256))) : AgreementKey.Create();
 
     private static void Agree(AgreementKey key, byte[] peer) =>
         key.Agree(peer, Pair.Transcript, ChannelRole.Holder, 1).Dispose();

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using DemoFl.Channels.Curve;
 
 namespace DemoFl.Channels.Tests;
 
@@ -81,11 +82,11 @@ public sealed class ChannelVectorTests
     private AgreementKey Key(string owner)
     {
         byte[] point = _vector[$"{owner}_public"];
-        return new AgreementKey(ECDiffieHellman.Create(new ECParameters
+        return new AgreementKey(new PlatformCurveKey(ECDiffieHellman.Create(new ECParameters
         {
             Curve = ECCurve.NamedCurves.nistP256,
             D = _vector[$"{owner}_private"],
             Q = new ECPoint { X = point[1..33], Y = point[33..] },
-        }));
+        })));
     }
 }

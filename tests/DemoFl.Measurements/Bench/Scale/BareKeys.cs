@@ -1,25 +1,26 @@
 using System.Security.Cryptography;
+using DemoFl.Channels;
 using Org.BouncyCastle.Crypto.Kems;
 using Org.BouncyCastle.Crypto.Parameters;
 using Org.BouncyCastle.Security;
 
 namespace DemoFl.Measurements.Bench.Scale;
 
-/// <summary>What a party cannot but compute to have a key with a leader, as the platform and BouncyCastle do it: no messages, nothing kept.</summary>
+/// <summary>What a party cannot but compute to have a key with a leader, as OpenSSL and BouncyCastle do it: no messages, nothing kept.</summary>
 internal sealed class BareKeys : IDisposable
 {
     private static readonly byte[] Word = new byte[64];
 
     private readonly ECDsa _own = ECDsa.Create(ECCurve.NamedCurves.nistP256), _leader = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-    private readonly ECDiffieHellman _offered = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-    private readonly byte[] _identity, _agreement, _encapsulation, _signature;
+    private readonly AgreementKey _offered = AgreementKey.Create();
+    private readonly byte[] _identity, _encapsulation, _signature;
 
     public BareKeys()
     {
         var generator = new Org.BouncyCastle.Crypto.Generators.MLKemKeyPairGenerator();
         generator.Init(new MLKemKeyGenerationParameters(new SecureRandom(), MLKemParameters.ml_kem_768));
         _encapsulation = ((MLKemPublicKeyParameters)generator.GenerateKeyPair().Public).GetEncoded();
-        (_identity, _agreement) = (_leader.ExportSubjectPublicKeyInfo(), _offered.ExportSubjectPublicKeyInfo());
+        _identity = _leader.ExportSubjectPublicKeyInfo();
         _signature = _leader.SignData(Word, HashAlgorithmName.SHA256);
     }
 
@@ -33,11 +34,8 @@ internal sealed class BareKeys : IDisposable
         identity.ImportSubjectPublicKeyInfo(_identity, out _);
         if (!identity.VerifyData(Word, _signature, HashAlgorithmName.SHA256)) throw new InvalidDataException("A signature is none.");
 
-        using var offered = ECDiffieHellman.Create();
-        offered.ImportSubjectPublicKeyInfo(_agreement, out _);
-        using var fresh = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        using var peer = offered.PublicKey;
-        fresh.DeriveRawSecretAgreement(peer);
+        using var fresh = AgreementKey.Create();
+        fresh.Agree(_offered.PublicKey.Span, Word.AsSpan(0, AgreementKey.TranscriptHashSize), ChannelRole.Party, firstRound: 1).Dispose();
 
         var encapsulator = new MLKemEncapsulator(MLKemParameters.ml_kem_768);
         encapsulator.Init(MLKemPublicKeyParameters.FromEncoding(MLKemParameters.ml_kem_768, _encapsulation));

@@ -1,0 +1,45 @@
+using System.Security.Cryptography;
+
+namespace DemoFl.Channels.Curve;
+
+/// <summary>By the runtime's class, on any machine. Owns the key.</summary>
+internal sealed class PlatformCurveKey(ECDiffieHellman key) : CurveKey
+{
+    public override byte[] Point { get; } = Encoded(key.ExportParameters(includePrivateParameters: false).Q);
+
+    public override void Dispose() => key.Dispose();
+
+    protected override bool TryMultiply(ReadOnlySpan<byte> peer, Span<byte> secret)
+    {
+        using var imported = TryImport(peer);
+        if (imported is null)
+        {
+            return false;
+        }
+
+        using var peerKey = imported.PublicKey;
+        byte[] agreed = key.DeriveRawSecretAgreement(peerKey);
+        agreed.CopyTo(secret);
+        CryptographicOperations.ZeroMemory(agreed);
+        return true;
+    }
+
+    private static byte[] Encoded(ECPoint point) => [Uncompressed, .. point.X!, .. point.Y!];
+
+    private static ECDiffieHellman? TryImport(ReadOnlySpan<byte> point)
+    {
+        try
+        {
+            return ECDiffieHellman.Create(new ECParameters
+            {
+                Curve = ECCurve.NamedCurves.nistP256,
+                Q = new ECPoint { X = point.Slice(1, CoordinateSize).ToArray(), Y = point[(1 + CoordinateSize)..].ToArray() },
+            });
+        }
+        catch (CryptographicException)
+        {
+            // Not on the curve.
+            return null;
+        }
+    }
+}
