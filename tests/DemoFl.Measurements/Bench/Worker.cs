@@ -21,7 +21,12 @@ internal sealed class Worker : IDisposable
     {
         string[] command = [.. givesWay ? ["nice", "-n", "19"] : Array.Empty<string>(), "dotnet", "exec", typeof(Worker).Assembly.Location, WorkerHost.Argument, role];
         var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true, RedirectStandardOutput = true };
-        if (isCrowd) (start.Environment["DOTNET_GCgen0size"], start.Environment["DOTNET_gcConcurrent"]) = ("20000000", "0");
+        if (isCrowd)
+        {
+            // 512 MB, in hexadecimal. The runtime takes no more than half of a segment.
+            (start.Environment["DOTNET_GCgen0size"], start.Environment["DOTNET_GCSegmentSize"], start.Environment["DOTNET_gcConcurrent"]) = ("20000000", "40000000", "0");
+        }
+
         if (hasBuffersOfMany) start.Environment["DOTNET_SYSTEM_BUFFERS_SHAREDARRAYPOOL_MAXARRAYSPERPARTITION"] = "3200";
         return new Worker(Process.Start(start)!);
     }

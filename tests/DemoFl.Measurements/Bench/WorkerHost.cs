@@ -78,7 +78,16 @@ internal static class WorkerHost
         return line[..end] switch
         {
             "cpu" => Environment.CpuUsage.TotalTime.TotalSeconds,
+            "clean" => Clean(),
             var question => await (role.Answer(question, about.RootElement) ?? throw new ArgumentException($"A {name} knows no '{question}'.", nameof(name))),
         };
+    }
+
+    /// <summary>Collects what earlier measurements have left, so that the next one does not pay for it.</summary>
+    private static bool Clean()
+    {
+        GC.Collect();
+        GC.WaitForPendingFinalizers();
+        return true;
     }
 }

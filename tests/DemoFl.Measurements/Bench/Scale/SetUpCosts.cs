@@ -90,6 +90,7 @@ internal sealed class SetUpCosts : IDisposable
         var server = await _server.AskAsync<Uri>("open", new FederationOrder(nodes, leaders, Fraction: 1.0 / nodes));
         await _leaders.TellAsync("gather", leaders);
         await _parties.TellAsync("gather", nodes - leaders);
+        await _parties.TellAsync("clean");
         var (leaderCpu, partyCpu) = (await _leaders.CpuSecondsAsync(), await _parties.CpuSecondsAsync());
         long begin = Stopwatch.GetTimestamp();
         await _leaders.TellAsync("join", new NodesRole.Crowd(server, leaders, CanLead: true, PerConnection: 1));
@@ -109,6 +110,7 @@ internal sealed class SetUpCosts : IDisposable
     private async Task<double> TakeBareAsync(int parties)
     {
         var server = await _server.AskAsync<Uri>("twin");
+        await _bare.TellAsync("clean");
         double before = await _bare.CpuSecondsAsync();
         double after = await _bare.AskAsync<double>("join", new BareRole.Crowd(server, parties, Leaders));
         await _server.TellAsync("close");
