@@ -22,14 +22,10 @@ internal sealed class LedgerSizeSuite : ISuite
         var plain = await new IdleFederation(holders, parameters, Layout.Plain).MeasureAsync(warmUps: 0, rounds: blocks - 1);
         double bytes = new DirectoryInfo(At("large")).EnumerateFiles("*.block").Average(f => (double)f.Length);
 
-        int[] lengths = isQuick ? [20, 200] : [200, 2_000];
-        double[] checks = new double[lengths.Length];
-        for (int i = 0; i < lengths.Length; i++)
-        {
-            var chain = new LedgerFolder(At($"chain-{i}"));
-            await WriteAsync(chain, FewHolders, FewColumns, lengths[i]);
-            checks[i] = SecondsOfCheck(chain);
-        }
+        var (shorter, longer, length) = (new LedgerFolder(At("shorter")), new LedgerFolder(At("longer")), isQuick ? 20 : 200);
+        await WriteAsync(shorter, FewHolders, FewColumns, length);
+        await WriteAsync(longer, FewHolders, FewColumns, 10 * length);
+        double[][] chains = InTurn.Run(warmUps: 0, isQuick ? 1 : Checks, () => InTurn.SecondsOf(() => longer.Open()), () => 10 * InTurn.SecondsOf(() => shorter.Open()));
 
         double[] check = [.. Enumerable.Range(0, WarmUps + Checks).Select(_ => SecondsOfLaterBlock(large)).Skip(WarmUps)];
         double[] numpy = await NumpyBlock.RunAsync(large.Verify().Last().Block!, WarmUps + Checks);
@@ -40,7 +36,7 @@ internal sealed class LedgerSizeSuite : ISuite
             Row.Compare("ledger-verify", "s a block", check, [.. check.Select(_ => took.Skip(1).Average())]),
             .. numpy.Length == 0 ? Array.Empty<Row>() : [Row.Compare("ledger-verify-numpy", "s a block", check, numpy[WarmUps..], Budget.AtMost(1))],
             Row.Compare("ledger-folder", "MB a block", [bytes / 1e6], [(double)holders * parameters * sizeof(long) / 1e6]),
-            Row.Compare("ledger-ten-times", "s", [checks[1]], [10 * checks[0]], Budget.AtMost(1.2)),
+            Row.Compare("ledger-ten-times", "s", chains[0], chains[1], Budget.AtMost(1.2)),
         ];
 
         string At(string name) => Path.Combine(folder.FullName, name);
@@ -57,13 +53,6 @@ internal sealed class LedgerSizeSuite : ISuite
         await LocalLedger.RunAsync(ledger.Begin(terms), all, blocks, clock, CancellationToken.None);
         Array.ForEach(keys, key => key.Dispose());
         return clock.Blocks;
-    }
-
-    private static double SecondsOfCheck(LedgerFolder ledger)
-    {
-        var watch = Stopwatch.StartNew();
-        ledger.Open();
-        return watch.Elapsed.TotalSeconds;
     }
 
     /// <summary>As in a long chain: the first block waits for memory that the kernel has not given out yet.</summary>

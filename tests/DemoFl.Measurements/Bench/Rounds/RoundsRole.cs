@@ -14,8 +14,8 @@ internal sealed class RoundsRole : IWorkerRole
 
     private static async Task<object> MeasureAsync(bool isQuick)
     {
-        // For half a minute the runtime compiles beside the rounds.
-        var (many, parameters, warmUps, rounds) = isQuick ? (5, 10_000, 0, 2) : (100, 1_000_000, 10, 31);
+        // For some twenty turns the runtime compiles beside the rounds, more beside those with masks.
+        var (many, parameters, warmUps, rounds) = isQuick ? (5, 10_000, 0, 2) : (100, 1_000_000, 24, 41);
         var masked = new IdleFederation(many, parameters, Layout.Masked);
         var half = await TrafficAsync(masked with { RingBits = 16 });
         await using var ours = await PacedFederation.StartAsync(masked, warmUps + rounds);
