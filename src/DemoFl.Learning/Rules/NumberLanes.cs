@@ -14,7 +14,7 @@ internal static class NumberLanes
     private const double Whole = 3L << 51;
 
     /// <summary>How many lines of the cache before their use numbers are asked for.</summary>
-    private const int LinesAhead = 8;
+    private const int LinesAhead = 4;
 
     /// <summary>The numbers, from a vector that is read through. What follows them is asked for meanwhile, since processors do not look beyond a page: a mere hint, which may point anywhere.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

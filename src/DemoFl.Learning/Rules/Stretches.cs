@@ -1,6 +1,6 @@
 namespace DemoFl.Learning;
 
-/// <summary>Shares the places of vectors among all processors, so that none is left with a stretch of its own at the end.</summary>
+/// <summary>Shares the places of vectors among all processors. Each takes the next stretch when it is free, and the last ones are short, so that all end together.</summary>
 internal static class Stretches
 {
     /// <summary>What is made of so many numbers stays in a processor's caches while the vectors pass by.</summary>
@@ -9,17 +9,24 @@ internal static class Stretches
     /// <summary>Less is not worth another thread.</summary>
     private const int Shortest = 1 << 10;
 
-    /// <summary>Numbers in a line of the cache, and in the widest register.</summary>
-    private const int Line = 8;
-
     /// <summary>Calls <paramref name="work"/> with the first place of each stretch and the one behind its last.</summary>
     public static void ForEach(int places, Action<int, int> work)
     {
-        int threads = Environment.ProcessorCount;
-        int equalOnes = threads * Math.Max(1, Enough(places, threads * Longest));
-        int length = Math.Max(Shortest, Line * Enough(places, Line * equalOnes));
-        Parallel.For(0, Enough(places, length), i => work(i * length, Math.Min(places, (i + 1) * length)));
-    }
+        List<int> bounds = [0];
+        for (int left = places; left > 0; bounds.Add(places - left))
+        {
+            int length = Math.Clamp(left / (2 * Environment.ProcessorCount), Shortest, Longest) / Shortest * Shortest;
+            left -= Math.Min(left, length);
+        }
 
-    private static int Enough(int all, int each) => (all + each - 1) / each;
+        // Not an index for each stretch: the library would hand them out several at a time.
+        int taken = 0;
+        Parallel.For(0, Math.Min(Environment.ProcessorCount, bounds.Count - 1), _ =>
+        {
+            for (int next; (next = Interlocked.Increment(ref taken)) < bounds.Count;)
+            {
+                work(bounds[next - 1], bounds[next]);
+            }
+        });
+    }
 }
