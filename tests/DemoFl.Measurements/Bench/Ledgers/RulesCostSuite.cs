@@ -23,14 +23,16 @@ internal sealed class RulesCostSuite : ISuite
         var (blocks, warmUps, turns, least) = isQuick ? (1, 0, 1, TimeSpan.Zero) : (Blocks, WarmUps, Turns, LeastTurn);
         var taken = NumpyRules.Names.ToDictionary(name => name, _ => (Ours: new List<double>(), Theirs: new List<double>()));
 
-        // In blocks that take turns, so that a machine that slows down slows both.
-        for (int block = 0; block < blocks; block++)
+        // In blocks that take turns, so that a machine that slows down slows both. Beside the one before them, the runtime compiles.
+        for (int block = -warmUps; block < blocks; block++)
         {
             foreach (var (name, (theirs, expected)) in NumpyRules.Names.Zip(await NumpyRules.RunAsync(updates, MayBeFalse, warmUps + turns, least)))
             {
                 var rule = AggregationRule.Parse(name is "trimmed-mean" or "krum" or "multi-krum" ? $"{name}:{MayBeFalse}" : name)!;
                 RequireEqual(name, rule.Of(updates), expected);
-                taken[name].Ours.AddRange(InTurn.Run(warmUps, turns, () => 1e3 * SecondsOf(() => rule.Of(updates), least))[0]);
+                double[] ours = InTurn.Run(warmUps, turns, () => 1e3 * SecondsOf(() => rule.Of(updates), least))[0];
+                if (block < 0) continue;
+                taken[name].Ours.AddRange(ours);
                 taken[name].Theirs.AddRange(theirs[warmUps..].Select(seconds => 1e3 * seconds));
             }
         }

@@ -22,6 +22,6 @@ internal sealed record ScaleEffort(
 
     /// <summary>Some minutes.</summary>
     public static ScaleEffort Full { get; } = new(
-        SetUpNodes: 1000, SetUps: (3, 5), [10, 100, 1000, 3000, 10_000], [1, 3, 5, 7, 9], Uploading: (100, 8, 5), Crowded: 1000, Dimension: 1_000_000,
+        SetUpNodes: 1000, SetUps: (3, 15), [10, 100, 1000, 3000, 10_000], [1, 3, 5, 7, 9], Uploading: (100, 8, 5), Crowded: 1000, Dimension: 1_000_000,
         LargeDimension: 25_000_000);
 }
