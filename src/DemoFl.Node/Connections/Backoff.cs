@@ -25,4 +25,7 @@ internal static class Backoff
         int ceiling = (int)Math.Min(LongestMs, ElectionMs * Math.Pow(2, Math.Clamp(attempt - ElectionTries, 0, 10)));
         return TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(FirstMs / 2, ceiling));
     }
+
+    /// <summary>Whether no election explains so many questions in vain; true ever more seldom, since servers may be idle for months.</summary>
+    public static bool IsTimeToDoubt(int attempt) => attempt > ElectionTries && int.IsPow2(attempt);
 }

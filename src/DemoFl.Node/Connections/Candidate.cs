@@ -8,6 +8,8 @@ namespace DemoFl.Node.Connections;
 /// <summary>One server of a <see cref="ServerGroup"/>, and what it answered last.</summary>
 internal sealed class Candidate(ServerConnection connection)
 {
+    private int _guests;
+
     public ServerConnection Connection => connection;
 
     /// <summary>Why it is not the one to join, for people.</summary>
@@ -47,6 +49,23 @@ internal sealed class Candidate(ServerConnection connection)
         {
             cancellation.ThrowIfCancellationRequested();
             throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"no answer within {patience.TotalSeconds:0.#} s"));
+        }
+    }
+
+    /// <summary>A node of this process begins to stay there. Thread-safe, as is <see cref="Leave"/>.</summary>
+    public void Enter() => Interlocked.Increment(ref _guests);
+
+    public void Leave() => Interlocked.Decrement(ref _guests);
+
+    /// <summary>
+    /// Has the next question go by a new connection, if this one is answered in vain and no node needs it. It may end at another server than its address stands for by now: one that was
+    /// given a dead one's IP address, or that a balancer chose.
+    /// </summary>
+    public void Doubt()
+    {
+        if (HasNoRun && Volatile.Read(ref _guests) == 0)
+        {
+            connection.Reconnect();
         }
     }
 

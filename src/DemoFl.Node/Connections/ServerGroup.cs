@@ -68,6 +68,7 @@ public sealed class ServerGroup
     {
         using var stay = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         var server = _candidates.First(c => c.Connection == connection);
+        server.Enter();
         var watching = WatchAsync(server, stay);
         try
         {
@@ -79,6 +80,7 @@ public sealed class ServerGroup
         }
         finally
         {
+            server.Leave();
             await stay.CancelAsync();
             await watching;
         }
@@ -196,6 +198,11 @@ public sealed class ServerGroup
             if (server.HasNews)
             {
                 Log.PassedOver(_logger, server.Connection.Address, server.Reason);
+            }
+
+            if (Backoff.IsTimeToDoubt(attempt))
+            {
+                server.Doubt();
             }
 
             await Task.Delay(Backoff.DelayOfAsking(attempt), _clock, cancellation);

@@ -139,9 +139,18 @@ public sealed class ServerConnection : IDisposable
         {
             if (_control is not null && Newest != _shown)
             {
-                _control.Dispose();
-                _control = null;
+                Reconnect();
             }
+        }
+    }
+
+    /// <summary>Goes over to new connections, which may lead elsewhere; streams on the old ones end.</summary>
+    public void Reconnect()
+    {
+        lock (_gate)
+        {
+            _control?.Dispose();
+            _control = null;
         }
     }
 

@@ -72,6 +72,37 @@ public sealed class ServerGroupTests : IDisposable
         }
     }
 
+    /// <summary>Its first connection was made while the address led to another server, which is well and does not coordinate.</summary>
+    [Fact]
+    public async Task RunAsync_ConnectionEndsAtAnotherServerThanItsAddressByNow_JoinsByANewOne()
+    {
+        await using var coordinator = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        string? astray = null;
+        coordinator.Asked = call => (astray ??= call.Peer) == call.Peer ? throw NoRun() : Task.CompletedTask;
+        await using var alice = new Member(Options(IdentityKey.Create(), coordinator.Address), _log, clock: null);
+
+        Assert.Equal(new NodeEvent.Joined(coordinator.Address.ToString(), null, null), await alice.Events.WhenAsync<NodeEvent.Joined>());
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void Doubt_ServerWithoutRun_ReconnectsUnlessANodeStaysThere(int guests, bool reconnects)
+    {
+        var server = new Candidate(Connect(new Uri("http://127.0.0.1:1")));
+        var before = server.Connection.Current;
+        server.Enter();
+        server.Leave();
+        for (int i = 0; i < guests; i++)
+        {
+            server.Enter();
+        }
+
+        server.Note(NoRun(), again: false);
+        server.Doubt();
+        Assert.Equal(reconnects, server.Connection.Current != before);
+    }
+
     /// <summary>Its connections hold, and nothing comes.</summary>
     [Fact]
     public async Task RunAsync_CoordinatorFreezes_MovesToTheNext()
@@ -158,8 +189,7 @@ public sealed class ServerGroupTests : IDisposable
     {
         await using var idle = await ScriptedServer.StartAsync(takesKeepAlives: true);
         var (asked, later) = (new EventLog<string>(), new EventLog<string>());
-        var none = new Google.Rpc.Status { Code = (int)StatusCode.Unavailable, Details = { Any.Pack(new Google.Rpc.ErrorInfo { Reason = "NOT_COORDINATOR" }) } }.ToRpcException();
-        idle.Asked = _ => Answer(asked, none);
+        idle.Asked = _ => Answer(asked, NoRun());
         await using var alice = Join(idle);
         await asked.NextAsync<string>();
         await asked.NextAsync<string>();
@@ -185,6 +215,9 @@ public sealed class ServerGroupTests : IDisposable
     }
 
     private static RpcException Refusal(string coordinator) => new(new Status(StatusCode.Unavailable, $"{coordinator} coordinates."));
+
+    private static RpcException NoRun() =>
+        new Google.Rpc.Status { Code = (int)StatusCode.Unavailable, Details = { Any.Pack(new Google.Rpc.ErrorInfo { Reason = "NOT_COORDINATOR" }) } }.ToRpcException();
 
     private static Task Freeze(ServerCallContext context) => Task.Delay(Timeout.Infinite, context.CancellationToken);
 
