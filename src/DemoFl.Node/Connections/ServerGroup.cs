@@ -14,6 +14,9 @@ public sealed class ServerGroup
     /// <summary>From one look at a node's server to the next.</summary>
     internal static readonly TimeSpan Pace = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>How long one node's look serves the others. Less than <see cref="Pace"/>: timers are coarse, and a node that is woken early would take its own last look for a new one.</summary>
+    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1.25);
+
     /// <summary>For a node's server to answer. One that is merely busy keeps its nodes: they leave only for another one that coordinates.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
 
@@ -106,7 +109,7 @@ public sealed class ServerGroup
 
     private Task<bool> StillCoordinatesAsync(Candidate server, CancellationToken cancellation) => InTurnAsync(async began =>
     {
-        if (_looked is { } last && last.Server == server && (last.At >= began || (last.Stays && _clock.GetElapsedTime(last.At) < Pace)))
+        if (_looked is { } last && last.Server == server && (last.At >= began || (last.Stays && _clock.GetElapsedTime(last.At) < Fresh)))
         {
             return last.Stays;
         }

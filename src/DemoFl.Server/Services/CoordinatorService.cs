@@ -71,7 +71,10 @@ internal sealed class CoordinatorService(
             }
 
             Log.NodeLeft(logger, session.Credentials.Name, session.Node);
-            await Task.WhenAny(reading, Task.Delay(FarewellPatience, context.CancellationToken));
+
+            // Where this server has dropped the run without a word, the end of the stream is all that tells a node to go elsewhere.
+            bool isDropped = sessions.IsOver && loop.LastWord is null;
+            await Task.WhenAny(reading, Task.Delay(isDropped ? TimeSpan.Zero : FarewellPatience, context.CancellationToken));
             await ended.CancelAsync();
             // The first of the two to end has decided how the call ends.
             await Task.WhenAll(reading, writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -33,6 +33,18 @@ public sealed class ServerClusterTests
         Assert.All(await Task.WhenAll(cluster.Nodes.Select(n => n.Completion)), o => Assert.True(o.Succeeded));
     }
 
+    /// <summary>They still reach it, and would stay until they next ask whether it coordinates.</summary>
+    [Fact]
+    public async Task Coordinator_ThatIsCutOffFromTheOthers_SendsItsNodesAway()
+    {
+        await using var cluster = await ServerCluster.StartAsync(3, rounds: 10_000);
+        await cluster.Servers[0].AgreesOnAsync(2);
+        cluster.Streets.CutOff(cluster.Coordinator);
+
+        var moves = await Task.WhenAll(cluster.Nodes.Select(n => n.Events.WhenAsync<NodeEvent.Joined>(e => e.Left is not null)));
+        Assert.Contains("The server ended the stream", moves.Select(m => m.Reason));
+    }
+
     /// <summary>What parties have trained and uploaded is not thrown away: the sum is with a majority before any leader is asked for its own.</summary>
     [Fact]
     public async Task Coordinator_ThatDiesWhileARoundCloses_LeavesTheRoundToTheNext()

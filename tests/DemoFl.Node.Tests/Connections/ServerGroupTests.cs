@@ -119,6 +119,23 @@ public sealed class ServerGroupTests : IDisposable
         Assert.Equal(new NodeEvent.Joined(next.Address.ToString(), frozen.Address.ToString(), "no answer within 1 s"), moved);
     }
 
+    [Fact]
+    public async Task StayAsync_TimersAreEarly_LooksEachTime()
+    {
+        await using var coordinator = await ScriptedServer.StartAsync(takesKeepAlives: true);
+        var (clock, looks) = (new EarlyClock(), new EventLog<string>());
+        coordinator.Asked = _ =>
+        {
+            looks.Add($"after {clock.Paces}");
+            return Task.CompletedTask;
+        };
+        var connection = Connect(coordinator.Address);
+        var group = new ServerGroup([connection], _log.CreateLogger<ServerGroup>(), clock);
+
+        string[] seen = await group.StayAsync(connection, async _ => new[] { await looks.NextAsync<string>(), await looks.NextAsync<string>() }, CancellationToken.None);
+        Assert.Equal(["after 1", "after 2"], seen);
+    }
+
     /// <summary>It may be busy: its nodes have nowhere better to go.</summary>
     [Fact]
     public async Task RunAsync_CoordinatorIsSlowAndNoOtherCoordinates_Stays()
@@ -241,5 +258,25 @@ public sealed class ServerGroupTests : IDisposable
         var connection = new ServerConnection(server, tlsAuthority: null);
         _connections.Add(connection);
         return connection;
+    }
+
+    /// <summary>Wakes a node somewhat before its next look is due, and counts how often.</summary>
+    private sealed class EarlyClock : TimeProvider
+    {
+        private int _paces;
+
+        public int Paces => Volatile.Read(ref _paces);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime == ServerGroup.Pace)
+            {
+                Interlocked.Increment(ref _paces);
+                dueTime *= 0.95;
+            }
+
+            // Answers are waited for, however busy the machine is.
+            return base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(1) ? Timeout.InfiniteTimeSpan : dueTime, period);
+        }
     }
 }
