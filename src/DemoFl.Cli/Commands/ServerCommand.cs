@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Cli.Institutions;
+using DemoFl.Cli.Processes;
 using DemoFl.Jobs;
 using DemoFl.Relay.Cluster;
 
@@ -37,7 +38,7 @@ internal static class ServerCommand
         return command;
     }
 
-    private static Task<int> RunAsync(ParseResult parsed)
+    private static async Task<int> RunAsync(ParseResult parsed)
     {
         bool service = parsed.GetValue(Service);
         if (service && (parsed.GetValue(JobPath) is not null || parsed.GetValue(Set)!.Length > 0 || Server.IsResume(parsed)))
@@ -52,7 +53,8 @@ internal static class ServerCommand
         }
 
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
-        return Server.RunAsync(parsed, service, ready =>
+        using var heap = SmallHeap.Keep();
+        return await Server.RunAsync(parsed, service, ready =>
         {
             var servers = cluster is null ? null : new ClusterSettings
             {

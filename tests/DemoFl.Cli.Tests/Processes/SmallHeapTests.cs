@@ -1,0 +1,82 @@
+using DemoFl.Cli.Processes;
+
+namespace DemoFl.Cli.Tests.Processes;
+
+public sealed class SmallHeapTests
+{
+    private const long Step = SmallHeap.Slack / 4;
+
+    private readonly List<int> _collected = [];
+    private readonly SmallHeap _heap;
+
+    /// <summary>Bytes that are needed, that only a full collection finds unneeded, and that any does.</summary>
+    private long _live = 4 * SmallHeap.Slack, _old, _young;
+
+    public SmallHeapTests()
+    {
+        _heap = new SmallHeap(() => Size, generation =>
+        {
+            _collected.Add(generation);
+            (_young, _old) = (0, generation == GC.MaxGeneration ? 0 : _old);
+        });
+    }
+
+    private long Size => _live + _old + _young;
+
+    [Fact]
+    public void Look_NothingIsAllocated_CollectsNothing()
+    {
+        Settle();
+        Looks(100, () => { });
+        Assert.Empty(_collected);
+    }
+
+    [Fact]
+    public void Look_ShortLivedGarbage_CollectsTheYoungAloneOnceForEachSlack()
+    {
+        Settle();
+        Looks(100, () => _young += Step);
+        Assert.Equal(Enumerable.Repeat(0, 25), _collected);
+    }
+
+    [Fact]
+    public void Look_GarbageThatOutlivesYoungCollections_StaysBounded()
+    {
+        Settle();
+        Looks(100, () =>
+        {
+            (_young, _old) = (_young + Step, _old + Step);
+            Assert.InRange(Size, _live, _live + (3 * SmallHeap.Slack));
+        });
+        Assert.Contains(GC.MaxGeneration, _collected);
+    }
+
+    [Fact]
+    public void Look_LargeHeap_IsLeftToTheRuntimeUntilItIsSmallAgain()
+    {
+        Settle();
+        _live += SmallHeap.Large;
+        Looks(100, () => _young += Step);
+        Assert.Empty(_collected);
+
+        (_live, _young) = (SmallHeap.Slack, 0);
+        Looks(5, () => _young += Step);
+        Assert.Equal([0], _collected);
+    }
+
+    /// <summary>Past the collections of the start.</summary>
+    private void Settle()
+    {
+        Looks(2, () => _young += SmallHeap.Slack);
+        _collected.Clear();
+    }
+
+    private void Looks(int times, Action before)
+    {
+        for (int i = 0; i < times; i++)
+        {
+            before();
+            _heap.Look();
+        }
+    }
+}
