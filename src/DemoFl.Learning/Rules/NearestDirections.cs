@@ -70,10 +70,10 @@ internal static class NearestDirections
         int i = 0;
         for (; i + 3 < several.Length; i += 4)
         {
-            a = NumberLanes.PlusSquare(a, NumberLanes.ToDoubles(NumberLanes.Passing(several[i])));
-            b = NumberLanes.PlusSquare(b, NumberLanes.ToDoubles(NumberLanes.Passing(several[i + 1])));
-            c = NumberLanes.PlusSquare(c, NumberLanes.ToDoubles(NumberLanes.Passing(several[i + 2])));
-            d = NumberLanes.PlusSquare(d, NumberLanes.ToDoubles(NumberLanes.Passing(several[i + 3])));
+            a = NumberLanes.PlusSquare(a, NumberLanes.ToDoubles(NumberLanes.WithPrefetch(several[i])));
+            b = NumberLanes.PlusSquare(b, NumberLanes.ToDoubles(NumberLanes.WithPrefetch(several[i + 1])));
+            c = NumberLanes.PlusSquare(c, NumberLanes.ToDoubles(NumberLanes.WithPrefetch(several[i + 2])));
+            d = NumberLanes.PlusSquare(d, NumberLanes.ToDoubles(NumberLanes.WithPrefetch(several[i + 3])));
         }
 
         Span<double> sums = stackalloc double[Vector512<double>.Count];
@@ -116,7 +116,7 @@ internal static class NearestDirections
         var products = Vector512<long>.Zero;
         for (int i = 0; i < several.Length; i++)
         {
-            products += Direction(NumberLanes.Passing(several[i]), factor) * others[i];
+            products += Direction(NumberLanes.WithPrefetch(several[i]), factor) * others[i];
         }
 
         long product = Vector512.Sum(products);

@@ -18,7 +18,7 @@ internal static class NumberLanes
 
     /// <summary>The numbers, from a vector that is read through. What follows them is asked for meanwhile, since processors do not look beyond a page: a mere hint, which may point anywhere.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static unsafe T Passing<T>(in T numbers)
+    public static unsafe T WithPrefetch<T>(in T numbers)
         where T : unmanaged
     {
         if (Sse.IsSupported)
@@ -37,8 +37,8 @@ internal static class NumberLanes
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static Vector512<double> ToDoubles<T>(in InlineArray8<T> numbers)
         where T : unmanaged => ToDoubles(typeof(T) == typeof(int)
-        ? Vector512.WidenLower(Passing(in Unsafe.As<InlineArray8<T>, Vector256<int>>(ref Unsafe.AsRef(in numbers))).ToVector512Unsafe())
-        : Passing(in Unsafe.As<InlineArray8<T>, Vector512<long>>(ref Unsafe.AsRef(in numbers))));
+        ? Vector512.WidenLower(WithPrefetch(in Unsafe.As<InlineArray8<T>, Vector256<int>>(ref Unsafe.AsRef(in numbers))).ToVector512Unsafe())
+        : WithPrefetch(in Unsafe.As<InlineArray8<T>, Vector512<long>>(ref Unsafe.AsRef(in numbers))));
 
     /// <summary>Those from a place on; zeros behind the end.</summary>
     public static Vector<long> At(ReadOnlySpan<long> numbers, int place)
@@ -79,7 +79,7 @@ internal static class NumberLanes
             ReadOnlySpan<Vector512<long>> e = Several(chosen[next + 4]), f = Several(chosen[next + 5]), g = Several(chosen[next + 6]), h = Several(chosen[next + 7]);
             for (int i = 0; i < sums.Length; i++)
             {
-                sums[i] += Passing(a[i]) + Passing(b[i]) + (Passing(c[i]) + Passing(d[i])) + (Passing(e[i]) + Passing(f[i]) + (Passing(g[i]) + Passing(h[i])));
+                sums[i] += WithPrefetch(a[i]) + WithPrefetch(b[i]) + (WithPrefetch(c[i]) + WithPrefetch(d[i])) + (WithPrefetch(e[i]) + WithPrefetch(f[i]) + (WithPrefetch(g[i]) + WithPrefetch(h[i])));
             }
         }
 
@@ -88,7 +88,7 @@ internal static class NumberLanes
             var a = Several(chosen[next]);
             for (int i = 0; i < sums.Length; i++)
             {
-                sums[i] += Passing(a[i]);
+                sums[i] += WithPrefetch(a[i]);
             }
         }
 
