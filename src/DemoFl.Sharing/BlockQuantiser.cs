@@ -70,14 +70,19 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
                 delta -= T.Load(ref origins, at);
             }
 
-            sum += delta;
-
             var value = weights * delta;
-            clipped += T.OneIfLess(clip, T.Abs(value));
-            var scaled = T.Clamp(value * unitsPerValue, least, most);
+            var scaled = value * unitsPerValue;
+            if (!T.AllLess(T.Abs(scaled), most))
+            {
+                // Rare, since the clip range grows while more than one in a thousand reach it. What is not finite comes here, too.
+                sum += delta;
+                clipped = T.IncrementIfLess(clipped, clip, T.Abs(value));
+                scaled = T.Clamp(scaled, least, most);
+            }
+
             var floor = T.Floor(scaled);
             var threshold = (T.LoadWords(RingWidth.Bits32, ref bits, at) ^ randomBias) - randomOrigin;
-            var units = floor + T.OneIfLess(threshold, scaled - floor);
+            var units = T.IncrementIfLess(floor, threshold, scaled - floor);
             (units + wholeNumberBias).StoreWords(ring, ref target, at);
         }
 

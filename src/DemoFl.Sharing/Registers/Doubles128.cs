@@ -27,8 +27,11 @@ internal readonly struct Doubles128(Vector128<double> value) : IDoubles<Doubles1
     public static Doubles128 Clamp(Doubles128 value, Doubles128 least, Doubles128 most) =>
         new(Vector128.ClampNative(value._value, least._value, most._value));
 
-    public static Doubles128 OneIfLess(Doubles128 left, Doubles128 right) =>
-        new(Vector128.LessThan(left._value, right._value) & Vector128<double>.One);
+    public static bool AllLess(Doubles128 left, Doubles128 right) => Vector128.LessThanAll(left._value, right._value);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Doubles128 IncrementIfLess(Doubles128 value, Doubles128 left, Doubles128 right) =>
+        new(value._value + (Vector128.LessThan(left._value, right._value) & Vector128<double>.One));
 
     public static double Sum(Doubles128 value) => Vector128.Sum(value._value);
 

@@ -27,8 +27,11 @@ internal readonly struct Doubles256(Vector256<double> value) : IDoubles<Doubles2
     public static Doubles256 Clamp(Doubles256 value, Doubles256 least, Doubles256 most) =>
         new(Vector256.ClampNative(value._value, least._value, most._value));
 
-    public static Doubles256 OneIfLess(Doubles256 left, Doubles256 right) =>
-        new(Vector256.LessThan(left._value, right._value) & Vector256<double>.One);
+    public static bool AllLess(Doubles256 left, Doubles256 right) => Vector256.LessThanAll(left._value, right._value);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Doubles256 IncrementIfLess(Doubles256 value, Doubles256 left, Doubles256 right) =>
+        new(value._value + (Vector256.LessThan(left._value, right._value) & Vector256<double>.One));
 
     public static double Sum(Doubles256 value) => Vector256.Sum(value._value);
 

@@ -27,8 +27,11 @@ internal readonly struct Doubles512(Vector512<double> value) : IDoubles<Doubles5
     public static Doubles512 Clamp(Doubles512 value, Doubles512 least, Doubles512 most) =>
         new(Vector512.ClampNative(value._value, least._value, most._value));
 
-    public static Doubles512 OneIfLess(Doubles512 left, Doubles512 right) =>
-        new(Vector512.LessThan(left._value, right._value) & Vector512<double>.One);
+    public static bool AllLess(Doubles512 left, Doubles512 right) => Vector512.LessThanAll(left._value, right._value);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Doubles512 IncrementIfLess(Doubles512 value, Doubles512 left, Doubles512 right) =>
+        new(Vector512.ConditionalSelect(Vector512.LessThan(left._value, right._value), value._value + Vector512<double>.One, value._value));
 
     public static double Sum(Doubles512 value) => Vector512.Sum(value._value);
 

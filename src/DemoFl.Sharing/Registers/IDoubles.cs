@@ -29,8 +29,11 @@ internal interface IDoubles<TSelf>
     /// <summary>Of NaN, anything.</summary>
     static abstract TSelf Clamp(TSelf value, TSelf least, TSelf most);
 
-    /// <summary>1 where left is below right, else 0.</summary>
-    static abstract TSelf OneIfLess(TSelf left, TSelf right);
+    /// <summary>Whether left is below right everywhere; NaN is below nothing.</summary>
+    static abstract bool AllLess(TSelf left, TSelf right);
+
+    /// <summary>One more than the value where left is below right, else the value.</summary>
+    static abstract TSelf IncrementIfLess(TSelf value, TSelf left, TSelf right);
 
     /// <summary>Of all its doubles, in an order that depends on the width.</summary>
     static abstract double Sum(TSelf value);
