@@ -61,7 +61,12 @@ internal static class CommandLine
 
     public static ParseResult Parse(string[] args)
     {
-        var root = Root();
+        var root = new RootCommand("Federated learning in which nobody, not even the server, sees anyone's update.");
+        foreach (var command in CommandsFor(args))
+        {
+            root.Add(command);
+        }
+
         BriefHelp.ApplyTo(root);
         return root.Parse(args);
     }
@@ -69,12 +74,21 @@ internal static class CommandLine
     private static string Path(CommandResult result) =>
         result.Parent is CommandResult parent ? $"{Path(parent)} {result.Command.Name}" : "demofl";
 
-    private static RootCommand Root() => new("Federated learning in which nobody, not even the server, sees anyone's update.")
+    /// <summary>Making a command loads much of what it works with. Processes that stay make their own alone.</summary>
+    private static Command[] CommandsFor(string[] args) => args switch
     {
+        ["server", ..] => [ServerCommand.Create()],
+        ["node", ..] => [NodeCommand.Create()],
+        ["institution", ..] => [InstitutionCommand.Create()],
+        _ => AllCommands(),
+    };
+
+    private static Command[] AllCommands() =>
+    [
         DemoCommand.Create(), RunCommand.Create(), ServerCommand.Create(), NodeCommand.Create(), InstitutionCommand.Create(), StatusCommand.Create(),
         HealthCommand.Create(), JobCommand.Create(), PlotCommand.Create(), PlanCommand.Create(), DataCommand.Create(), StatsCommand.Create(), PrivacyCommand.Create(), ModelCommand.Create(), BackupCommand.Create(), KeysCommand.Create(),
         AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
-    };
+    ];
 
     private static int Fail(string message, int exitCode)
     {
