@@ -19,7 +19,7 @@ internal sealed class SmallHeap(Func<long> size, Action<int> collect)
     /// <summary>Looks after this process's heap, until disposed.</summary>
     public static IDisposable Keep()
     {
-        var heap = new SmallHeap(() => GC.GetTotalMemory(forceFullCollection: false), generation => GC.Collect(generation, GCCollectionMode.Forced, blocking: true, compacting: true));
+        var heap = new SmallHeap(() => GC.GetTotalMemory(forceFullCollection: false), Collect);
         return new Timer(_ => heap.Look(), null, Period, Period);
     }
 
@@ -37,5 +37,12 @@ internal sealed class SmallHeap(Func<long> size, Action<int> collect)
         collect(isFull ? GC.MaxGeneration : 0);
         _afterLast = size();
         _afterFull = isFull ? _afterLast : _afterFull;
+    }
+
+    /// <summary>After a full collection, pages that have become free go back to the system.</summary>
+    private static void Collect(int generation)
+    {
+        GC.Collect(generation, generation == GC.MaxGeneration ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, blocking: true, compacting: true);
+        NativeHeap.Trim();
     }
 }
