@@ -14,7 +14,7 @@ internal sealed class KeysSuite : ISuite
     {
         int nodes = isQuick ? 10 : 1_000;
         using var run = new KeySetupRun(nodes, Leaders);
-        var costs = await InTurn.RunAsync(isQuick ? 0 : 1, isQuick ? 1 : 5, () => Task.FromResult(run.Measure(hybrid: true)), () => Task.FromResult(run.Measure(hybrid: false)));
+        var costs = await InTurn.RunAsync(isQuick ? 0 : 2, isQuick ? 1 : 21, () => Task.FromResult(run.Measure(hybrid: true)), () => Task.FromResult(run.Measure(hybrid: false)));
         return
         [
             Compare("keys-cpu", "ms/node", c => c.TotalMs / nodes, Budget.AtMost(MostOfClassical)),
