@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using DemoFl.Identity;
 
 namespace DemoFl.Institution;
@@ -8,7 +9,7 @@ namespace DemoFl.Institution;
 /// <param name="Members">
 /// <see cref="MinMembers"/> to <see cref="ConsensusRules.MaxMembers"/> of them, with different names, keys and addresses.
 /// </param>
-public sealed record PeerList(string Run, ImmutableArray<Peer> Members)
+public sealed partial record PeerList(string Run, ImmutableArray<Peer> Members)
 {
     /// <summary>The fewest of whom one may be away while the others agree.</summary>
     public const int MinMembers = 3;
@@ -90,16 +91,8 @@ public sealed record PeerList(string Run, ImmutableArray<Peer> Members)
         owners.TryAdd(thing, name) || owners[thing] == name ? null : owners[thing];
 
     // The text is asked, for a Uri does not tell whether its port was written or is the scheme's own.
-    private static bool IsAddress(Uri address)
-    {
-        const string Scheme = "https://";
-        string text = address.OriginalString;
-        if (address is not { IsAbsoluteUri: true, Port: > 0 } || !text.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
-        {
-            return false;
-        }
+    private static bool IsAddress(Uri address) => address is { IsAbsoluteUri: true, Port: > 0 } && Address().IsMatch(address.OriginalString);
 
-        string place = text[Scheme.Length..^(text.EndsWith('/') ? 1 : 0)];
-        return place.Split(':') is [_, .., [_, ..] port] && port.All(char.IsAsciiDigit) && !place.Any(c => c is '/' or '\\' or '?' or '#' or '@' || char.IsWhiteSpace(c));
-    }
+    [GeneratedRegex(@"^https://[^/\\?#@\s]+:[0-9]+/?\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Address();
 }

@@ -17,7 +17,7 @@ internal static partial class YamlText
     /// <exception cref="YamlException">It is not YAML, or nested too deep.</exception>
     public static YamlStream Load(string text)
     {
-        text = text.Contains(NoBreakSpace, StringComparison.Ordinal) ? WithPlainSpaces(text) : text;
+        text = BeforeValues().Replace(text, spaces => spaces.Value.Replace(NoBreakSpace, ' '));
         try
         {
             RequireShallow(new Parser(new StringReader(text)));
@@ -31,9 +31,6 @@ internal static partial class YamlText
             throw new YamlException(Mark.Empty, Mark.Empty, "it ends too early, or holds characters that do not belong", e);
         }
     }
-
-    /// <summary>By itself, so that regular expressions are loaded for such texts alone.</summary>
-    private static string WithPlainSpaces(string text) => BeforeValues().Replace(text, spaces => spaces.Value.Replace(NoBreakSpace, ' '));
 
     /// <summary>A line up to its value, which may have such a space of its own.</summary>
     [GeneratedRegex(@"^[ \u00A0]*(-[ \u00A0]+)?([A-Za-z-]+:[ \u00A0]+)?", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
