@@ -65,11 +65,9 @@ public abstract class CallContract(bool useTls) : HostileContract(useTls)
         (string, string)[] metadata = [.. Enumerable.Range(0, headers).Select(i => ($"x-{i}", new string('v', length)))];
         byte[][] parts = [.. CallHeaders(Address.Scheme, GetStatus, metadata).Chunk(16_000)];
         await using var connection = await RawConnection.GreetAsync(Address);
-        for (int i = 0; i < parts.Length; i++)
-        {
-            await connection.SayAsync(Of(i == 0 ? Headers : Continuation, i == parts.Length - 1 ? EndHeaders : (byte)0, 1, parts[i]));
-        }
 
+        // At once: the first part is refused already, and who sends more after that may never hear the error.
+        await connection.SayAsync([.. parts.SelectMany((part, i) => Of(i == 0 ? Headers : Continuation, i == parts.Length - 1 ? EndHeaders : (byte)0, 1, part))]);
         Assert.NotNull(await connection.EndingAsync());
         await Server.AuditedAsync("protocol_violation", "");
     }

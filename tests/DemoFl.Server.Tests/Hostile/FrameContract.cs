@@ -77,10 +77,13 @@ public abstract class FrameContract(bool useTls) : HostileContract(useTls)
     [Fact]
     public async Task HeaderBlock_WithoutEnd_EndsTheConnectionBeforeItFillsMemory()
     {
+        const int Length = 8000;
         await using var connection = await RawConnection.GreetAsync(Address);
         await connection.SayAsync(Of(Headers, 0, 1, CallHeaders("/x/y")));
-        byte[] more = Of(Continuation, 0, 1, Block(("x", new string('y', 8000))));
-        await connection.FloodAsync(more, 10_000);
+        byte[] more = Of(Continuation, 0, 1, Block(("x", new string('y', Length))));
+
+        // Kestrel takes twice the limit, so as to answer 431. Nothing follows the frame beyond that: who goes on sending may never hear the error.
+        await connection.FloodAsync(more, (2 * Limits.MaxHeadersBytes / Length) + 1);
         Assert.NotNull(await connection.EndingAsync());
         await Server.AuditedAsync("protocol_violation", "");
     }

@@ -11,6 +11,7 @@ internal sealed class RawConnection : IAsyncDisposable
     private readonly TcpClient _tcp;
     private readonly Stream _stream;
     private readonly Channel<(byte Type, int Stream, byte[] Payload)> _frames = Channel.CreateUnbounded<(byte, int, byte[])>();
+    private readonly TaskCompletionSource _readToTheEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task _reading;
 
     private RawConnection(TcpClient tcp, Stream stream, bool reads)
@@ -73,11 +74,19 @@ internal sealed class RawConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends over and over until the server closes the connection or it was enough.</summary>
+    /// <summary>
+    /// Sends over and over until the server closes the connection or it was enough. Its last frames may be lost then (RFC 9113, 5.4.1). Nor need a write fail: one that waits for
+    /// the window of a closed socket can do so for a minute, so the end of what is read counts, too.
+    /// </summary>
     public async Task FloodAsync(byte[] bytes, int times)
     {
-        for (int i = 0; i < times && await SayAsync(bytes); i++)
+        for (int i = 0; i < times; i++)
         {
+            var saying = SayAsync(bytes);
+            if (await Task.WhenAny(saying, _readToTheEnd.Task) != saying || !await saying)
+            {
+                return;
+            }
         }
     }
 
@@ -166,6 +175,7 @@ internal sealed class RawConnection : IAsyncDisposable
         catch (Exception e) when (e is IOException or ObjectDisposedException or OverflowException)
         {
             _frames.Writer.TryComplete();
+            _readToTheEnd.SetResult();
         }
     }
 }
