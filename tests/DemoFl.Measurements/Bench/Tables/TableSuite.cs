@@ -8,7 +8,7 @@ namespace DemoFl.Measurements.Bench.Tables;
 internal sealed class TableSuite : ISuite
 {
     private const double Mega = 1e6;
-    private const int Growth = 10;
+    private const int Growth = 10, Pairs = 3;
 
     /// <summary>What a process of the runtime has before it loads anything, a row's place and label, and a group of rows of a Parquet file.</summary>
     private const double BaseMegabytes = 200, RowBytes = 24;
@@ -41,7 +41,7 @@ internal sealed class TableSuite : ISuite
                     await (form == "csv" ? table.WriteCsvAsync(path, count) : table.WriteParquetAsync(path, count));
                 }
 
-                rows.AddRange(await MeasureAsync(form, small, large, (double)block * blocks, schema));
+                rows.AddRange(await MeasureAsync(form, small, large, (double)block * blocks, schema, isQuick ? 1 : Pairs));
                 File.Delete(small);
                 File.Delete(large);
             }
@@ -54,21 +54,21 @@ internal sealed class TableSuite : ISuite
         }
     }
 
-    private static async Task<IEnumerable<Row>> MeasureAsync(string form, string small, string large, double rows, string schema)
+    private static async Task<IEnumerable<Row>> MeasureAsync(string form, string small, string large, double rows, string schema, int pairs)
     {
-        var plain = await LoadAsync(small, schema: null);
-        var agreed = await LoadAsync(small, schema);
-        var grown = await LoadAsync(large, schema);
+        var loads = await InTurn.RunAsync(warmUps: 0, pairs, () => LoadAsync(large, schema), () => LoadAsync(small, schema));
+        var (grown, agreed) = (loads[0], loads[1]);
         double most = (rows * Growth * ((MadeTable.Columns * sizeof(float)) + RowBytes) / Mega) + BaseMegabytes;
         List<Row> measured =
         [
-            Row.Compare($"{form}-growth", "CPU-s", [grown.CpuSeconds], [agreed.CpuSeconds * Growth], Budget.AtMost(1.1)),
-            Row.AtMost($"{form}-memory", "MB", most, grown.PeakBytes / Mega),
+            Row.Compare($"{form}-growth", "CPU-s", [.. grown.Select(g => g.CpuSeconds)], [.. agreed.Select(a => a.CpuSeconds * Growth)], Budget.AtMost(1.1)),
+            Row.AtMost($"{form}-memory", "MB", most, grown.Max(g => g.PeakBytes) / Mega),
         ];
         if (form == "csv" && await PeerPython.RunAsync(Pandas, small) is [[var seconds, var megabytes]])
         {
+            var plain = await LoadAsync(small, schema: null);
             measured.Add(Row.Compare("csv-pandas", "CPU-s", [plain.CpuSeconds], [seconds], Budget.AtMost(1)));
-            measured.Add(Row.Compare("csv-pandas-schema", "CPU-s", [agreed.CpuSeconds], [seconds], Budget.AtMost(1)));
+            measured.Add(Row.Compare("csv-pandas-schema", "CPU-s", [agreed[^1].CpuSeconds], [seconds], Budget.AtMost(1)));
             measured.Add(Row.Compare("csv-pandas-memory", "MB", [plain.PeakBytes / Mega], [megabytes], Budget.AtMost(1)));
         }
 

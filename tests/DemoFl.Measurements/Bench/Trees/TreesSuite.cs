@@ -7,7 +7,7 @@ namespace DemoFl.Measurements.Bench.Trees;
 /// <summary>Growing trees on one table, beside XGBoost's <c>hist</c> on the same rows: how long it takes, how good they are, and what ten times as much takes.</summary>
 internal sealed class TreesSuite : ISuite
 {
-    private const int Rows = 100_000, Columns = 28, Seeds = 8, Growth = 10;
+    private const int Rows = 100_000, Columns = 28, Seeds = 8, Growth = 10, GrownPairs = 3;
 
     /// <summary>For each seed the seconds of the processors, those that passed, and the area under the curve on other rows.</summary>
     private const string Xgboost = """
@@ -53,9 +53,19 @@ internal sealed class TreesSuite : ISuite
                     "trees-threads", "s", [.. Measure(made.Task, table, fresh, threads, seeds).Select(o => o.Wall)], [.. (await XgboostAsync(train, test, threads, seeds)).Select(t => t.Wall)]));
             }
 
-            measured.Add(Grown("trees-rows", ours, new MadeRows(Columns), Path.Combine(folder.FullName, "long.csv"), rows * Growth));
-            measured.Add(Grown("trees-columns", ours, new MadeRows(Columns * Growth), Path.Combine(folder.FullName, "wide.csv"), rows));
+            measured.Add(Grown("trees-rows", new MadeRows(Columns), rows * Growth));
+            measured.Add(Grown("trees-columns", new MadeRows(Columns * Growth), rows));
             return measured;
+
+            // Ten times as much beside ten times as long.
+            Row Grown(string name, MadeRows more, int count)
+            {
+                string path = Path.Combine(folder.FullName, $"{name}.csv");
+                more.Write(path, count);
+                var large = more.Read(path);
+                var taken = InTurn.Run(warmUps: 0, isQuick ? 1 : GrownPairs, () => CpuOf(more.Task, large), () => Growth * CpuOf(made.Task, table));
+                return Row.Compare(name, "CPU-s", taken[0], taken[1], Budget.AtMost(1.1));
+            }
         }
         finally
         {
@@ -63,26 +73,25 @@ internal sealed class TreesSuite : ISuite
         }
     }
 
-    /// <summary>Ten times as much beside ten times as long.</summary>
-    private static Row Grown(string name, (double Cpu, double Wall, double Area)[] ours, MadeRows made, string path, int rows)
-    {
-        made.Write(path, rows);
-        var table = made.Read(path);
-        return Row.Compare(name, "CPU-s", [Measure(made.Task, table, table, threads: 1, seeds: 1)[0].Cpu], [Growth * ours.Select(o => o.Cpu).Order().ElementAt(ours.Length / 2)], Budget.AtMost(1.1));
-    }
+    private static double CpuOf(TableTask task, PartyTable table) => Grow(task, table, threads: 1, seed: 1).Cpu;
 
     private static (double Cpu, double Wall, double Area)[] Measure(TableTask task, PartyTable table, PartyTable fresh, int threads, int seeds) =>
     [
         .. Enumerable.Range(1, seeds).Select(seed =>
         {
-            var cpu = Environment.CpuUsage.TotalTime;
-            long begin = Stopwatch.GetTimestamp();
-            var model = PooledTrees.Grow(task, Settings with { Seed = (ulong)seed }, table, threads, CancellationToken.None);
-            var (used, took) = (Environment.CpuUsage.TotalTime - cpu, Stopwatch.GetElapsedTime(begin));
+            var (model, cpu, wall) = Grow(task, table, threads, seed);
             var examples = Enumerable.Range(0, fresh.Targets.Length).Select(row => ((ReadOnlyMemory<float>)(float[])[.. model.Predict(fresh.Values[row]).Select(p => MathF.Log(p))], fresh.Targets[row]));
-            return (used.TotalSeconds, took.TotalSeconds, ((ClassTally)MeasureTally.Of(2, examples)).Auc);
+            return (cpu, wall, ((ClassTally)MeasureTally.Of(2, examples)).Auc);
         }),
     ];
+
+    private static (BoostedTrees Model, double Cpu, double Wall) Grow(TableTask task, PartyTable table, int threads, int seed)
+    {
+        var cpu = Environment.CpuUsage.TotalTime;
+        long begin = Stopwatch.GetTimestamp();
+        var model = PooledTrees.Grow(task, Settings with { Seed = (ulong)seed }, table, threads, CancellationToken.None);
+        return (model, (Environment.CpuUsage.TotalTime - cpu).TotalSeconds, Stopwatch.GetElapsedTime(begin).TotalSeconds);
+    }
 
     /// <summary>None where the peers' Python has no XGBoost.</summary>
     private static async Task<(double Cpu, double Wall, double Area)[]> XgboostAsync(string train, string test, int threads, int seeds) =>
