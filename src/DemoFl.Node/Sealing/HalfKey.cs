@@ -26,14 +26,14 @@ internal sealed class HalfKey(bool offers) : IHalfKey<PairKeys>
         }
     }
 
-    public PairKeys? Agree(KeyOffer offer, KeyAnswer answer, bool asHolder)
+    public PairKeys? Agree(KeyOffer offer, KeyAnswer answer, Hash256 transcript, bool asHolder)
     {
         EncapsulatedSecret? received = null;
         try
         {
             received = asHolder && answer.IsHybrid ? _second!.Decapsulate(answer.Ciphertext.Span) : null;
             return new PairKeys(_key.Agree(
-                (asHolder ? answer.PublicKey : offer.PublicKey).Span, KeyAnswer.Transcript(offer, answer).ToArray(), asHolder ? ChannelRole.Holder : ChannelRole.Party,
+                (asHolder ? answer.PublicKey : offer.PublicKey).Span, transcript.ToArray(), asHolder ? ChannelRole.Holder : ChannelRole.Party,
                 offer.FirstRound.Value, received ?? _sent));
         }
         catch (ArgumentException)

@@ -47,22 +47,16 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
         _parties.Offer(key => new KeyOffer(run, leaders.Term, slot, self, incarnation, firstRound, key));
 
     /// <summary>What a party has against the maker of an offer, or null.</summary>
-    public string? Judge(SignedOffer signed)
-    {
-        // One signature is enough: that of the hybrid suite is over everything that the other one is over.
-        var (statement, signature) = IsHybrid(signed.Offer) ? (signed.Offer.HybridStatement(), signed.HybridSignature) : (signed.Offer.Statement(), signed.Signature);
-        return signed.Offer.Run != run
-            ? "it is of another run"
-            : keyring.Objection(signed.Offer.Holder, signed.Signer, KeyOffer.Domain, statement, signature);
-    }
+    public string? Judge(SignedOffer signed) => Judge(signed, StatementOf(signed.Offer));
 
     /// <summary>Answers an offer after judging who made it; what is wrong with it otherwise. A second offer never resets a channel.</summary>
     public (SignedAnswer? Answer, string? Objection) Answer(SignedOffer signed)
     {
         var offer = signed.Offer;
+        byte[] answered = StatementOf(offer);
         string? objection = Leaders is null || offer.Run != run || !Leaders.Seats.Contains(offer.Seat) ? "it is not by a seat of the current leader set"
             : _slots.Find(offer.Slot) is not null ? "an offer of that slot has been answered already"
-            : Judge(signed);
+            : Judge(signed, answered);
         if (objection is not null)
         {
             return (null, objection);
@@ -74,15 +68,15 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
             return (null, ChannelBook.NoEncapsulationKey);
         }
 
-        var answer = new KeyAnswer(default, self, incarnation, key.PublicKey) { Ciphertext = ciphertext };
-        answer = answer with { OfferHash = Hash256.Of(answer.Answered(offer)) };
-        if (key.Agree(offer, answer, asHolder: false) is not { } keys)
+        var answer = new KeyAnswer(Hash256.Of(answered), self, incarnation, key.PublicKey) { Ciphertext = ciphertext };
+        byte[] statement = answer.Statement();
+        if (key.Agree(offer, answer, KeyAnswer.Transcript(answered, statement), asHolder: false) is not { } keys)
         {
             return (null, ChannelBook.NoKey);
         }
 
         _slots.Add(new PeerChannel<TKeys>(keys, offer.Holder, offer.Seat, signed.Signer.PublicKey) { IsHybrid = answer.IsHybrid });
-        return (new SignedAnswer(answer, keyring.Own, keyring.Sign(KeyAnswer.Domain, answer.Statement())), null);
+        return (new SignedAnswer(answer, keyring.Own, keyring.Sign(KeyAnswer.Domain, statement)), null);
     }
 
     /// <summary>
@@ -200,6 +194,14 @@ public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incar
     }
 
     private bool IsHybrid(KeyOffer offer) => offer.IsHybrid && keyring.KnowsHybrid;
+
+    /// <summary>An offer's bytes in the suite that this node answers it under.</summary>
+    private byte[] StatementOf(KeyOffer offer) => IsHybrid(offer) ? offer.HybridStatement() : offer.Statement();
+
+    /// <summary>One signature is enough: that of the hybrid suite is over everything that the other one is over.</summary>
+    private string? Judge(SignedOffer signed, byte[] statement) => signed.Offer.Run != run
+        ? "it is of another run"
+        : keyring.Objection(signed.Offer.Holder, signed.Signer, KeyOffer.Domain, statement, IsHybrid(signed.Offer) ? signed.HybridSignature : signed.Signature);
 
     private bool IsSigned(PeerChannel<TKeys>? by, string domain, byte[] statement, ReadOnlyMemory<byte> signature) =>
         by is not null && keyring.Verify(by.Peer, by.PublicKey, domain, statement, signature);

@@ -40,8 +40,8 @@ public interface IHalfKey<out TKeys> : IDisposable
     /// <summary>Makes a second secret for who has offered this, and returns what carries it there; null where that is no key. <see cref="Agree"/> then uses it.</summary>
     ReadOnlyMemory<byte>? Encapsulate(ReadOnlyMemory<byte> encapsulationKey);
 
-    /// <summary>The keys of a channel, bound to the offer and the answer; null where the peer's is no key.</summary>
-    TKeys? Agree(KeyOffer offer, KeyAnswer answer, bool asHolder);
+    /// <summary>The keys of a channel, bound to the offer and the answer by their <see cref="KeyAnswer.Transcript(KeyOffer, KeyAnswer)"/>; null where the peer's is no key.</summary>
+    TKeys? Agree(KeyOffer offer, KeyAnswer answer, Hash256 transcript, bool asHolder);
 }
 
 /// <summary>The keys of a channel, whatever they are made of: new ones for every round.</summary>

@@ -10,6 +10,9 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
     private IHalfKey<TKeys>? _key;
     private KeyOffer? _offer;
 
+    /// <summary>Its bytes in either suite and their hashes: made once for all that answer.</summary>
+    private (byte[] Bytes, Hash256 Hash) _classical, _hybrid;
+
     /// <summary>The present seat's offer as published; null without one.</summary>
     public SignedOffer? Published { get; private set; }
 
@@ -21,10 +24,13 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         Dispose();
         _key = keyring.Create(offers: true);
         _offer = offer(_key.PublicKey) with { EncapsulationKey = _key.EncapsulationKey };
-        return Published = new SignedOffer(_offer, keyring.Own, keyring.Sign(KeyOffer.Domain, _offer.Statement()))
+        (_classical, _hybrid) = (Hashed(_offer.Statement()), Hashed(_offer.HybridStatement()));
+        return Published = new SignedOffer(_offer, keyring.Own, keyring.Sign(KeyOffer.Domain, _classical.Bytes))
         {
-            HybridSignature = _offer.IsHybrid ? keyring.Sign(KeyOffer.Domain, _offer.HybridStatement()) : default,
+            HybridSignature = _offer.IsHybrid ? keyring.Sign(KeyOffer.Domain, _hybrid.Bytes) : default,
         };
+
+        static (byte[], Hash256) Hashed(byte[] statement) => (statement, Hash256.Of(statement));
     }
 
     /// <summary>
@@ -42,7 +48,8 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
     public string? Accept(NodeId sender, SignedAnswer signed)
     {
         var answer = signed.Answer;
-        if (_offer is null || _key is null || answer.OfferHash != Hash256.Of(answer.Answered(_offer)))
+        var answered = answer.IsHybrid ? _hybrid : _classical;
+        if (_offer is null || _key is null || answer.OfferHash != answered.Hash)
         {
             return "it answers another offer than this node's";
         }
@@ -60,7 +67,7 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
             return objection;
         }
 
-        if (_key.Agree(_offer, answer, asHolder: true) is not { } keys)
+        if (_key.Agree(_offer, answer, KeyAnswer.Transcript(answered.Bytes, statement), asHolder: true) is not { } keys)
         {
             return ChannelBook.NoKey;
         }

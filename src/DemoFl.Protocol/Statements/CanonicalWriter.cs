@@ -14,10 +14,20 @@ public sealed class CanonicalWriter
     /// <summary>Refuses what is not text, where the lenient encoder would let different strings share bytes.</summary>
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    private readonly ArrayBufferWriter<byte> _buffer = new(256);
+    private readonly ArrayBufferWriter<byte> _buffer;
 
     /// <summary>Starts an encoding under <paramref name="domain"/>.</summary>
-    public CanonicalWriter(string domain) => Text(domain);
+    public CanonicalWriter(string domain)
+        : this(domain, besides: 0)
+    {
+    }
+
+    /// <summary>With room for so many bytes besides those of a short statement.</summary>
+    internal CanonicalWriter(string domain, int besides)
+    {
+        _buffer = new(256 + besides);
+        Text(domain);
+    }
 
     /// <summary>32 bits.</summary>
     public CanonicalWriter Int32(int value)

@@ -61,8 +61,11 @@ public sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation Inca
     public byte[] Answered(KeyOffer offer) => IsHybrid ? offer.HybridStatement() : offer.Statement();
 
     /// <summary>H(offer, answer): the salt of the pair's key derivation.</summary>
-    public static Hash256 Transcript(KeyOffer offer, KeyAnswer answer) =>
-        new CanonicalWriter("key-transcript").Bytes(answer.Answered(offer)).Bytes(answer.Statement()).ToHash();
+    public static Hash256 Transcript(KeyOffer offer, KeyAnswer answer) => Transcript(answer.Answered(offer), answer.Statement());
+
+    /// <summary>The same, for who has their bytes already.</summary>
+    internal static Hash256 Transcript(byte[] answered, byte[] statement) =>
+        new CanonicalWriter("key-transcript", besides: answered.Length + statement.Length).Bytes(answered).Bytes(statement).ToHash();
 }
 
 /// <summary>A key agreement half with its signature and what is needed to judge the signer.</summary>

@@ -27,7 +27,7 @@ internal sealed class Keyring(NodeId self, SplitMix64 randomness, Signatures sig
 
         public ReadOnlyMemory<byte>? Encapsulate(ReadOnlyMemory<byte> encapsulationKey) => key;
 
-        public PairKeys Agree(KeyOffer offer, KeyAnswer answer, bool asHolder) => new(KeyAnswer.Transcript(offer, answer), offer.FirstRound);
+        public PairKeys Agree(KeyOffer offer, KeyAnswer answer, Hash256 transcript, bool asHolder) => new(transcript, offer.FirstRound);
 
         public void Dispose()
         {
