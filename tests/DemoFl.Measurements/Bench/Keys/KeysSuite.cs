@@ -14,14 +14,20 @@ internal sealed class KeysSuite : ISuite
     {
         int nodes = isQuick ? 10 : 1_000;
         using var run = new KeySetupRun(nodes, Leaders);
-        var costs = await InTurn.RunAsync(isQuick ? 0 : 2, isQuick ? 1 : 21, () => Task.FromResult(run.Measure(hybrid: true)), () => Task.FromResult(run.Measure(hybrid: false)));
+        var kem = new BareKem();
+        var costs = await InTurn.RunAsync(
+            isQuick ? 0 : 2, isQuick ? 1 : 21,
+            () => Task.FromResult(run.Measure(hybrid: true)), () => Task.FromResult(run.Measure(hybrid: false)), () => Task.FromResult(run.Measure(hybrid: false, kem.Exchange)));
+        var (hybrid, classical, bare) = (costs[0], costs[1], costs[2]);
+        var least = Compare("keys-cpu-least", "ms/node", bare, c => c.TotalMs / nodes);
         return
         [
-            Compare("keys-cpu", "ms/node", c => c.TotalMs / nodes, Budget.AtMost(MostOfClassical)),
-            Compare("keys-bytes", "KB/node", c => c.NodeBytes / 1000.0),
+            Compare("keys-cpu", "ms/node", hybrid, c => c.TotalMs / nodes, Budget.AtMost(MostOfClassical)).BoundBy(least.Name, least.Ratio),
+            least,
+            Compare("keys-bytes", "KB/node", hybrid, c => c.NodeBytes / 1000.0),
         ];
 
-        Row Compare(string name, string unit, Func<KeySetupCost, double> of, Budget? budget = null) =>
-            Row.Compare(name, unit, [.. costs[0].Select(of)], [.. costs[1].Select(of)], budget);
+        Row Compare(string name, string unit, KeySetupCost[] ours, Func<KeySetupCost, double> of, Budget? budget = null) =>
+            Row.Compare(name, unit, [.. ours.Select(of)], [.. classical.Select(of)], budget);
     }
 }

@@ -26,7 +26,8 @@ internal sealed class KeySetupRun : IDisposable
 
     /// <summary>Every node, leaders too, agrees a key with every leader. All on one thread, while the process does nothing else.</summary>
     /// <param name="hybrid">Whether they know ML-KEM, or are of the first release.</param>
-    public KeySetupCost Measure(bool hybrid = true)
+    /// <param name="besides">Is done for each pair, and counted.</param>
+    public KeySetupCost Measure(bool hybrid = true, Action? besides = null)
     {
         Array.ForEach(_nodes, n => n.Begin(_leaders, _trust, hybrid));
         var (leaders, parties) = (TimeSpan.Zero, TimeSpan.Zero);
@@ -40,6 +41,7 @@ internal sealed class KeySetupRun : IDisposable
             foreach (var (holder, offer) in _nodes.Zip(offers))
             {
                 var (answer, confirmation) = party.Answer(offer, hybrid);
+                besides?.Invoke();
                 Add(ref parties);
                 var reply = holder.Accept(answer, confirmation, hybrid);
                 Add(ref leaders);

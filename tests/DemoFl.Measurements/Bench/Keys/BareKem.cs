@@ -1,0 +1,35 @@
+using System.Security.Cryptography;
+using Org.BouncyCastle.Crypto.Kems;
+using Org.BouncyCastle.Crypto.Parameters;
+
+namespace DemoFl.Measurements.Bench.Keys;
+
+/// <summary>BouncyCastle's ML-KEM-768 by itself: nothing is signed, hashed or derived.</summary>
+internal sealed class BareKem
+{
+    private static readonly MLKemParameters Kind = MLKemParameters.ml_kem_768;
+
+    private readonly MLKemDecapsulator _holder = new(Kind);
+    private readonly byte[] _offered, _ciphertext, _sent, _received;
+
+    public BareKem()
+    {
+        var key = MLKemPrivateKeyParameters.FromSeed(Kind, RandomNumberGenerator.GetBytes(64));
+        _holder.Init(key);
+        _offered = key.GetPublicKeyEncoded();
+        (_ciphertext, _sent, _received) = (new byte[_holder.EncapsulationLength], new byte[_holder.SecretLength], new byte[_holder.SecretLength]);
+    }
+
+    /// <summary>A party reads the key and sends a secret, and its holder takes that out.</summary>
+    public void Exchange()
+    {
+        var party = new MLKemEncapsulator(Kind);
+        party.Init(MLKemPublicKeyParameters.FromEncoding(Kind, _offered));
+        party.Encapsulate(_ciphertext, _sent);
+        _holder.Decapsulate(_ciphertext, _received);
+        if (!_sent.AsSpan().SequenceEqual(_received))
+        {
+            throw new MeasurementException("ML-KEM gave its two ends different secrets.");
+        }
+    }
+}
