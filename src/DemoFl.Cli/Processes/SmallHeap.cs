@@ -10,18 +10,14 @@ internal sealed class SmallHeap(Func<long> size, Action<int> collect)
     internal const long Large = 24 << 20;
 
     /// <summary>Bytes by which it may grow before they are collected.</summary>
-    internal const long Slack = 2 << 20;
+    internal const long Slack = 1 << 20;
 
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
     private long _afterLast, _afterFull;
 
     /// <summary>Looks after this process's heap, until disposed.</summary>
-    public static IDisposable Keep()
-    {
-        var heap = new SmallHeap(() => GC.GetTotalMemory(forceFullCollection: false), Collect);
-        return new Timer(_ => heap.Look(), null, Period, Period);
-    }
+    public static IDisposable Keep() => new Keeper(new SmallHeap(() => GC.GetTotalMemory(forceFullCollection: false), Collect));
 
     /// <summary>Collects what is new if there is enough of it, and everything if enough has outlived that.</summary>
     internal void Look()
@@ -44,5 +40,32 @@ internal sealed class SmallHeap(Func<long> size, Action<int> collect)
     {
         GC.Collect(generation, generation == GC.MaxGeneration ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, blocking: true, compacting: true);
         NativeHeap.Trim();
+    }
+
+    /// <summary>A thread of its own: looks never overlap, and <c>top -H</c> shows what they cost.</summary>
+    private sealed class Keeper : IDisposable
+    {
+        private readonly ManualResetEvent _stop = new(initialState: false);
+        private readonly Thread _thread;
+
+        public Keeper(SmallHeap heap)
+        {
+            _thread = new Thread(() =>
+            {
+                while (!_stop.WaitOne(Period))
+                {
+                    heap.Look();
+                }
+            })
+            { IsBackground = true, Name = "small heap" };
+            _thread.Start();
+        }
+
+        public void Dispose()
+        {
+            _stop.Set();
+            _thread.Join();
+            _stop.Dispose();
+        }
     }
 }
