@@ -42,6 +42,37 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
         Assert.Equal(JointError.Rounded(found.Last), found.Last, 1.0);
     }
 
+    /// <summary>The aggregator takes the first answer; the second, under other masks, is by the same process or by one that has just taken its place.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Run_AValidatorAnswersOneQuestionTwice_TellsTheErrorOfTheModel(bool isRestarted)
+    {
+        var rows = Scrambled(null);
+        using var sale = await OpenAsync(rows, request => request with { Steps = 2, Checks = 1 });
+        bool isRepeated = false;
+        sale.Overhear = (who, question) =>
+        {
+            if (isRepeated || question is not ErrorsQuestion { Model.Steps: 2 })
+            {
+                return null;
+            }
+
+            isRepeated = true;
+            var first = sale.AskAsync(who, question, default).Result;
+            if (isRestarted)
+            {
+                sale.Restart();
+            }
+
+            sale.AskAsync(who, question, default).Wait();
+            return first;
+        };
+        var found = await sale.RunAsync();
+        Assert.True(isRepeated);
+        Assert.Equal(1, found.Last / ExactError(sale, rows), 0.005);
+    }
+
     /// <summary>Whatever ends in the middle of whatever: the same money is paid for the same model.</summary>
     [Fact]
     public async Task Run_EverybodyRestartedAfterEachQuestion_EndsAsIfNothingHadBeen()

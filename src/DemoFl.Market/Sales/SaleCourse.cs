@@ -122,8 +122,8 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         }
 
         int dropped = RegressionValidator.Dropped(sale.Order, looked.Steps);
-        var missing = await Task.WhenAll(sale.Terms.Validators.Zip(opened.Errors).Select(pair => AskAsync<CompleteAnswer>(
-            pair.First, new CompleteQuestion(check, [.. pair.Second.Numbers.AsParallel().AsOrdered().Select(d => sale.Key.Encrypt(d >> dropped))]), stop)));
+        var missing = await Task.WhenAll(sale.Terms.Validators.Zip(masked, opened.Errors).Select(each => AskAsync<CompleteAnswer>(
+            each.First, new CompleteQuestion(check, each.Second!.Signature, [.. each.Third.Numbers.AsParallel().AsOrdered().Select(d => sale.Key.Encrypt(d >> dropped))]), stop)));
         if (missing.Contains(null) || await AskAsync<SumAnswer>(sale.Request.Buyer, new SumQuestion(check, missing!), stop) is not { } sum)
         {
             return null;

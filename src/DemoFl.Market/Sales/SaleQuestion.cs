@@ -31,8 +31,9 @@ public sealed record OpenQuestion(string Check, int Model, int Steps, IReadOnlyL
 
 /// <summary>What is missing to the sum of a validator's squared errors.</summary>
 /// <param name="Check">The look.</param>
+/// <param name="Answered">The signature of the answer that was opened: a validator that was asked twice has answered twice, under other masks.</param>
 /// <param name="Opened">What the buyer opened, encrypted again.</param>
-public sealed record CompleteQuestion(string Check, IReadOnlyList<BigInteger> Opened) : SaleQuestion;
+public sealed record CompleteQuestion(string Check, string Answered, IReadOnlyList<BigInteger> Opened) : SaleQuestion;
 
 /// <summary>What all that is missing comes to, for the buyer.</summary>
 /// <param name="Check">The look.</param>

@@ -11,7 +11,7 @@ public sealed class SaleValidator
     private readonly Sale _sale;
     private readonly AccountKey _key;
     private readonly RegressionValidator _validator;
-    private readonly Dictionary<string, MaskedErrors> _looks = [];
+    private readonly Dictionary<(string Check, string Answered), MaskedErrors> _looks = [];
 
     /// <param name="sale">The sale.</param>
     /// <param name="key">Who this is.</param>
@@ -30,6 +30,7 @@ public sealed class SaleValidator
     {
         ArgumentNullException.ThrowIfNull(question);
         var errors = _validator.Ask(question.Model);
+        string signature = _key.Sign(SignedNumbers.TextOf("errors", _sale, question.Check, errors.Values));
         lock (_looks)
         {
             if (_looks.Count == MostLooks)
@@ -38,10 +39,10 @@ public sealed class SaleValidator
                 _looks.Clear();
             }
 
-            _looks[question.Check] = errors;
+            _looks[(question.Check, signature)] = errors;
         }
 
-        return new ErrorsAnswer(errors.Values, _key.Sign(SignedNumbers.TextOf("errors", _sale, question.Check, errors.Values)));
+        return new ErrorsAnswer(errors.Values, signature);
     }
 
     /// <summary>What is missing to the sum of squares.</summary>
@@ -51,7 +52,7 @@ public sealed class SaleValidator
         MaskedErrors? errors;
         lock (_looks)
         {
-            _looks.Remove(question.Check, out errors);
+            _looks.Remove((question.Check, question.Answered), out errors);
         }
 
         if (errors is null)

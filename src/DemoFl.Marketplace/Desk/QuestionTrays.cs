@@ -19,13 +19,13 @@ internal sealed class QuestionTrays
     /// <summary>What somebody is asked, the oldest first.</summary>
     public Task<IReadOnlyList<AskedQuestion>> ForAsync(Account who, TimeSpan patience, CancellationToken stop) => _bell.WhenAsync(() => For(who), there => there.Count > 0, patience, stop);
 
-    /// <summary>Hands in an answer.</summary>
+    /// <summary>Hands in an answer. Its question is gone at once: whoever answered comes back for more, maybe before whoever asked has woken.</summary>
     /// <returns>False where nobody waits for it any more.</returns>
     public bool Answer(Account who, string id, SaleAnswer answer)
     {
         lock (_gate)
         {
-            return _waiting.TryGetValue(id, out var waiting) && waiting.Who == who && waiting.Answer.TrySetResult(answer);
+            return _waiting.TryGetValue(id, out var waiting) && waiting.Who == who && _waiting.Remove(id) && waiting.Answer.TrySetResult(answer);
         }
     }
 
