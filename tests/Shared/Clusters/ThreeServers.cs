@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Relay;
@@ -28,23 +29,23 @@ internal sealed class ThreeServers : IAsyncDisposable
     /// <summary>Starts them, with pages, and waits until one coordinates.</summary>
     public static async Task<ThreeServers> StartAsync(Job job)
     {
-        var servers = new ThreeServers();
-        int[] ports;
-        using (TakenPort one = new(), two = new(), three = new())
+        for (int attempt = 1; ; attempt++)
         {
-            ports = [one.Number, two.Number, three.Number];
-        }
+            var servers = new ThreeServers();
+            try
+            {
+                await servers.ListenAsync(job);
+            }
+            catch (IOException e) when (attempt < 5 && e.GetBaseException() is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
+            {
+                // Their list names ports before they listen, and somebody else was given one in between.
+                await servers.DisposeAsync();
+                continue;
+            }
 
-        var list = new PeerList("test", [.. servers._keys.Select((key, i) => new Peer($"s{i + 1}", new Uri($"https://127.0.0.1:{ports[i]}"), key.PublicKey))]);
-        for (int i = 0; i < ports.Length; i++)
-        {
-            string name = list.Members[i].Name;
-            var serving = new ServerSettings { Key = servers._keys[i], Name = name, Trust = new FirstUseTrust(), Folder = servers._place[name], HttpPort = 0 };
-            servers._running[name] = await ClusterServer.StartAsync(new ClusterSettings { Server = serving, Servers = list, Heartbeat = Heartbeat }, job, servers._log, servers._book.Configure);
+            await servers.CoordinatorAsync();
+            return servers;
         }
-
-        await servers.CoordinatorAsync();
-        return servers;
     }
 
     /// <summary>The name of the one that was elected last.</summary>
@@ -79,5 +80,22 @@ internal sealed class ThreeServers : IAsyncDisposable
         public EventLog<ClusterEvent> Cluster { get; } = new();
 
         public void On(ClusterEvent happened) => Cluster.Add(happened);
+    }
+
+    private async Task ListenAsync(Job job)
+    {
+        int[] ports;
+        using (TakenPort one = new(), two = new(), three = new())
+        {
+            ports = [one.Number, two.Number, three.Number];
+        }
+
+        var list = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i + 1}", new Uri($"https://127.0.0.1:{ports[i]}"), key.PublicKey))]);
+        for (int i = 0; i < ports.Length; i++)
+        {
+            string name = list.Members[i].Name;
+            var serving = new ServerSettings { Key = _keys[i], Name = name, Trust = new FirstUseTrust(), Folder = _place[name], HttpPort = 0 };
+            _running[name] = await ClusterServer.StartAsync(new ClusterSettings { Server = serving, Servers = list, Heartbeat = Heartbeat }, job, _log, _book.Configure);
+        }
     }
 }
