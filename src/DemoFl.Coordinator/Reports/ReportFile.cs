@@ -125,6 +125,11 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             End(succeeded: false, e.Message, models);
             throw;
         }
+        finally
+        {
+            // However it ended: nothing is written once the folder is given up.
+            Write(onlyIfDue: true);
+        }
     }
 
     /// <summary>The run is over, or stopped.</summary>
