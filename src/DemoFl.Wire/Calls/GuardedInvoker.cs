@@ -3,7 +3,8 @@ using Grpc.Core;
 namespace DemoFl.Wire;
 
 /// <summary>
-/// Makes calls whose answers are looked at before they are parsed (<see cref="MessageGuard"/>); pieces of vectors want <see cref="PooledPieces"/>.Release. Thread-safe.
+/// Makes calls whose answers are looked at before they are parsed (<see cref="MessageGuard"/>), and whose writes fail as reads do; pieces of vectors want
+/// <see cref="PooledPieces"/>.Release. Thread-safe.
 /// </summary>
 public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
 {
@@ -25,9 +26,19 @@ public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
 
     /// <inheritdoc/>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options) => _invoker.AsyncClientStreamingCall(GuardedMethods.Of(method), host, options);
+        Method<TRequest, TResponse> method, string? host, CallOptions options)
+    {
+        var call = _invoker.AsyncClientStreamingCall(GuardedMethods.Of(method), host, options);
+        return new(
+            new GuardedRequests<TRequest>(call.RequestStream), call.ResponseAsync, _ => call.ResponseHeadersAsync, _ => call.GetStatus(), _ => call.GetTrailers(), _ => call.Dispose(), call);
+    }
 
     /// <inheritdoc/>
     public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
-        Method<TRequest, TResponse> method, string? host, CallOptions options) => _invoker.AsyncDuplexStreamingCall(GuardedMethods.Of(method), host, options);
+        Method<TRequest, TResponse> method, string? host, CallOptions options)
+    {
+        var call = _invoker.AsyncDuplexStreamingCall(GuardedMethods.Of(method), host, options);
+        return new(
+            new GuardedRequests<TRequest>(call.RequestStream), call.ResponseStream, _ => call.ResponseHeadersAsync, _ => call.GetStatus(), _ => call.GetTrailers(), _ => call.Dispose(), call);
+    }
 }
