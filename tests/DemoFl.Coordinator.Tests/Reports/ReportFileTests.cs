@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Tests.Storage;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DemoFl.Coordinator.Tests.Reports;
 
@@ -90,6 +91,19 @@ public sealed class ReportFileTests : FolderTests
         File.Delete(Path);
         Assert.True(clock.IsLate);
         Assert.False(SpinWait.SpinUntil(() => File.Exists(Path), TimeSpan.FromMilliseconds(100)));
+    }
+
+    /// <summary>The clock stands still, so the last round is in the report only if the end of the run has put it there.</summary>
+    [Fact]
+    public async Task Report_OfARunThatFallsOver_IsWrittenBeforeItsEndIsKnown()
+    {
+        using var folder = RunFolder.Create(Folder.Path, Some.Job(), Entries.Start, 0.5);
+        var file = new ReportFile(Folder.Path, Job, new FakeTimeProvider());
+        Commit(file, 1);
+        Assert.True(SpinWait.SpinUntil(() => File.Exists(Path), TimeSpan.FromSeconds(30)));
+        Commit(file, 2);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => file.UntilEndAsync(Task.FromException<(bool, string)>(new InvalidOperationException()), folder));
+        Assert.Equal([1ul, 2], Read().Rounds.Select(r => r.Round));
     }
 
     private static void Commit(ReportFile file, params ulong[] rounds)
