@@ -26,10 +26,14 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
     /// <summary>A holder that lies, by its place, its key and its examples; one that sends noise alone unless something else is set.</summary>
     public Func<int, IdentityKey, Dataset, Holder> Liar { get; init; } = (place, key, examples) => new GarbageHolder(place, key, examples);
 
-    /// <summary>The share of the test examples that the last model takes for another class, in %.</summary>
-    public double Error() => ErrorAsync().GetAwaiter().GetResult();
+    /// <summary>Whether holders vote on each block. That takes most of the time, and the model is the same without.</summary>
+    public bool HasVotes { get; init; } = true;
 
-    private async Task<double> ErrorAsync()
+    /// <summary>The share of the test examples that the last model takes for another class, in %.</summary>
+    public double Error() => 100 * Model().ErrorOn(Data.Test);
+
+    /// <summary>Behind the last block.</summary>
+    public LinearModel Model()
     {
         IdentityKey[] keys = [.. Enumerable.Range(0, Holders).Select(_ => IdentityKey.Create())];
         var terms = new LedgerTerms
@@ -44,8 +48,18 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
         };
         var parts = Partitioner.Split(Data.Train, "iid", Holders, seed: 1);
         Holder[] holders = [.. keys.Select((key, i) => i < Liars ? Liar(i, key, Data.Train.Subset(parts[i])) : new Holder(i, key, Data.Train.Subset(parts[i])))];
-        var state = await LocalLedger.RunAsync(LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None);
+        var state = HasVotes
+            ? LocalLedger.RunAsync(LedgerStart.Of(terms), holders, Rounds, observer: null, CancellationToken.None).GetAwaiter().GetResult()
+            : Enumerable.Range(0, Rounds).Aggregate(LedgerState.Begin(terms), (before, _) => Behind(before, holders));
         Array.ForEach(keys, key => key.Dispose());
-        return 100 * state.Model.ErrorOn(Data.Test);
+        return state.Model;
+    }
+
+    /// <summary>One block with the vectors of all, written and judged.</summary>
+    private static LedgerState Behind(LedgerState state, Holder[] holders)
+    {
+        var contributions = Array.ConvertAll(holders, holder => holder.Contribute(state));
+        var (next, objection) = state.Judge(state.Next(contributions, writer: 0), contributions);
+        return next ?? throw new InvalidOperationException($"Block {state.Height + 1} is refused: {objection}.");
     }
 }

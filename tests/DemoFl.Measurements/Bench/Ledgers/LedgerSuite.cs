@@ -7,7 +7,7 @@ namespace DemoFl.Measurements.Bench.Ledgers;
 /// </summary>
 internal sealed class LedgerSuite : ISuite
 {
-    private const int Seeds = 9, SmallSeeds = 45, Rounds = 200, Dimensions = 10, Points = 30_000;
+    private const int Rounds = 200, Dimensions = 10, Points = 30_000;
 
     private static readonly double[] Epsilons = [0, 0.3, 0.1];
 
@@ -27,7 +27,7 @@ internal sealed class LedgerSuite : ISuite
             for (int i = 0; i < errors.Length; i++)
             {
                 double epsilon = Epsilons[i];
-                rows.Add(Median($"ledger-{garbage}-of-30-{epsilon}", errors[i] + 0.5, isQuick ? 1 : Seeds, seed => ErrorOf(SyntheticOf(seed), holders: 30, nearest: 15, garbage, epsilon, isQuick)));
+                rows.Add(Median($"ledger-{garbage}-of-30-{epsilon}", errors[i] + 0.5, isQuick, seed => ErrorOf(SyntheticOf(seed), holders: 30, nearest: 15, garbage, epsilon, isQuick)));
             }
         }
 
@@ -42,18 +42,23 @@ internal sealed class LedgerSuite : ISuite
         {
             double epsilon = Epsilons[i];
             rows.Add(Median(
-                $"ledger-cancer-{epsilon}", BreastCancer[i] + (epsilon == 0.1 ? 3 : 0.5), isQuick ? 1 : SmallSeeds,
+                $"ledger-cancer-{epsilon}", BreastCancer[i] + (epsilon == 0.1 ? 3 : 0.5), isQuick,
                 seed => ErrorOf(Datasets.Load($"csv:{cancer},test=0.26,seed={seed}"), holders: 10, nearest: 6, garbage: 0, epsilon, isQuick)));
         }
 
         return rows;
     }
 
-    private static Row Median(string name, double most, int seeds, Func<int, double> errorOf) =>
-        Row.AtMost(name, "%", most, Statistics.Quantile.Median(Enumerable.Range(1, seeds).Select(errorOf)));
+    /// <summary>Noise is drawn anew in each run, and moves a median of nine seeds by more than some budgets leave.</summary>
+    private static Row Median(string name, double most, bool isQuick, Func<int, double> errorOf)
+    {
+        var (median, seeds) = isQuick ? (errorOf(1), 1) : Statistics.SettledMedian.Of(errorOf, most);
+        Console.Error.WriteLine($"  {name}: {seeds} seeds");
+        return Row.AtMost(name, "%", most, median);
+    }
 
     internal static double ErrorOf(TrainTest data, int holders, int nearest, int garbage, double epsilon, bool isQuick) =>
-        new LedgerCourse(data, holders, new AggregationRule(RuleKind.Nearest, nearest), isQuick ? 10 : Rounds) { Liars = garbage, Epsilon = epsilon }.Error();
+        new LedgerCourse(data, holders, new AggregationRule(RuleKind.Nearest, nearest), isQuick ? 10 : Rounds) { Liars = garbage, Epsilon = epsilon, HasVotes = false }.Error();
 
     /// <summary>Points on a sphere, told apart by a plane through its middle.</summary>
     internal static TrainTest SyntheticOf(int seed)

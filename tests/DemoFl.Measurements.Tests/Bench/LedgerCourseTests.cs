@@ -1,0 +1,21 @@
+using DemoFl.Learning;
+using DemoFl.Measurements.Bench.Ledgers;
+
+namespace DemoFl.Measurements.Tests.Bench;
+
+public sealed class LedgerCourseTests
+{
+    /// <summary>Nothing is random here: no noise, and liars that always send one vector.</summary>
+    [Fact]
+    public void Model_WithoutVotes_IsThatWithVotesBitByBit()
+    {
+        var course = new LedgerCourse(LedgerSuite.SyntheticOf(seed: 1), Holders: 12, new AggregationRule(RuleKind.Nearest, 9), Rounds: 5)
+        {
+            Liars = 2,
+            Liar = (place, key, examples) => new FalseHolder(place, key, examples, deviation: 200, isColluding: true),
+        };
+        float[] voted = course.Model().ToSoftmax();
+        Assert.Contains(voted, weight => weight != 0);
+        Assert.Equal(voted, (course with { HasVotes = false }).Model().ToSoftmax());
+    }
+}
