@@ -50,7 +50,7 @@ internal sealed class LedgerSuite : ISuite
     }
 
     /// <summary>Noise is drawn anew in each run, and moves a median of nine seeds by more than some budgets leave.</summary>
-    private static Row Median(string name, double most, bool isQuick, Func<int, double> errorOf)
+    internal static Row Median(string name, double most, bool isQuick, Func<int, double> errorOf)
     {
         var (median, seeds) = isQuick ? (errorOf(1), 1) : Statistics.SettledMedian.Of(errorOf, most);
         Console.Error.WriteLine($"  {name}: {seeds} seeds");

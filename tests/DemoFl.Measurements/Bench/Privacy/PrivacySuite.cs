@@ -11,7 +11,7 @@ namespace DemoFl.Measurements.Bench.Privacy;
 /// </summary>
 internal sealed class PrivacySuite : ISuite
 {
-    private const int Seeds = 9, SmallSeeds = 45, Rounds = 20, Leaders = 3, Blocks = 200;
+    private const int Rounds = 20, Leaders = 3, Blocks = 200;
     private const double Rate = 30, Clip = 0.5;
 
     private static readonly PrivacyBudget Budget = new(1, 1e-5);
@@ -20,11 +20,11 @@ internal sealed class PrivacySuite : ISuite
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
-        List<Row> rows = [.. Measure("synthetic", holders: 30, nearest: 15, isQuick ? 1 : Seeds, LedgerSuite.SyntheticOf, [0.5, 0.7, 1.6, 7], isQuick)];
+        List<Row> rows = [.. Measure("synthetic", holders: 30, nearest: 15, LedgerSuite.SyntheticOf, [0.5, 0.7, 1.6, 7], isQuick)];
         string cancer = Path.Combine(Environment.GetEnvironmentVariable("DEMOFL_DATA") ?? "", "tabular", "breast_cancer.csv");
         if (File.Exists(cancer))
         {
-            rows.AddRange(Measure("cancer", holders: 10, nearest: 6, isQuick ? 1 : SmallSeeds, seed => Datasets.Load($"csv:{cancer},test=0.26,seed={seed}"), [4.5, 8.5, 16, 40], isQuick));
+            rows.AddRange(Measure("cancer", holders: 10, nearest: 6, seed => Datasets.Load($"csv:{cancer},test=0.26,seed={seed}"), [4.5, 8.5, 16, 40], isQuick));
         }
         else
         {
@@ -34,16 +34,14 @@ internal sealed class PrivacySuite : ISuite
         return rows;
     }
 
-    private static IEnumerable<Row> Measure(string set, int holders, int nearest, int seeds, Func<int, TrainTest> dataOf, double[] most, bool isQuick)
+    private static IEnumerable<Row> Measure(string set, int holders, int nearest, Func<int, TrainTest> dataOf, double[] most, bool isQuick)
     {
         foreach (var (i, (who, sources)) in new[] { ("nobody", 0), ("leaders", Leaders), ("holders", holders) }.Index())
         {
-            yield return Median($"privacy-{set}-{who}", most[i], seed => ErrorOf(dataOf(seed), holders, sources, isQuick ? 5 : Rounds));
+            yield return LedgerSuite.Median($"privacy-{set}-{who}", most[i], isQuick, seed => ErrorOf(dataOf(seed), holders, sources, isQuick ? 5 : Rounds));
         }
 
-        yield return Median($"privacy-{set}-ledger", most[3], seed => LedgerSuite.ErrorOf(dataOf(seed), holders, nearest, garbage: 0, BlockEpsilon(), isQuick));
-
-        Row Median(string name, double most, Func<int, double> errorOf) => Row.AtMost(name, "%", most, Statistics.Quantile.Median(Enumerable.Range(1, seeds).Select(errorOf)));
+        yield return LedgerSuite.Median($"privacy-{set}-ledger", most[3], isQuick, seed => LedgerSuite.ErrorOf(dataOf(seed), holders, nearest, garbage: 0, BlockEpsilon(), isQuick));
     }
 
     private static double ErrorOf(TrainTest data, int holders, int sources, int rounds)
