@@ -41,7 +41,7 @@ internal sealed class ReadingMonitor : IDisposable
     {
         if (_warnings.TryAdd(warning, true))
         {
-            Console.Error.WriteLine($"Warning: {Commands.TextTable.Printable(warning)}");
+            Console.Error.WriteLine($"Warning: {TextTable.Printable(warning)}");
         }
     }
 

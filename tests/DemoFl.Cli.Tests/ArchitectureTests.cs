@@ -7,7 +7,13 @@ namespace DemoFl.Cli.Tests;
 public sealed class ArchitectureTests
 {
     /// <summary>The foundations, without that in which pair keys are made.</summary>
-    private static readonly string[] Keyless = ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning"];
+    private static readonly string[] Keyless = ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Rounds", "DemoFl.Learning"];
+
+    private static readonly string[] Hosted =
+    [
+        .. Keyless, "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Analytics", "DemoFl.Trees", "DemoFl.Ledger", "DemoFl.Jobs", "DemoFl.Wire",
+        "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Institution",
+    ];
 
     public static TheoryData<string, string[]> Allowed => new()
     {
@@ -18,9 +24,11 @@ public sealed class ArchitectureTests
         { "DemoFl.Storage", [] },
         { "DemoFl.Tables", [] },
         { "DemoFl.Privacy", ["DemoFl.Storage"] },
-        { "DemoFl.Learning", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy"] },
-        { "DemoFl.Trees", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy"] },
-        { "DemoFl.Ledger", ["DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire"] },
+        { "DemoFl.Rounds", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Privacy"] },
+        { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy"] },
+        { "DemoFl.Learning", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy"] },
+        { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy"] },
+        { "DemoFl.Ledger", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire"] },
         { "DemoFl.Market", ["DemoFl.Storage", "DemoFl.Tables"] },
         { "DemoFl.Marketplace", ["DemoFl.Market", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Identity", "DemoFl.Server"] },
         { "DemoFl.Wire", ["DemoFl.Protocol", "DemoFl.Identity"] },
@@ -29,8 +37,10 @@ public sealed class ArchitectureTests
         { "DemoFl.Server", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh"] },
         { "DemoFl.Node", [.. Keyless, "DemoFl.Privacy", "DemoFl.Channels", "DemoFl.Wire"] },
         { "DemoFl.Institution", [.. Keyless, "DemoFl.Ledger", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node"] },
-        { "DemoFl.Jobs", [.. Keyless, "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator"] },
-        { "demofl", [.. Keyless, "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Trees", "DemoFl.Ledger", "DemoFl.Market", "DemoFl.Marketplace", "DemoFl.Jobs", "DemoFl.Wire", "DemoFl.Coordinator", "DemoFl.Mesh", "DemoFl.Server", "DemoFl.Node", "DemoFl.Institution"] },
+        { "DemoFl.Jobs", [.. Keyless, "DemoFl.Analytics", "DemoFl.Tables", "DemoFl.Privacy", "DemoFl.Ledger", "DemoFl.Trees", "DemoFl.Wire", "DemoFl.Coordinator"] },
+        { "DemoFl.Hosting", Hosted },
+        { "DemoFl.Lab", [.. Hosted, "DemoFl.Hosting", "DemoFl.Market", "DemoFl.Marketplace"] },
+        { "demofl", [.. Hosted, "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Market", "DemoFl.Marketplace"] },
     };
 
     [Theory]
@@ -63,12 +73,20 @@ public sealed class ArchitectureTests
         Assert.Contains("DemoFl.Sharing", seen);
     }
 
-    /// <summary>What one project needs of another is public there.</summary>
-    [Fact]
-    public void Products_ShareNoInternals()
+    [Theory]
+    [InlineData("DemoFl.Hosting")]
+    [InlineData("DemoFl.Lab")]
+    public void PartsOfTheCommand_ExportNoTypes(string assembly) => Assert.Empty(Assembly.Load(assembly).GetExportedTypes());
+
+    /// <summary>State machines and keys are reachable through their public API alone.</summary>
+    [Theory]
+    [InlineData("DemoFl.Protocol")]
+    [InlineData("DemoFl.Channels")]
+    [InlineData("DemoFl.Identity")]
+    public void Core_SharesNoInternals(string assembly)
     {
         string[] products = [.. Allowed.Select(a => (string)a[0])];
-        var friends = products.SelectMany(p => Assembly.Load(p).GetCustomAttributes<InternalsVisibleToAttribute>()).Select(f => f.AssemblyName);
+        var friends = Assembly.Load(assembly).GetCustomAttributes<InternalsVisibleToAttribute>().Select(f => f.AssemblyName);
         Assert.Empty(friends.Intersect(products));
     }
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using DemoFl.Cli.Doctor;
+using DemoFl.Lab.Doctor;
 
 namespace DemoFl.Cli.Tests;
 

@@ -1,4 +1,4 @@
-using DemoFl.Cli.Ledgers;
+using DemoFl.Hosting.Ledgers;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 

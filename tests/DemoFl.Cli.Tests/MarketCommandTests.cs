@@ -1,5 +1,4 @@
 using System.Globalization;
-using DemoFl.Cli.Institutions;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Identity;
 using DemoFl.Institution;

@@ -1,5 +1,5 @@
 using System.Text;
-using DemoFl.Cli.Policies;
+using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests;

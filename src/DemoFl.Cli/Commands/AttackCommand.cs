@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Attack;
-using DemoFl.Cli.Attack.Byzantine;
+using DemoFl.Lab.Attack;
+using DemoFl.Lab.Attack.Byzantine;
 
 namespace DemoFl.Cli.Commands;
 

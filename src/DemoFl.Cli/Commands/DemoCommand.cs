@@ -3,11 +3,10 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Clusters;
-using DemoFl.Cli.Institutions;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
+using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
+using DemoFl.Lab.Demos;
 using DemoFl.Learning;
 using Microsoft.Extensions.Logging;
 
@@ -99,7 +98,7 @@ internal static class DemoCommand
         Summarise(secure, plain, difference, recovery, folder, clock.Elapsed);
         if (parsed.GetValue(Json) is { } file)
         {
-            await File.WriteAllTextAsync(file.FullName, ToJson(secure, plain, difference, recovery).ToJsonString(Facts.Indented) + "\n");
+            await File.WriteAllTextAsync(file.FullName, ToJson(secure, plain, difference, recovery).ToJsonString(JsonOutput.Indented) + "\n");
         }
 
         return ExitCode.Success;

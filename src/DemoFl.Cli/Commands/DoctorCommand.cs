@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Doctor;
-using DemoFl.Cli.Runs;
+using DemoFl.Hosting.Runs;
+using DemoFl.Lab.Doctor;
 
 namespace DemoFl.Cli.Commands;
 

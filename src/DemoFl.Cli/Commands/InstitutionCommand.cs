@@ -1,11 +1,10 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Institutions;
-using DemoFl.Cli.Ledgers;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
-using DemoFl.Cli.Telemetry;
+using DemoFl.Hosting.Ledgers;
+using DemoFl.Hosting.Runs;
+using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Jobs;
@@ -38,7 +37,7 @@ internal static class InstitutionCommand
     private static readonly Option<bool> Json = SharedOptions.Json();
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
-    private static readonly Option<IPEndPoint?> Metrics = MetricsPort.Option();
+    private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly Option<bool> AllowLedger = new("--allow-ledger") { Description = "Allow ledger jobs, in which all institutions see each other's gradients, protected only by noise." };
     private static readonly OwnData Data = new();
 

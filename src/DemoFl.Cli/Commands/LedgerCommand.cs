@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Ledgers;
+using DemoFl.Cli.Output;
+using DemoFl.Hosting.Ledgers;
 using DemoFl.Ledger;
 
 namespace DemoFl.Cli.Commands;
@@ -9,9 +10,6 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl ledger</c>: verifies and visualises the blocks of a run with <c>layout: ledger</c>.</summary>
 internal static class LedgerCommand
 {
-    /// <summary>The subfolder of a run folder that holds the blocks.</summary>
-    public const string FolderName = "ledger";
-
     private static readonly Argument<DirectoryInfo> Folder = new("DIR") { Description = "Run folder." };
     private static readonly Option<bool> Json = Facts.JsonOption();
 
@@ -115,7 +113,7 @@ internal static class LedgerCommand
 
     /// <exception cref="CliException">The folder contains no ledger.</exception>
     private static LedgerFolder At(ParseResult parsed) =>
-        new LedgerFolder(Path.Combine(parsed.GetRequiredValue(Folder).ToString(), FolderName)) is { Exists: true } ledger
+        new LedgerFolder(Path.Combine(parsed.GetRequiredValue(Folder).ToString(), LedgerRun.FolderName)) is { Exists: true } ledger
             ? ledger
             : throw new CliException($"{parsed.GetValue(Folder)} holds no ledger. Name the folder of a run with layout ledger.");
 

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Net;
 using System.Security.Cryptography;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
-using DemoFl.Cli.Telemetry;
+using DemoFl.Hosting.Runs;
+using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
@@ -47,7 +47,7 @@ internal static class NodeCommand
     private static readonly Option<bool> Json = SharedOptions.Json();
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
-    private static readonly Option<IPEndPoint?> Metrics = MetricsPort.Option();
+    private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
 
@@ -112,7 +112,7 @@ internal static class NodeCommand
             using var export = new OtlpExport("demofl-node", parsed.GetValue(Name)!);
             await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(Metrics), events, () => nodes.Select(n => n.Absence).FirstOrDefault(a => a is not null));
             await ServerContact.RequireCommonGroundAsync(connections, stop.Token);
-            TrustOptions.Warn(trust);
+            TrustWarning.Write(trust);
             Data.WarnIfSynthetic(parsed);
             bool stay = parsed.GetValue(Stay);
             var outcomes = await Task.WhenAll(nodes.Select(n => stay ? StayAsync(n, stop.Token) : n.RunAsync(stop.Token)));

@@ -61,7 +61,7 @@ internal static class NodeLogCommand
         var facts = new JsonObject
         {
             ["folder"] = folder, ["whole"] = content.Problems.Count == 0, ["lines"] = content.Lines.Count, ["tornBytes"] = content.TornBytes,
-            ["last"] = last?.Number, ["sha256"] = last?.Hash.ToString(), ["problems"] = Facts.ArrayOf(content.Problems),
+            ["last"] = last?.Number, ["sha256"] = last?.Hash.ToString(), ["problems"] = JsonOutput.ArrayOf(content.Problems),
         };
         Facts.Write(parsed, Json, facts, output =>
         {

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using DemoFl.Cli.Policies;
+using DemoFl.Hosting.Policies;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;

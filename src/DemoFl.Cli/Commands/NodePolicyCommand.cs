@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Policies;
+using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 
@@ -42,8 +42,8 @@ internal static class NodePolicyCommand
         string[] unknown = [.. settings.Select(s => s.Setting.Key).Where(k => BeyondJobs.Contains(k))];
         if (refusals is not null)
         {
-            facts["refuses"] = Facts.ArrayOf(refusals.Select(r => r.ToString()));
-            facts["beyondTheJob"] = Facts.ArrayOf(unknown);
+            facts["refuses"] = JsonOutput.ArrayOf(refusals.Select(r => r.ToString()));
+            facts["beyondTheJob"] = JsonOutput.ArrayOf(unknown);
         }
 
         Facts.Write(parsed, json, facts, output => Write(output, path, job ?? "The job", settings, refusals, unknown));

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Plan;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
+using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Sharing;
 using DemoFl.Trees;

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using DemoFl.Cli.Ledgers;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Ledgers;
+using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using Microsoft.Extensions.Logging;
 using Spectre.Console;

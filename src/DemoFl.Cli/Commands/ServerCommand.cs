@@ -1,6 +1,5 @@
 using System.CommandLine;
-using DemoFl.Cli.Institutions;
-using DemoFl.Cli.Processes;
+using DemoFl.Hosting.Processes;
 using DemoFl.Jobs;
 using DemoFl.Relay.Cluster;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
-using DemoFl.Cli.Telemetry;
+using DemoFl.Hosting.Runs;
+using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
@@ -160,11 +160,3 @@ internal sealed class ServerOptions
             VectorMemoryBudget = parsed.GetValue(_vectorMemory) * 1024L * 1024,
         };
 }
-
-/// <summary>Validated configuration for starting a server.</summary>
-/// <param name="Settings">Its settings.</param>
-/// <param name="TokenFile">Path of the admin token file, or null.</param>
-/// <param name="Events">Sink for JSON events; null for text output.</param>
-/// <param name="Level">Log level.</param>
-/// <param name="ExitWithInput">Whether to stop when standard input closes.</param>
-internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, EventLines? Events, LogLevel Level, bool ExitWithInput);

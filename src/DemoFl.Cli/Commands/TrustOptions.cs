@@ -19,16 +19,6 @@ internal sealed class TrustOptions
         command.Options.Add(_authority);
     }
 
-    /// <summary>Says what first use is worth, once everything else is in order.</summary>
-    public static void Warn(ITrustPolicy policy)
-    {
-        if (!policy.VouchesForKeys)
-        {
-            Console.Error.WriteLine(
-                "No --roster or --federation-key: using trust on first use. This protects against a curious server, but not against one that forges keys.");
-        }
-    }
-
     public ITrustPolicy Read(ParseResult parsed) => (parsed.GetValue(_roster), parsed.GetValue(_authority)) switch
     {
         ({ }, { }) => throw new CliException("Give --roster or --federation-key, not both."),

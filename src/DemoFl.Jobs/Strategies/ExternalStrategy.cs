@@ -75,7 +75,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
     {
         int received = 0,
             length = model.Length * sizeof(float);
-        StrategyMemory? left = null;
+        V1.StrategyMemory? left = null;
         while (await stream.MoveNext(default))
         {
             var reply = stream.Current;
@@ -104,7 +104,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
         Keep(left, round);
     }
 
-    private void Keep(StrategyMemory left, StrategyRound round)
+    private void Keep(V1.StrategyMemory left, StrategyRound round)
     {
         round.Weights.Clear();
         foreach (var entry in left.Weights)
@@ -136,7 +136,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
             Evaluated = totals.Evaluated,
             Loss = totals.Evaluated == 0 ? 0 : totals.LossSum / totals.Evaluated,
             Accuracy = totals.Correct == 0 ? 0 : Protocol.Judgement.OfParties(totals).Accuracy,
-            Memory = new StrategyMemory
+            Memory = new V1.StrategyMemory
             {
                 Weights = { round.Weights.Select(w => new NodeWeight { Node = IdOf(w.Key), Weight = w.Value }) },
                 Own = ByteString.CopyFrom(round.Memory),

@@ -53,7 +53,7 @@ internal static class CellValue
         const int MaxDigitsKept = 40;
         if (digits.Length <= MaxDigitsKept)
         {
-            row.AddDecimal(NumberText.Unmistakable(digits));
+            row.AddDecimal(NumberParser.Unmistakable(digits));
         }
         else
         {
@@ -68,12 +68,12 @@ internal static class CellValue
     private static string Text<T>(T value) =>
         value switch
         {
-            decimal number => NumberText.Unmistakable(number.ToString(CultureInfo.InvariantCulture)),
+            decimal number => NumberParser.Unmistakable(number.ToString(CultureInfo.InvariantCulture)),
             DateTime time => time.ToString(
                 time.TimeOfDay == TimeSpan.Zero ? "yyyy-MM-dd" : "yyyy-MM-dd HH:mm:ss.FFFFFFF",
                 CultureInfo.InvariantCulture
             ),
-            float number => NumberText.Unmistakable(number.ToString("R", CultureInfo.InvariantCulture)),
+            float number => NumberParser.Unmistakable(number.ToString("R", CultureInfo.InvariantCulture)),
             _ => Convert.ToString(value, CultureInfo.InvariantCulture) ?? "",
         };
 

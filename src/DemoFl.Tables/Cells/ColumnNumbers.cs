@@ -14,7 +14,7 @@ internal sealed class ColumnNumbers(DecimalMark mark)
     /// <summary>Infers the decimal mark from a cell that permits only one.</summary>
     public void Learn(ReadOnlySpan<byte> cell)
     {
-        if (Mark == DecimalMark.Unknown && NumberText.Read(CellText.Of(cell)) is { } number)
+        if (Mark == DecimalMark.Unknown && NumberParser.Read(CellText.Of(cell)) is { } number)
         {
             Mark = number.Only;
         }
@@ -30,7 +30,7 @@ internal sealed class ColumnNumbers(DecimalMark mark)
         )
         {
             // $1,200 is never one dollar twenty.
-            var only = NumberText.Read(quantity.Digits)!.Value.Only;
+            var only = NumberParser.Read(quantity.Digits)!.Value.Only;
             Mark = only == DecimalMark.Unknown && quantity.Symbol is "$" or "£" && cell.Contains((byte)',') ? DecimalMark.Point : only;
         }
     }
@@ -52,7 +52,7 @@ internal sealed class ColumnNumbers(DecimalMark mark)
         }
 
         value = default;
-        if (NumberText.Read(CellText.Of(cell)) is not { } number)
+        if (NumberParser.Read(CellText.Of(cell)) is not { } number)
         {
             return NumberParseResult.None;
         }

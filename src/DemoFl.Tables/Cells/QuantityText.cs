@@ -28,12 +28,12 @@ internal sealed partial record QuantityText(string Digits, string Symbol, bool I
             return null;
         }
 
-        if (DurationText.Seconds(text) is { } seconds)
+        if (DurationCell.Seconds(text) is { } seconds)
         {
             return new QuantityText(Math.Abs(seconds).ToString(CultureInfo.InvariantCulture), Seconds, seconds < 0, 0, IsDuration: true);
         }
 
-        if (NumberText.Read(text) is not null || Parts().Match(text) is not { Success: true, Groups: var parts })
+        if (NumberParser.Read(text) is not null || Parts().Match(text) is not { Success: true, Groups: var parts })
         {
             return null;
         }
@@ -47,7 +47,7 @@ internal sealed partial record QuantityText(string Digits, string Symbol, bool I
             || brackets != parts["close"].Captures.Count
             || parts["symbol"].Captures.Count > 1
             || (symbol.Length > 0 && !IsSymbol(symbol))
-            || NumberText.Read(digits) is null
+            || NumberParser.Read(digits) is null
             ? null
             : new QuantityText(
                 digits,

@@ -17,11 +17,11 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
             string cell = misfit.Cell;
             if (SaysMissing(cell) is { } why)
             {
-                draft.ProposeMissing(field, cell, $"{why}; in {Findings.Rows(misfit.Count)}");
+                draft.ProposeMissing(field, cell, $"{why}; in {ColumnFindings.Rows(misfit.Count)}");
             }
             else if (CategoryOf(misfit) is { Category: >= 0 and var category, Why: var reason })
             {
-                draft.Propose(field, $"'{cell}' is '{field.Levels[category]}'", $"{reason}; in {Findings.Rows(misfit.Count)}", m =>
+                draft.Propose(field, $"'{cell}' is '{field.Levels[category]}'", $"{reason}; in {ColumnFindings.Rows(misfit.Count)}", m =>
                     m with
                     {
                         Codes = m.Codes.SetItem(cell, field.Levels[category]),
@@ -30,7 +30,7 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
             }
             else if (misfit.Count < FieldDraft.LeastRows && dropsRare && IsNumber(cell) == Array.Exists([.. field.Levels], IsNumber))
             {
-                draft.ProposeMissing(field, cell, $"a rare category, dropped on request; in {Findings.Rows(misfit.Count)}");
+                draft.ProposeMissing(field, cell, $"a rare category, dropped on request; in {ColumnFindings.Rows(misfit.Count)}");
             }
         }
     }

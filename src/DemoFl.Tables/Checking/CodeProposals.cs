@@ -32,7 +32,7 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
                 )
             )
             {
-                string bound = Findings.Beyond(field, kind);
+                string bound = ColumnFindings.Beyond(field, kind);
                 draft.ProposeMissing(
                     field,
                     MissingCodes.Text(value),
@@ -44,7 +44,7 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
 
     /// <summary>Parses a cell with either decimal mark; NaN if it is not a number.</summary>
     public static double ValueOf(string cell) =>
-        NumberText.Read(cell) is { } number
+        NumberParser.Read(cell) is { } number
             ? double.Parse(number.WithPoint ?? number.WithComma!, NumberStyles.Float, CultureInfo.InvariantCulture)
             : double.NaN;
 

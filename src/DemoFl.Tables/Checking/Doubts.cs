@@ -12,7 +12,7 @@ internal static class Doubts
     {
         if (survey.RepeatedKeys is (> 0 and var repeats, var line))
         {
-            yield return $"The identifier '{schema.Fields[schema.Identifier!.Value].Name}' repeats in {Findings.Rows(repeats)}, "
+            yield return $"The identifier '{schema.Fields[schema.Identifier!.Value].Name}' repeats in {ColumnFindings.Rows(repeats)}, "
                 + $"first in line {line}. {IdentifierFinder.Consequence}";
         }
 
@@ -56,7 +56,7 @@ internal static class Doubts
     private static Finding OfMarker(SchemaField field, string cell, long count) =>
         new(
             field.Name,
-            $"'{field.Name}' has '{cell}' in {Findings.Rows(count)}: a category, or a missing value? "
+            $"'{field.Name}' has '{cell}' in {ColumnFindings.Rows(count)}: a category, or a missing value? "
                 + "Add it to the schema's \"categories\", or put it into MAPPING as \"missing\"."
         );
 }

@@ -71,7 +71,7 @@ public sealed record TableCheck(
 
         string[] fields = [.. schema.Fields.Select(f => f.Name)];
         var proposals = draft.Proposals.OrderBy(p => Array.IndexOf(fields, p.Field));
-        ImmutableArray<Finding> findings = [.. questions, .. Tables.Findings.Of(schema, survey), .. Doubts.Questions(schema, survey)];
+        ImmutableArray<Finding> findings = [.. questions, .. ColumnFindings.Of(schema, survey), .. Doubts.Questions(schema, survey)];
         var empty = schema.Inputs.Where(i => survey.Rows > 0 && !survey.HasValues(i) && !findings.Any(f => f.Field == fields[i]));
         var check = new TableCheck(survey.Rows, survey.WithoutTarget, survey.Unused, draft.Mapping, [.. proposals], findings)
         {

@@ -44,7 +44,7 @@ internal sealed class ColumnTally
     public bool IsTimeOfDay =>
         Cells
             .Where(c => !double.IsNaN(c.Number))
-            .All(c => c.Number is >= 0 and <= DurationText.SecondsPerDay - 1 && c.Text is [_, ':', ..] or [_, _, ':', ..]);
+            .All(c => c.Number is >= 0 and <= DurationCell.SecondsPerDay - 1 && c.Text is [_, ':', ..] or [_, _, ':', ..]);
 
     /// <summary>Counts by type of the cells beyond the limit of distinct values.</summary>
     public TalliedKinds Others { get; private set; }

@@ -141,7 +141,7 @@ internal sealed class NumberDraft
         var (minimum, maximum) = Bounds.Of(_numbers, _name);
         if (_column.IsTimeOfDay && _name.Unit == QuantityText.Seconds)
         {
-            (minimum, maximum) = (0, Math.Min(Math.Ceiling(maximum ?? 1), DurationText.SecondsPerDay - 1));
+            (minimum, maximum) = (0, Math.Min(Math.Ceiling(maximum ?? 1), DurationCell.SecondsPerDay - 1));
         }
 
         // Table Schema's integers have neither decimals (3.0) nor digit groups.

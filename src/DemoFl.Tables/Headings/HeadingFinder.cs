@@ -126,7 +126,7 @@ internal sealed class HeadingFinder(IReadOnlyList<Row> rows)
     {
         var cell = rows[row][column];
         return MissingValue.Is(cell) ? CellKind.Empty
-            : NumberText.Read(CellText.Of(cell)) is null ? CellKind.Word
+            : NumberParser.Read(CellText.Of(cell)) is null ? CellKind.Word
             : CellKind.Number;
     }
 

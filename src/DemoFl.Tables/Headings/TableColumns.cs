@@ -39,5 +39,5 @@ internal sealed class TableColumns
 
     /// <summary>Whether a dropped column may hold this cell: empty, or a row index, which is never a fraction.</summary>
     public bool MayHold(int position, ReadOnlySpan<byte> cell) =>
-        cell.IsEmpty || (_hasNames && position == 0 && (!cell.ContainsAny(".,"u8) || NumberText.Read(CellText.Of(cell)) is null));
+        cell.IsEmpty || (_hasNames && position == 0 && (!cell.ContainsAny(".,"u8) || NumberParser.Read(CellText.Of(cell)) is null));
 }

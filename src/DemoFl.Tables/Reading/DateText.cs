@@ -59,7 +59,7 @@ internal readonly partial record struct DateText(int Year, int First, int Second
         }
 
         string clock = $"{parts["h"]}:{parts["m"].Value.PadLeft(2, '0')}:{parts["s"].Value.PadLeft(2, '0')}{parts["f"]}{parts["half"]}";
-        return DurationText.Seconds(clock) is { } seconds and <= DurationText.SecondsPerDay
+        return DurationCell.Seconds(clock) is { } seconds and <= DurationCell.SecondsPerDay
             ? (text[..match.Index] + parts["year"].Value, TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)))
             : null;
     }

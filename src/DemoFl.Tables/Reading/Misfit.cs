@@ -62,8 +62,8 @@ public sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int
         {
             MisfitKind.NoNumber => "which is not a number",
             MisfitKind.Fraction => "which is not an integer",
-            MisfitKind.TooSmall when Field.ExcludesMinimum => Findings.Beyond(Field, Kind),
-            MisfitKind.TooLarge when Field.ExcludesMaximum => Findings.Beyond(Field, Kind),
+            MisfitKind.TooSmall when Field.ExcludesMinimum => ColumnFindings.Beyond(Field, Kind),
+            MisfitKind.TooLarge when Field.ExcludesMaximum => ColumnFindings.Beyond(Field, Kind),
             MisfitKind.TooSmall => string.Create(CultureInfo.InvariantCulture, $"below its minimum of {Field.Minimum}"),
             MisfitKind.TooLarge => string.Create(CultureInfo.InvariantCulture, $"above its maximum of {Field.Maximum}"),
             MisfitKind.NoLevel =>

@@ -17,7 +17,7 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
     /// <summary>Whether a missing-value code is a number in local notation, such as -9,9.</summary>
     private readonly bool _hasLocalCodes = field
         .Missing.Concat(mapping.Missing)
-        .Any(m => NumberText.Read(m) is { } code && (code.WithPoint != m || code.WithComma is { } c && c != m));
+        .Any(m => NumberParser.Read(m) is { } code && (code.WithPoint != m || code.WithComma is { } c && c != m));
 
     private readonly string? _symbol = ExpectedSymbol(field, mapping);
 

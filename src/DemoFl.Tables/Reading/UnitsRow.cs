@@ -37,5 +37,5 @@ internal static class UnitsRow
 
     private static bool IsUnit(string text) => Unit.Find(text) is not null || QuantityText.IsSymbol(text);
 
-    private static bool IsNumber(string cell) => NumberText.Read(cell) is not null || QuantityText.Read(cell) is not null;
+    private static bool IsNumber(string cell) => NumberParser.Read(cell) is not null || QuantityText.Read(cell) is not null;
 }

@@ -82,7 +82,7 @@ internal static class Separator
         int numbers = 0;
         for (int i = 0; i < row.Count; i++)
         {
-            numbers += NumberText.Read(CellText.Of(row[i])) is null ? 0 : 1;
+            numbers += NumberParser.Read(CellText.Of(row[i])) is null ? 0 : 1;
         }
 
         return numbers;

@@ -57,7 +57,7 @@ internal static class SchemaFile
             : [.. (field.Source.Others ?? []).Concat(field.Source.Constraints?.Others ?? []).Select(p => p.Key).Except(Annotations)];
 
     private static bool IsTimeOfDay(double? bound) =>
-        bound is not { } seconds || (seconds is >= 0 and < DurationText.SecondsPerDay && double.IsInteger(seconds));
+        bound is not { } seconds || (seconds is >= 0 and < DurationCell.SecondsPerDay && double.IsInteger(seconds));
 
     private static JsonElement? Clock(JsonElement? bound) =>
         bound is { } seconds

@@ -221,7 +221,7 @@ internal static class SchemaText
         : double.TryParse(bound.Value.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
         && double.IsFinite(number)
             ? number
-        : DurationText.Seconds(bound.Value.ToString()) is { } seconds ? (double)seconds
+        : DurationCell.Seconds(bound.Value.ToString()) is { } seconds ? (double)seconds
         : throw new InvalidDataException($"'{name}' has a minimum or maximum that is not a number");
 
     private static string? KeyOf(JsonElement? key) =>

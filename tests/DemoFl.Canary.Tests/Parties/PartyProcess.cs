@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using DemoFl.Cli.Telemetry;
+using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;

@@ -1,5 +1,5 @@
-using DemoFl.Cli.Attack;
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Lab.Attack;
 
 namespace DemoFl.Cli.Tests.Attack;
 

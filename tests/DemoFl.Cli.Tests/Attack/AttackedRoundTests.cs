@@ -1,4 +1,4 @@
-using DemoFl.Cli.Attack;
+using DemoFl.Lab.Attack;
 using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Tests.Attack;

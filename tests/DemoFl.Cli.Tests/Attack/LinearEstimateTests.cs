@@ -1,4 +1,4 @@
-using DemoFl.Cli.Attack;
+using DemoFl.Lab.Attack;
 
 namespace DemoFl.Cli.Tests.Attack;
 

@@ -5,7 +5,8 @@ namespace DemoFl.Cli.Tests.Errors;
 /// <summary>The messages that the sources can say, read from the sources: what stands in the calls that refuse.</summary>
 internal static partial class MessageSources
 {
-    private static readonly string[] Projects = ["DemoFl.Cli", "DemoFl.Jobs", "DemoFl.Tables", "DemoFl.Learning", "DemoFl.Identity", "DemoFl.Node"];
+    private static readonly string[] Projects =
+        ["DemoFl.Cli", "DemoFl.Hosting", "DemoFl.Lab", "DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Jobs", "DemoFl.Tables", "DemoFl.Learning", "DemoFl.Identity", "DemoFl.Node"];
 
     /// <summary>Each message with where it stands, its placeholders replaced by NUL.</summary>
     public static IEnumerable<(string Place, string Message)> All() =>

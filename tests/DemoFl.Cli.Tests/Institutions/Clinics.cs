@@ -1,4 +1,3 @@
-using DemoFl.Cli.Institutions;
 using DemoFl.Identity;
 using DemoFl.Institution;
 

@@ -1,4 +1,3 @@
-using DemoFl.Cli.Institutions;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Identity;
 using DemoFl.Institution;

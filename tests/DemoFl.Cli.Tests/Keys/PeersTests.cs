@@ -1,4 +1,3 @@
-using DemoFl.Cli.Institutions;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Tests.Keys;

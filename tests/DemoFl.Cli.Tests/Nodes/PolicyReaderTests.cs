@@ -1,4 +1,4 @@
-using DemoFl.Cli.Policies;
+using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 using DemoFl.Protocol;

@@ -1,5 +1,5 @@
+using DemoFl.Analytics.Output;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Output.Statistics;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Protocol;
 using DemoFl.Tables;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Runs;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 

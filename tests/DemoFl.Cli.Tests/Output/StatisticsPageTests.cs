@@ -1,4 +1,4 @@
-using DemoFl.Cli.Output.Statistics;
+using DemoFl.Analytics.Output;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Output;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using DemoFl.Cli.Processes;
+using DemoFl.Lab.Demos;
 
 namespace DemoFl.Cli.Tests.Processes;
 

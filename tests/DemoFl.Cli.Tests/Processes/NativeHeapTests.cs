@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using DemoFl.Cli.Processes;
+using DemoFl.Hosting.Processes;
 
 namespace DemoFl.Cli.Tests.Processes;
 

@@ -1,4 +1,4 @@
-using DemoFl.Cli.Processes;
+using DemoFl.Hosting.Processes;
 
 namespace DemoFl.Cli.Tests.Processes;
 

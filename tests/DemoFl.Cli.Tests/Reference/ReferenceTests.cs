@@ -1,4 +1,4 @@
-using DemoFl.Cli.Policies;
+using DemoFl.Hosting.Policies;
 
 namespace DemoFl.Cli.Tests.Reference;
 

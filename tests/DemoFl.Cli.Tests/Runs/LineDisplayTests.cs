@@ -1,5 +1,6 @@
-using DemoFl.Cli.Runs;
+using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Cli.Tests.Runs;
 

@@ -1,4 +1,4 @@
-using DemoFl.Cli.Runs;
+using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Runs;

@@ -1,5 +1,5 @@
-using DemoFl.Cli.Runs;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Tests.Runs;

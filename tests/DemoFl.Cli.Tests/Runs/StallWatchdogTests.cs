@@ -1,5 +1,5 @@
-using DemoFl.Cli.Runs;
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Cli.Tests.Runs;
 

@@ -87,11 +87,11 @@ internal static class DataCheck
             ["fits"] = check.Fits,
             ["rows"] = check.Rows,
             ["withoutTarget"] = check.WithoutTarget,
-            ["unused"] = Facts.ArrayOf(check.Unused),
+            ["unused"] = JsonOutput.ArrayOf(check.Unused),
             ["notLearned"] = new JsonArray([
                 .. check.NotLearned.Select(c => new JsonObject { ["column"] = c.Column, ["reason"] = c.Reason }),
             ]),
-            ["notes"] = Facts.ArrayOf(check.Notes),
+            ["notes"] = JsonOutput.ArrayOf(check.Notes),
             ["proposals"] = new JsonArray([
                 .. check.Proposals.Select(p => new JsonObject
                 {

@@ -58,8 +58,8 @@ internal static class DataGet
 
         var facts = new JsonObject
         {
-            ["path"] = folder, ["spec"] = $"{set}:{folder}", ["fetched"] = Facts.ArrayOf(meter.Fetched),
-            ["kept"] = Facts.ArrayOf(files.Select(file => file.FileName).Except(meter.Fetched)),
+            ["path"] = folder, ["spec"] = $"{set}:{folder}", ["fetched"] = JsonOutput.ArrayOf(meter.Fetched),
+            ["kept"] = JsonOutput.ArrayOf(files.Select(file => file.FileName).Except(meter.Fetched)),
         };
         Facts.Write(parsed, json, facts, output =>
         {

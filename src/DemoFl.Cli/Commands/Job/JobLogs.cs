@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
-using DemoFl.Cli.Runs;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Runs;
 using DemoFl.V1;
 using DemoFl.Wire;
 

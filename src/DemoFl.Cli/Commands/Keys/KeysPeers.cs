@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text;
-using DemoFl.Cli.Institutions;
 using DemoFl.Identity;
 using DemoFl.Institution;
 

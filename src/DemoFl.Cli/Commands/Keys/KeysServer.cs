@@ -66,7 +66,7 @@ internal static class KeysServer
         {
             ["id"] = Convert.ToHexStringLower(key.Id.Span), ["shortId"] = ShortId.Of(name, key.Id.Span), ["key"] = keyPath,
             ["public"] = publicPath,
-            ["tlsCertificate"] = tlsPath, ["tlsKey"] = tlsKeyPath, ["hosts"] = Facts.ArrayOf(hosts),
+            ["tlsCertificate"] = tlsPath, ["tlsKey"] = tlsKeyPath, ["hosts"] = JsonOutput.ArrayOf(hosts),
             ["notAfter"] = CertificateFacts.Time(certificate.NotAfter),
         };
     }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Institutions;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;

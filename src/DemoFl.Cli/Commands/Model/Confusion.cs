@@ -68,7 +68,7 @@ internal sealed class Confusion
     })];
 
     /// <summary>The matrix, or null when there are too many classes for it.</summary>
-    public JsonArray? MatrixJson() => _matrix is null ? null : [.. _matrix.Select(row => (JsonNode)Facts.ArrayOf(row))];
+    public JsonArray? MatrixJson() => _matrix is null ? null : [.. _matrix.Select(row => (JsonNode)JsonOutput.ArrayOf(row))];
 
     private string NameOf(int label) => _names?.ElementAtOrDefault(label) ?? $"{label}";
 

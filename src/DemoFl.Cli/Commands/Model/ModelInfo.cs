@@ -46,7 +46,7 @@ internal static class ModelInfo
             ["notFinite"] = checkpoint.Values.Count(value => !float.IsFinite(value)),
             ["tensors"] = new JsonArray([.. checkpoint.Layout.Tensors.Select(tensor => (JsonNode)new JsonObject
             {
-                ["name"] = tensor.Name, ["shape"] = Facts.ArrayOf(tensor.Dimensions), ["parameters"] = tensor.Length,
+                ["name"] = tensor.Name, ["shape"] = JsonOutput.ArrayOf(tensor.Dimensions), ["parameters"] = tensor.Length,
             })]),
             ["metadata"] = new JsonObject(checkpoint.Metadata.OrderBy(entry => entry.Key, StringComparer.Ordinal)
                 .Select(entry => KeyValuePair.Create(entry.Key, (JsonNode?)entry.Value))),

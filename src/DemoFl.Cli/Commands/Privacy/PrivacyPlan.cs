@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Runs;
+using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using DemoFl.Cli.Output.Statistics;
+using DemoFl.Analytics.Output;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Tables;

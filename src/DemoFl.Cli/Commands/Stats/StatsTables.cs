@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Text;
-using DemoFl.Cli.Output.Statistics;
+using DemoFl.Analytics.Output;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Tables;

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace DemoFl.Cli.Commands;
@@ -7,9 +6,6 @@ namespace DemoFl.Cli.Commands;
 /// <summary>What a command found or made: one JSON object under <c>--json</c>, else text for people.</summary>
 internal static class Facts
 {
-    /// <summary>For files that people read, too.</summary>
-    public static JsonSerializerOptions Indented { get; } = new() { WriteIndented = true };
-
     public static Option<bool> JsonOption() => new("--json") { Description = "Print the result as one JSON object." };
 
     public static void Write(ParseResult parsed, Option<bool> jsonOption, JsonObject facts, Action<TextWriter> text)
@@ -18,6 +14,4 @@ internal static class Facts
         if (parsed.GetValue(jsonOption)) output.WriteLine(facts.ToJsonString());
         else text(output);
     }
-
-    public static JsonArray ArrayOf<T>(IEnumerable<T> values) => [.. values.Select(value => (JsonNode?)JsonValue.Create(value))];
 }

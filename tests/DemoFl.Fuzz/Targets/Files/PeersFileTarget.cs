@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using DemoFl.Cli.Institutions;
 using DemoFl.Jobs;
 
 namespace DemoFl.Fuzz;

@@ -1,6 +1,6 @@
 using System.Text;
-using DemoFl.Cli.Runs;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Hosting.Runs;
 using DemoFl.Node.Owner;
 
 namespace DemoFl.Fuzz;

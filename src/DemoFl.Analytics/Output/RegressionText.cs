@@ -1,0 +1,91 @@
+using System.Globalization;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Output;
+
+/// <summary>Formats a regression as a text table.</summary>
+internal static class RegressionText
+{
+    /// <summary>Smaller p-values are printed as "&lt;0.0001".</summary>
+    private const double SmallestShown = 1e-4;
+
+    /// <summary>Overdispersion threshold for deviance per degree of freedom, which is about 1 for Poisson counts.</summary>
+    private const double MuchDeviance = 2;
+
+    public static void Write(Regression regression, TextWriter output)
+    {
+        output.WriteLine(
+            TextTable.Printable(
+                $"{regression.Target}, {regression.Family.ToString().ToLowerInvariant()}, {regression.Rows.ToString("N0", CultureInfo.InvariantCulture)} rows"
+            )
+        );
+        output.WriteLine();
+        bool isGaussian = regression.Family == RegressionFamily.Gaussian;
+        var table = new TextTable("", "coefficient", "std. error", isGaussian ? "t" : "z", "p", "95 % from", "to");
+        foreach (var c in regression.Coefficients)
+        {
+            table.Add(
+                c.Name,
+                Text(c.Value),
+                Text(c.Error),
+                c.Statistic.ToString("0.00", CultureInfo.InvariantCulture),
+                c.Probability < SmallestShown ? "<0.0001" : c.Probability.ToString("0.0000", CultureInfo.InvariantCulture),
+                Text(c.Low),
+                Text(c.High)
+            );
+        }
+
+        table.Write(output);
+        output.WriteLine();
+        output.WriteLine(
+            $"Deviance {Text(regression.Deviance)} with {regression.Freedom} degrees of freedom, {Text(regression.NullDeviance)} for the null model; AIC {Text(regression.Aic)}"
+                + (isGaussian ? $"; dispersion {Text(regression.Dispersion)}." : ".")
+        );
+        foreach (string note in Notes(regression))
+        {
+            output.WriteLine(TextTable.Printable(note));
+        }
+    }
+
+    private static IEnumerable<string> Notes(Regression regression)
+    {
+        if (regression.Family == RegressionFamily.Poisson && regression.Deviance > MuchDeviance * regression.Freedom)
+        {
+            yield return "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small.";
+        }
+
+        if (regression.Factors.Length > 0)
+        {
+            yield return $"Reference categories: {string.Join(", ", regression.Factors.Select(f => $"{f.Name}={f.Reference}"))}.";
+        }
+
+        foreach (var factor in regression.Factors.Where(f => !f.Others.IsEmpty))
+        {
+            yield return $"{factor.Name}=(other) is {string.Join(", ", factor.Others)}: rare categories have no coefficient of their own.";
+        }
+
+        if (!regression.Unused.IsEmpty)
+        {
+            yield return $"Dropped as possibly near-constant: {string.Join(", ", regression.Unused)}.";
+        }
+
+        if (regression.Incomplete is not { Rows: 0, IsExact: true })
+        {
+            yield return $"{regression.Incomplete} rows lack a value, and were not used.";
+        }
+
+        if (!regression.Barred.IsEmpty)
+        {
+            yield return $"{regression.BarredRows} rows have a rare category, and were not used: {string.Join(", ", regression.Barred)}.";
+        }
+
+        if (regression.Spared > 0)
+        {
+            yield return $"{regression.Spared} more rows were dropped at random to prevent a differencing attack: earlier answers covered nearly the same rows.";
+        }
+    }
+
+    /// <summary>Formats a value with five significant digits.</summary>
+    private static string Text(double value) => NumberText.Trimmed(value, 5);
+}

@@ -1,0 +1,78 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Learning;
+
+/// <summary>The stages of a statistics query. Each is derived from the previous results.</summary>
+internal enum StatisticsStage
+{
+    /// <summary>Noisy counts of rows, values, categories, contingency tables and power-of-two bins.</summary>
+    Sizes,
+
+    /// <summary>Noisy histograms on the search grid.</summary>
+    Look,
+
+    /// <summary>Noisy histograms on the final grid, and flags that tell empty cells from small ones.</summary>
+    Fine,
+
+    /// <summary>Exact counts and sums for the cells whose noisy count is large enough.</summary>
+    Exact,
+
+    /// <summary>The query has finished.</summary>
+    Done,
+}
+
+/// <summary>A statistics query and its results so far. Stored and sent as JSON.</summary>
+/// <param name="Schema">The columns, as <see cref="Tables.TableSchema.ToJson"/> writes them.</param>
+/// <param name="Least">The minimum row count m.</param>
+/// <param name="Crossed">Pairs of categorical fields to cross-tabulate.</param>
+/// <param name="IsNoised">Whether only noisy counts are requested.</param>
+internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed, bool IsNoised)
+{
+    public StatisticsStage Stage { get; init; }
+
+    /// <summary>The number of range-search rounds so far.</summary>
+    public int Looks { get; init; } = 1;
+
+    /// <summary>Ids of the parties that answered the first round. All later rounds use exactly these.</summary>
+    public string[] Parties { get; init; } = [];
+
+    /// <summary>Ascending bin edges of each numeric column; empty for a column with too few values.</summary>
+    public double[][] Grids { get; init; } = [];
+
+    /// <summary>Answers to <see cref="StatisticsStage.Sizes"/>.</summary>
+    public long[] Sizes { get; init; } = [];
+
+    /// <summary>Answers to <see cref="StatisticsStage.Fine"/>.</summary>
+    public long[] Fine { get; init; } = [];
+
+    /// <summary>Answers to <see cref="StatisticsStage.Exact"/>.</summary>
+    public long[] Exact { get; init; } = [];
+
+    /// <exception cref="InvalidDataException">The content is not a statistics query.</exception>
+    public static StatisticsState In(ReadOnlyMemory<byte> content)
+    {
+        try
+        {
+            return
+                JsonSerializer.Deserialize(content.Span, StatisticsStateJson.Default.StatisticsState)
+                    is { Schema: not null, Least: > 0, Crossed: not null, Grids: not null } state
+                && Array.TrueForAll(state.Grids, grid =>
+                    grid is not null && grid.Length <= NumberGrid.MaxEdges && grid.Zip(grid.Skip(1)).All(pair => pair.First < pair.Second)
+                )
+                ? state
+                : throw new InvalidDataException("The statistics query is invalid.");
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException("The statistics query is invalid.", e);
+        }
+    }
+
+    public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, StatisticsStateJson.Default.StatisticsState));
+}
+
+/// <summary>JSON serialisation of the statistics state.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(StatisticsState))]
+internal sealed partial class StatisticsStateJson : JsonSerializerContext;

@@ -1,0 +1,12 @@
+using DemoFl.Relay;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting;
+
+/// <summary>Validated configuration for starting a server.</summary>
+/// <param name="Settings">Its settings.</param>
+/// <param name="TokenFile">Path of the admin token file, or null.</param>
+/// <param name="Events">Sink for JSON events; null for text output.</param>
+/// <param name="Level">Log level.</param>
+/// <param name="ExitWithInput">Whether to stop when standard input closes.</param>
+internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, EventLines? Events, LogLevel Level, bool ExitWithInput);

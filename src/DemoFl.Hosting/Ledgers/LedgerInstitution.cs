@@ -1,0 +1,100 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using DemoFl.Identity;
+using DemoFl.Institution;
+using DemoFl.Institution.Ledgers;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Ledger;
+using DemoFl.Node.Connections;
+using DemoFl.Privacy;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Ledgers;
+
+/// <summary><c>demofl institution</c> for a ledger job: runs one party on its own machine.</summary>
+internal sealed record LedgerInstitution
+{
+    public required JobValues Job { get; init; }
+
+    public required PeerList Peers { get; init; }
+
+    public required string Name { get; init; }
+
+    public required IdentityKey Key { get; init; }
+
+    /// <summary>The party's training and held-out examples.</summary>
+    public required TrainTest Data { get; init; }
+
+    /// <summary>The disclosure log and privacy budget; null if spending is not tracked.</summary>
+    public required SpendingRule? Spending { get; init; }
+
+    public required (IPAddress Address, int Port, int? HttpPort) Place { get; init; }
+
+    public required ServerProxy Proxy { get; init; }
+
+    public required string Folder { get; init; }
+
+    public required TimeSpan Farewell { get; init; }
+
+    /// <summary>Runs until the last block or until stopped.</summary>
+    public async Task<int> RunAsync(TextWriter output, bool json, LogLevel level, CancellationToken stop)
+    {
+        var holders = LedgerMemberSettings.HoldersOf(Peers);
+        var settings = new LedgerMemberSettings
+        {
+            Peers = Peers,
+            Key = Key,
+            Terms = LedgerJob.TermsOf(Job, Data.Train, holders),
+            Holder = new Holder(holders.Index().First(h => h.Item.Name == Name).Index, Key, Data.Train),
+            Blocks = Job.Rounds,
+            Folder = Folder,
+            Address = Place.Address,
+            Port = Place.Port,
+            HttpPort = Place.HttpPort,
+            Proxy = Proxy,
+            Heartbeat = Job.Heartbeat,
+            Farewell = Farewell,
+            Charge = Spending is { } rule && Job.RoundEpsilon > 0 ? wanted => Spend(rule, wanted) : null,
+            Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
+        };
+        await using var member = await LedgerMember.StartAsync(settings, new LedgerLines(output, json, Data.Test), ConsoleLog.At(level));
+        output.WriteLine(
+            json
+                ? new JsonObject
+                {
+                    ["event"] = "listening",
+                    ["address"] = member.Address.ToString(),
+                    ["pages"] = member.Pages?.ToString(),
+                }.ToJsonString()
+                : $"Listening on {member.Address}. Every other institution sees this one's gradients, with their noise."
+        );
+        var interrupted = Task.Delay(Timeout.Infinite, stop);
+        if (await Task.WhenAny(member.Completion, interrupted) == interrupted)
+        {
+            return ExitCode.Interrupted;
+        }
+
+        await LedgerFailure.ExplainAsync(member.Completion);
+        string model = LedgerModel.Write(Folder, member.State, LedgerJob.TaskOf(Job));
+        output.WriteLine(
+            json
+                ? new JsonObject
+                {
+                    ["event"] = "finished",
+                    ["succeeded"] = true,
+                    ["blocks"] = member.State.Height,
+                    ["checkpoint"] = model,
+                    ["sha256"] = member.State.Last.ToString(),
+                }.ToJsonString()
+                : $"All {member.State.Height} blocks are committed. Model: {model}"
+        );
+        return ExitCode.Success;
+    }
+
+    /// <summary>Charges the budget before each gradient. Refuses from the start unless the budget covers all remaining blocks.</summary>
+    private void Spend(SpendingRule rule, long wanted) =>
+        OwnerBook
+            .Open(rule.Book)
+            .Spend(PrivacySpending.Pure(Job.RoundEpsilon), rule.Cap, PrivacySpending.Pure(Job.RoundEpsilon, wanted - 1));
+}

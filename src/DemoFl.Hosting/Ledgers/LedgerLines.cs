@@ -1,0 +1,79 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using DemoFl.Learning;
+using DemoFl.Ledger;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Ledgers;
+
+/// <summary>Prints a party's ledger events as text or JSON lines.</summary>
+/// <param name="output">The destination.</param>
+/// <param name="json">Whether to write JSON.</param>
+/// <param name="heldOut">Held-out examples; if empty, no error is shown.</param>
+internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut) : ILedgerObserver
+{
+    /// <summary>Number of rejected blocks.</summary>
+    public int Refused { get; private set; }
+
+    public void On(LedgerEvent happened)
+    {
+        switch (happened)
+        {
+            case LedgerEvent.Added m:
+                Show(m.Block, m.State);
+                break;
+            case LedgerEvent.Refused m:
+                Refused++;
+                Say(
+                    new JsonObject
+                    {
+                        ["event"] = "refusedBlock",
+                        ["block"] = m.Height,
+                        ["writer"] = m.Writer,
+                        ["reason"] = m.Objection,
+                    },
+                    $"  block {m.Height}: the block from {m.Writer} is rejected: {m.Objection}"
+                );
+                break;
+            case LedgerEvent.Caught m:
+                Say(
+                    new JsonObject { ["event"] = "caughtLying", ["holder"] = m.Who },
+                    $"  {m.Who} signed conflicting messages for one block (equivocation); do not trust it"
+                );
+                break;
+            case LedgerEvent.Overturned m:
+                Say(
+                    new JsonObject { ["event"] = "overturned", ["blocks"] = m.Blocks },
+                    $"  the last {m.Blocks} blocks are orphaned: another fork has more proof of work"
+                );
+                break;
+        }
+    }
+
+    /// <summary>The model's held-out error, or null without held-out examples.</summary>
+    public double? ErrorOf(LedgerState state) => heldOut.Count > 0 ? state.Model.ErrorOn(heldOut) : null;
+
+    private void Show(Block block, LedgerState state)
+    {
+        string writer = state.Terms.Holders[block.Head.Writer].Name;
+        double? error = ErrorOf(state);
+        Say(
+            new JsonObject
+            {
+                ["event"] = "block",
+                ["block"] = state.Height,
+                ["writer"] = writer,
+                ["leftOut"] = JsonOutput.ArrayOf(state.LeftOut),
+                ["error"] = error,
+                ["epsilonSpent"] = state.Spent,
+                ["sha256"] = state.Last.ToString(),
+            },
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"block {state.Height, 4}  by {writer}{(error is null ? "" : $"  error {NumberText.Percent(error.Value)}")}{(state.Spent is null ? "" : $"  epsilon spent {NumberText.Trimmed(state.Spent.Value)}")}  excluded: {(state.LeftOut.IsEmpty ? "nobody" : string.Join(' ', state.LeftOut))}"
+            )
+        );
+    }
+
+    private void Say(JsonObject facts, string text) => output.WriteLine(json ? facts.ToJsonString() : text);
+}

@@ -1,0 +1,40 @@
+using DemoFl.Protocol;
+using DemoFl.Relay;
+using DemoFl.Relay.Cluster;
+
+namespace DemoFl.Hosting.Output;
+
+/// <summary>Prints a cluster server's events as text: committed rounds, and the run's details while it coordinates.</summary>
+internal sealed class ClusterLines(TextWriter output, NodeNames names, int others) : IClusterObserver
+{
+    private readonly RunLines _run = new(output, names);
+    private readonly ReachabilityLines _reached = new(others);
+    private bool _coordinates;
+
+    public void On(ClusterEvent happened)
+    {
+        string? line = happened switch
+        {
+            ClusterEvent.Follows m => Follow(m),
+            ClusterEvent.RoundAgreed m when !_coordinates => $"round {m.Round}: {m.Parties} parties",
+            ClusterEvent.Reaches m => _reached.Changed(m.Servers),
+            ClusterEvent.WaitsToCount =>
+                "this folder is new: waiting for all other servers to connect, or to admit this one. If no run ever existed and some cannot connect, start with --begin-with-majority",
+            _ => null,
+        };
+        if (line is not null)
+        {
+            output.WriteLine(line);
+        }
+    }
+
+    public void On(CoordinatorEvent happened) => _run.On(happened);
+
+    public void On(RoundReport report) => _run.On(report);
+
+    private string Follow(ClusterEvent.Follows m)
+    {
+        _coordinates = m.IsSelf;
+        return m.IsSelf ? "this server coordinates" : $"{m.Coordinator} coordinates";
+    }
+}

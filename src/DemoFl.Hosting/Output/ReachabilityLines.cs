@@ -1,0 +1,18 @@
+namespace DemoFl.Hosting.Output;
+
+/// <summary>Reports when a peer becomes unreachable and when all are reachable. Silent while peers are still connecting.</summary>
+/// <param name="others">Number of other peers.</param>
+internal sealed class ReachabilityLines(int others)
+{
+    private IReadOnlyList<string> _reached = [];
+
+    /// <summary>Updates the reachable peers and returns a line to print, or null.</summary>
+    public string? Changed(IReadOnlyList<string> reached)
+    {
+        string[] lost = [.. _reached.Except(reached)];
+        _reached = reached;
+        return lost.Length > 0 ? $"{string.Join(", ", lost)} cannot be reached; {reached.Count} of {others} can"
+            : reached.Count == others ? $"all {others} others are reachable"
+            : null;
+    }
+}

@@ -1,0 +1,47 @@
+using DemoFl.Coordinator.Events;
+using DemoFl.Coordinator.Reports;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Relay;
+
+namespace DemoFl.Hosting.Output;
+
+/// <summary>A run as plain lines, for terminals without a live table and for logs.</summary>
+internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserver
+{
+    public void On(CoordinatorEvent happened)
+    {
+        if (EventWords.Of(happened, names.Show) is { Length: > 0 } line)
+        {
+            output.WriteLine(line);
+        }
+    }
+
+    public void On(RoundReport report)
+    {
+        output.WriteLine(
+            $"round {report.Round}: {report.Intersection} of {report.Parties} parties, {report.Seconds:0.00} s, "
+            + $"{Bytes.Show(report.Traffic.Up)} up, {Bytes.Show(report.Traffic.Down)} down, {AboutOf(report)}"
+            + ProgressNote(report.Progress, report.Round.Value));
+
+        // What is drawn changes with nearly every round, and is for pages.
+        if (report is { Plot: { } plot, Drawing: null })
+        {
+            output.WriteLine(string.Join(Environment.NewLine, PlotText.Of(plot)));
+        }
+    }
+
+    /// <summary>The progress in brackets; empty if there is none yet, or the round number already tells it.</summary>
+    public static string ProgressNote(TaskProgress? progress, ulong round) =>
+        progress is { Done: > 0 } && (ulong)progress.Done != round ? $" ({progress})" : "";
+
+    private static string AboutOf(RoundReport report) => report switch
+    {
+        { Subject: { } subject, Loss: double.NaN } => subject,
+        { Subject: { } subject } => $"{subject}, {MetricText.Of("", report.Loss, report.Accuracy)}",
+        _ => Judged(report),
+    };
+
+    private static string Judged(RoundReport report) => EventJson.StageOf(report.Stage) is { } stage ? ReportedRound.Measured(stage)
+        : MetricText.OfRound(report);
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Trees;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>Who is who in a run on this machine: which process hosts which parties, and their keys and roster in the run's folder.</summary>
+/// <param name="job">The run's.</param>
+/// <param name="folder">The run's.</param>
+/// <param name="servers">Their names.</param>
+internal sealed class LocalIdentities(JobValues job, string folder, params IReadOnlyList<string> servers)
+{
+    public string KeyFolder => Path.Combine(folder, "keys");
+
+    public string RosterFile => Path.Combine(folder, "roster.txt");
+
+    public string KeyFileOf(string server) => Path.Combine(folder, $"{server}.key");
+
+    public static string ProcessName(int process) => string.Create(CultureInfo.InvariantCulture, $"node-{process + 1:D3}");
+
+    /// <summary>Whether a node of this name is in a process of that one.</summary>
+    public static bool IsHosted(string node, string process) => node == process || node.StartsWith($"{process}-", StringComparison.Ordinal);
+
+    public (int First, int Count) PartiesOf(int process)
+    {
+        int first = (int)((long)job.Parties * process / job.Processes);
+        return (first, (int)((long)job.Parties * (process + 1) / job.Processes) - first);
+    }
+
+    /// <summary>Makes every node's key and every server's beforehand, so that a roster can vouch for all of them.</summary>
+    public NodeNames Prepare()
+    {
+        Directory.CreateDirectory(KeyFolder);
+        var roster = Roster.Empty;
+        foreach (string server in servers)
+        {
+            using var key = IdentityKey.LoadOrCreate(KeyFileOf(server));
+            roster = roster.With(new RosterEntry(server, key.PublicKey, IsServer: true));
+        }
+
+        for (int process = 0; process < job.Processes; process++)
+        {
+            foreach (string name in NamesOf(process))
+            {
+                using var key = IdentityKey.LoadOrCreate(Path.Combine(KeyFolder, $"{name}.key"));
+                roster = roster.With(new RosterEntry(name, key.PublicKey));
+            }
+        }
+
+        roster.Save(RosterFile);
+        return NodeNames.Of(roster);
+    }
+
+    /// <summary>How the process with these parties is started.</summary>
+    /// <param name="process">From 0.</param>
+    /// <param name="address">The server's, or those of several with commas.</param>
+    /// <param name="level">Of its log.</param>
+    public IEnumerable<string> NodeArguments(int process, string address, LogLevel level)
+    {
+        // Each process would take all cores for itself.
+        int threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties));
+        var (first, count) = PartiesOf(process);
+        return
+        [
+            "node", "--server", address, "--name", ProcessName(process), "--count", $"{count}", "--data", job.Data, "--partition", job.Partition, "--parts", $"{job.Parties}",
+            "--index", $"{first}", "--partition-seed", $"{job.Seed}", "--threads", $"{threads}", "--keys", KeyFolder, "--roster", RosterFile, "--no-log", "--json",
+            "--exit-with-input", "--log", level.ToString(),
+
+            // Who starts the run has all tables.
+            .. job.Model == TreeRun.Subject ? ["--allow", job.IsCoopetitive ? JointTreeRun.Subject : TreeRun.Subject, "--min-rows", $"{job.Trees.MinRows}"] : Array.Empty<string>(),
+            .. job.Model == TreeRun.Subject || job.IsPrivate ? ["--no-book"] : Array.Empty<string>(),
+        ];
+    }
+
+    private IEnumerable<string> NamesOf(int process)
+    {
+        int count = PartiesOf(process).Count;
+        return count == 1 ? [ProcessName(process)] : Enumerable.Range(1, count).Select(i => $"{ProcessName(process)}-{i}");
+    }
+}

@@ -1,0 +1,44 @@
+using System.Globalization;
+using DemoFl.Jobs;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>
+/// Reads a job whose nodes all run on this machine. Nodes that share a core respond slowly without having failed, so the default heartbeat
+/// and deadlines scale with the nodes per core. Values set by the job are kept.
+/// </summary>
+internal static class LocalJob
+{
+    /// <summary>Nodes per core up to which the default timeouts suffice.</summary>
+    private const int NodesOfACore = 50;
+
+    /// <summary>Maximum scale factor, so that a hung leader is still detected.</summary>
+    private const double Longest = 10;
+
+    /// <inheritdoc cref="JobFile.Read"/>
+    public static JobValues Read(string? path, IReadOnlyList<string> overrides) => Read(path, overrides, Environment.ProcessorCount);
+
+    internal static JobValues Read(string? path, IReadOnlyList<string> overrides, int cores)
+    {
+        var job = JobFile.Read(path, overrides);
+        double share = Math.Clamp((double)job.Parties / (NodesOfACore * cores), 1, Longest);
+        if (share == 1 || job.IsLedger)
+        {
+            return job;
+        }
+
+        var usual = JobFile.Read(null, []);
+        return JobFile.Read(
+            path,
+            overrides,
+            new Dictionary<string, string>
+            {
+                ["heartbeat"] = Text(usual.Heartbeat * share),
+                ["key-deadline"] = Text(usual.KeyDeadline * share),
+                ["close-deadline"] = Text(usual.CloseDeadline * share),
+            }
+        );
+    }
+
+    private static string Text(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{Math.Round(time.TotalMilliseconds)}ms");
+}

@@ -1,0 +1,14 @@
+using DemoFl.Coordinator.Reports;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>What a run came to.</summary>
+internal sealed record RunResult(int ExitCode, RunReport Report, string Folder)
+{
+    public IReadOnlyList<ReportedRound> Rounds => Report.Rounds;
+
+    public ReportedRound? Last => Rounds.Count == 0 ? null : Rounds[^1];
+
+    /// <summary>Bytes that one party sent in all rounds, on average.</summary>
+    public double BytesPerParty => Rounds.Sum(r => (double)r.PartyBytesUp / Math.Max(1, r.Parties));
+}

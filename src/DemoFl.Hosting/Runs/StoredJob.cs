@@ -1,0 +1,88 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Hosting.Ledgers;
+using DemoFl.Jobs;
+using DemoFl.Ledger;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>
+/// Makes the job for a folder that may hold a run. Release 2 ignored some schema properties that are now part of the job's hash, so its
+/// runs resume without them.
+/// </summary>
+internal static class StoredJob
+{
+    /// <summary>The run's journal, and the consensus journal of a cluster or an institution.</summary>
+    private static readonly string[] Journals = [RunFiles.Journal, "agreement"];
+
+    public static Relay.Job Make(string folder, JobValues values, Func<JobValues, Relay.Job> make)
+    {
+        var (job, used) = Match(folder, values, make);
+        if (used != values)
+        {
+            Warn(folder);
+        }
+
+        return job;
+    }
+
+    /// <summary>The job and its settings: with release 2's schema if only that matches the stored run, otherwise as given.</summary>
+    public static (Relay.Job Job, JobValues Values) Match(string folder, JobValues values, Func<JobValues, Relay.Job> make)
+    {
+        if (Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(text => text is not null) is { } stored)
+        {
+            foreach (var candidate in (JobValues[])[values, values.WithRelease2Schema()])
+            {
+                if (OrNull(() => make(candidate)) is { } job && job.Text == stored)
+                {
+                    return (job, candidate);
+                }
+            }
+        }
+
+        return (make(values), values);
+    }
+
+    /// <summary>A ledger's settings: with release 2's schema if only that matches the stored terms, otherwise as given.</summary>
+    public static JobValues ForLedger(string folder, JobValues values)
+    {
+        var ledger = new LedgerFolder(Path.Combine(folder, LedgerRun.FolderName));
+        if (!values.HasSchema || !ledger.Exists || OrNull(() => ledger.States().First().Terms)?.Table is not { } stored)
+        {
+            return values;
+        }
+
+        var earlier = values.WithRelease2Schema();
+        if (Matches(values) || !Matches(earlier))
+        {
+            return values;
+        }
+
+        Warn(folder);
+        return earlier;
+
+        bool Matches(JobValues candidate) => OrNull(() => LedgerJob.TaskOf(candidate))?.Hash == stored;
+    }
+
+    private static void Warn(string folder) =>
+        Console.Error.WriteLine(
+            $"Warning: the run in {folder} resumes with its schema as release 2 read it, without format, decimalChar, groupChar, "
+                + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them."
+        );
+
+    private static string? TextIn(string journal) =>
+        File.Exists(journal) ? OrNull(() => Journal.CreationIn(Journal.Peek(journal).Records, journal).Job) : null;
+
+    /// <summary>An error that matters recurs, and is reported, when the job is made as given and its journal is opened.</summary>
+    private static T? OrNull<T>(Func<T?> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,201 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using DemoFl.Hosting.Processes;
+using DemoFl.Hosting.Runs;
+using DemoFl.Jobs;
+using DemoFl.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Lab.Demos;
+
+/// <summary>
+/// Failover demo with local server and node processes. The coordinator and a leader are killed together in mid-round; another server takes
+/// over, and all servers end with the same model.
+/// </summary>
+/// <param name="folder">Output folder.</param>
+/// <param name="servers">Number of servers.</param>
+/// <param name="job">The job; it must tolerate the loss of one node process.</param>
+/// <param name="level">Log level of the child processes.</param>
+internal sealed class ClusterDemo(string folder, int servers, JobValues job, LogLevel level) : IAsyncDisposable
+{
+    private const int RoundsBefore = 3;
+
+    private readonly Scene _scene = new();
+    private readonly ServerProxies _proxies = new(NamesOf(servers));
+    private readonly LocalIdentities _identities = new(job, folder, NamesOf(servers));
+    private readonly List<WatchedProcess> _servers = [];
+    private readonly List<WatchedProcess> _nodes = [];
+    private readonly HashSet<string> _listening = [];
+    private readonly Dictionary<string, ulong> _training = [];
+    private NodeNames _names = NodeNames.None;
+    private string _coordinator = "";
+    private string _leader = "";
+    private ulong _open;
+    private int _selected;
+    private int _committed;
+    private ulong _round;
+    private double? _accuracy;
+    private long? _struck;
+
+    public async Task<int> RunAsync(CancellationToken cancellation)
+    {
+        Prepare();
+        _scene.Say(
+            $"{servers} servers replicate one run, and {_nodes.Count} processes host its {job.Parties} nodes. Any {(servers == 3 ? "one" : "two")} of the servers may be lost."
+        );
+        _servers.ForEach(s => s.Start());
+        await _scene.WhenAsync(() => _listening.Count == servers, cancellation);
+        _nodes.ForEach(n => n.Start());
+
+        // Strike once half of the selected parties are training: no leader can have released a mask sum yet.
+        await _scene.WhenAsync(
+            () => _committed >= RoundsBefore && _open > _round && 2 * _training.Values.Count(r => r == _open) >= _selected,
+            cancellation
+        );
+        await StrikeAsync(cancellation);
+        await _scene.WhenAsync(() => _servers.TrueForAll(s => s.Finished.Task.IsCompleted), cancellation);
+        return Conclude();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _scene.DisposeAsync();
+        await _proxies.DisposeAsync();
+    }
+
+    private static string[] NamesOf(int servers) => [.. Enumerable.Range(1, servers).Select(i => $"server-{i}")];
+
+    private void Prepare()
+    {
+        _names = _identities.Prepare();
+        string list = Path.Combine(folder, "servers.yaml");
+        File.WriteAllText(list, PeersFile.Format(_proxies.ListOf("demo", _identities)));
+        foreach (string name in NamesOf(servers))
+        {
+            IEnumerable<string> arguments =
+            [
+                "server",
+                "--cluster",
+                list,
+                "--cluster-port",
+                "0",
+                "--port",
+                "0",
+                "--folder",
+                Path.Combine(folder, name),
+                "--key",
+                _identities.KeyFileOf(name),
+                "--roster",
+                _identities.RosterFile,
+                "--json",
+                "--exit-with-input",
+                "--log",
+                $"{level}",
+                .. job.Texts.SelectMany(t => new[] { "--set", $"{t.Key}={t.Value}" }),
+            ];
+            _servers.Add(_scene.Add(name, arguments, OnServer));
+        }
+
+        foreach (int process in Enumerable.Range(0, job.Processes).Where(p => _identities.PartiesOf(p).Count > 0))
+        {
+            _nodes.Add(
+                _scene.Add(LocalIdentities.ProcessName(process), _identities.NodeArguments(process, _proxies.ForNodes, level), OnNode)
+            );
+        }
+    }
+
+    /// <summary>Kills the coordinator and a leader's process together, and restarts both after the failover.</summary>
+    private async Task StrikeAsync(CancellationToken cancellation)
+    {
+        var (server, leader, open) = (
+            _servers.Single(s => s.Name == _coordinator),
+            _nodes.Single(n => LocalIdentities.IsHosted(_leader, n.Name)),
+            _open
+        );
+        _scene.Say($"In the middle of round {open}, {server.Name}, which coordinates, and the process of {_leader}, a leader, are killed.");
+        long struck = Stopwatch.GetTimestamp();
+        _struck = struck;
+        await Task.WhenAll(Task.Run(server.KillAsync, cancellation), Task.Run(leader.KillAsync, cancellation));
+        await _scene.WhenAsync(() => _coordinator != server.Name, cancellation);
+        ulong before = _round;
+        await _scene.WhenAsync(() => _round > before, cancellation);
+        (ulong next, _struck) = (_round, null);
+        _scene.Say($"Round {next} is committed, {Scene.Seconds(struck)} after the kill. {server.Name} and {leader.Name} are restarted.");
+        long started = Stopwatch.GetTimestamp();
+        server.Start();
+        leader.Start();
+        await _scene.WhenAsync(() => server.Round >= next || server.Finished.Task.IsCompleted, cancellation);
+        _scene.Say($"{server.Name} has caught up, {Scene.Seconds(started)} after its start.");
+    }
+
+    private int Conclude()
+    {
+        Console.WriteLine();
+        string[] models = [.. _servers.Select(s => s.Finished.Task.Result["checkpoint"]!.GetValue<string>())];
+        string[] hashes = [.. models.Select(m => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(m))))];
+        for (int i = 0; i < servers; i++)
+        {
+            Console.WriteLine($"  {_servers[i].Name}  {Path.GetFileNameWithoutExtension(models[i])}  sha256 {hashes[i][..16]}");
+        }
+
+        bool same = hashes.Distinct().Count() == 1;
+        string accuracy = _accuracy is { } share ? $" Its accuracy is {NumberText.Percent(share)}." : "";
+        Console.WriteLine(
+            $"""
+
+              {(
+                same ? "All have the same model, bit by bit." : "They do not have the same model."
+            )}{accuracy} {_scene.Elapsed.TotalSeconds:0} s in all.
+
+            Try next:
+              {ProgramName.Current} model info {Path.GetRelativePath(Environment.CurrentDirectory, models[0])}
+              {ProgramName.Current} demo --servers {(servers == 3 ? 5 : 3)}
+              {ProgramName.Current} keys peers --help
+            """
+        );
+        return same && _servers.TrueForAll(s => s.Finished.Task.Result["succeeded"]!.GetValue<bool>()) ? ExitCode.Success : ExitCode.Failed;
+    }
+
+    private void OnServer(WatchedProcess server, string kind, JsonObject line)
+    {
+        switch (kind)
+        {
+            case "listening":
+                _listening.Add(server.Name);
+                _proxies.LeadTo(server.Name, new Uri(line["cluster"]!.GetValue<string>()), new Uri(line["address"]!.GetValue<string>()));
+                break;
+            case "follows"
+                when server.Coordinator != _coordinator && _servers.Count(s => s.Coordinator == server.Coordinator) > servers / 2:
+                _coordinator = server.Coordinator;
+                _scene.Say(
+                    _struck is { } struck
+                        ? $"{_coordinator} took over, {Scene.Seconds(struck)} after the kill."
+                        : $"{_coordinator} coordinates."
+                );
+                break;
+            case "leadersSeated":
+                string leader = line["leaders"]![0]!.GetValue<string>();
+                _leader = _names.Of(leader) ?? leader;
+                break;
+            case "roundStarted":
+                (_open, _selected) = (line["round"]!.GetValue<ulong>(), line["parties"]!.GetValue<int>());
+                break;
+            case "round":
+                _accuracy = line["accuracy"]?.GetValue<double>();
+                break;
+            case "roundAgreed" when server.Round > _round:
+                (_round, _committed) = (server.Round, _committed + 1);
+                _scene.Say($"  round {_round, 2}  {line["parties"]} parties");
+                break;
+        }
+    }
+
+    private void OnNode(WatchedProcess process, string kind, JsonObject line)
+    {
+        if (kind == "roundJoined")
+        {
+            _training[line["node"]!.GetValue<string>()] = line["round"]!.GetValue<ulong>();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Tables;
+
+/// <summary>Parses durations and times of day: 01:30:00, 1:30 PM, pandas' "2 days 01:30:00" and ISO 8601's PT1H30M.</summary>
+internal static partial class DurationCell
+{
+    public const int SecondsPerDay = 86_400;
+
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+
+    /// <summary>The exact seconds; null for other text. Two numbers are hours and minutes.</summary>
+    public static decimal? Seconds(string text)
+    {
+        var match = (text.Contains(':', StringComparison.Ordinal) ? Clock() : Iso()).Match(text);
+        if (!match.Success)
+        {
+            return null;
+        }
+
+        decimal hours = Part(match, "h");
+        if (match.Groups["half"] is { Success: true } half)
+        {
+            if (hours > 12)
+            {
+                return null;
+            }
+
+            hours = (hours % 12) + (half.Value is "p" or "P" ? 12 : 0);
+        }
+
+        // Days that are spelt out have their own sign: "-1 days +23:00:00" is minus one hour.
+        decimal days = (7 * Part(match, "w")) + Part(match, "d");
+        decimal seconds = (days * SecondsPerDay) + (hours * 3_600) + (Part(match, "m") * 60) + Part(match, "s");
+        return (Part(match, "days") * SecondsPerDay) + (match.Groups["sign"].Value == "-" ? -seconds : seconds);
+    }
+
+    private static decimal Part(Match match, string name) =>
+        match.Groups[name] is { Success: true } part ? decimal.Parse(part.Value.Replace(',', '.'), CultureInfo.InvariantCulture) : 0;
+
+    [GeneratedRegex(
+        @"^((?<days>-?[0-9]{1,7}) days?,? )?(?<sign>[-+])?((?<d>[0-9]{1,7})\.)?(?<h>[0-9]{1,7}):(?<m>[0-5][0-9])"
+            + @"(:(?<s>[0-5][0-9]([.,][0-9]{1,9})?))?(\s?(?<half>[ap])\.?m\.?)?$",
+        Options
+    )]
+    private static partial Regex Clock();
+
+    [GeneratedRegex(
+        @"^(?<sign>-)?P(?=T?[0-9])((?<w>[0-9]{1,7})W)?((?<d>[0-9]{1,7})D)?"
+            + @"(T((?<h>[0-9]{1,9})H)?((?<m>[0-9]{1,9})M)?((?<s>[0-9]{1,12}([.,][0-9]{1,9})?)S)?)?$",
+        RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Iso();
+}
