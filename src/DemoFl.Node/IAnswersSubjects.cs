@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Node;
 
@@ -7,4 +8,7 @@ internal interface IAnswersSubjects
 {
     /// <summary>Handlers by task name; available once the job is known.</summary>
     IReadOnlyDictionary<string, IPartySubject> Subjects { get; }
+
+    /// <summary>The privacy budget of the trainer's data, which the node's gate charges; null if it is not tracked.</summary>
+    SpendingRule? Spending { get; }
 }

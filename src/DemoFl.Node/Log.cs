@@ -74,6 +74,11 @@ internal static partial class Log
     [LoggerMessage(122, LogLevel.Information, "{Name}: has a new certificate, and joins again with it")]
     public static partial void CertificateRenewed(ILogger logger, string name);
 
+    [LoggerMessage(
+        160, LogLevel.Warning,
+        "{Name}: the job uses rounds of release 2, which lack some rules of level strict. {Reveals} Set level in the policy to refuse them")]
+    public static partial void OldRounds(ILogger logger, string name, string reveals);
+
     [LoggerMessage(130, LogLevel.Warning, "{Name}: the job asks for metrics that the trainer does not report: {Metrics}")]
     public static partial void MetricsMissing(ILogger logger, string name, string metrics);
 

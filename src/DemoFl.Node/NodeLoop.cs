@@ -43,6 +43,7 @@ internal sealed class NodeLoop : IDisposable
     public NodeLoop(NodeOptions options, ServerSession session, Recollection earlier, INodeObserver observer, TimeProvider clock, ILogger logger)
     {
         (_options, _session, _observer, _logger, _inbox) = (options, session, observer, logger, new NodeInbox(clock));
+        var gate = DisclosureGate.Of(options);
         var self = new NodeId(new Hash256(options.Key.Id.Span));
         var (times, spares) = (new RoundTimes(options.Name, self, clock), new SpareVectors());
         _watch = new TrainingWatch(earlier.Watch);
@@ -54,7 +55,8 @@ internal sealed class NodeLoop : IDisposable
             session.Job, training, options.Subjects, (options.Trainer as IAnswersSubjects)?.Subjects, new RollCall(_watch));
         var settings = new NodeSettings(session.Run, self, options.Incarnation, options.CanLead, options.Policy, earlier.Memory)
         {
-            Judge = _subjects.Objection, PartyRule = (order, leaders) => _subjects.Refusal(order) ?? options.Owner?.OfRound(order, leaders, self),
+            Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
+            PartyRule = (order, leaders) => gate.AsParty(order, leaders) ?? _subjects.Refusal(order),
         };
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
@@ -89,6 +91,7 @@ internal sealed class NodeLoop : IDisposable
         var beats = _session.HeartbeatCall?.RunAsync(_inbox.Post, ended.Token) ?? Task.CompletedTask;
         try
         {
+            DisclosureGate.Of(_options).Enter(_session.Job);
             while (_outcome is null && !_suspended)
             {
                 await StepAsync(await _inbox.NextAsync(_machine.NextDeadline, ended.Token), ended.Token);

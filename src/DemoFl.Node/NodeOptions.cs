@@ -3,6 +3,7 @@ using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
+using DemoFl.Privacy;
 
 namespace DemoFl.Node;
 
@@ -57,6 +58,18 @@ public sealed record NodeOptions
 
     /// <summary>What the owner's policy file says beyond that, or null without one.</summary>
     public OwnerRules? Owner { get; init; }
+
+    /// <summary>The name of the dataset behind <see cref="Trainer"/> and <see cref="Subjects"/>; null if it has none.</summary>
+    internal string? Dataset { get; init; }
+
+    /// <summary>The dataset's privacy budget, for every task; null for the trainer's.</summary>
+    internal SpendingRule? Spending { get; init; }
+
+    /// <summary>The task names of <c>--allow</c>.</summary>
+    internal IReadOnlyCollection<string> AllowedByName { get; init; } = [];
+
+    /// <summary>Shared by all jobs of this node.</summary>
+    internal EpsilonLatch EpsilonLatch { get; init; } = new();
 
     /// <summary>Where everything that leaves this node is written down; null for nowhere. Owned by the caller, and this node's alone.</summary>
     public OwnerRecord? Record { get; init; }

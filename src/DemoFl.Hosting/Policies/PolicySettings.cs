@@ -1,5 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.Node.Owner;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Policies;
@@ -15,6 +16,8 @@ internal static class PolicySettings
         PolicySetting.Texts("models", "model names; a trailing * matches any suffix", "allowed models; external is a model of your own trainer", t => !t[..^1].Contains(OwnerPolicy.AnyEnding), (p, v) => p with { Models = v }),
         PolicySetting.Texts("subjects", "names: histogram, joint-trees, regression, statistics, trees", "tasks allowed besides training; listing one consents to it, like --allow",
             t => t.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'), (p, v) => p with { Subjects = v }),
+        new("level", "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
+            "weakest protection level accepted. Default: strict, and rounds of release 2 with a warning", IsList: true, WithLevels),
         PolicySetting.Choices("layouts", "allowed aggregation modes; listing plain lets the server see this node's updates", Delivery.Names, (p, v) => p with { Layouts = v }),
         PolicySetting.Truth("hybrid-keys", "require post-quantum hybrid key agreement (ML-KEM), which release 1 nodes lack", (p, b) => p with { HybridKeys = b }),
         PolicySetting.Integer("min-leaders", 1, 15, "minimum number of leaders", (p, n) => p with { MinLeaders = (int)n }),
@@ -25,11 +28,26 @@ internal static class PolicySettings
         PolicySetting.Integer("max-rounds", 1, 1_000_000_000, "maximum number of rounds, over all runs", (p, n) => p with { MaxRounds = n }),
         PolicySetting.Integer("max-rounds-a-day", 1, 1_000_000_000, "maximum number of rounds per day (UTC), over all runs", (p, n) => p with { MaxRoundsADay = n }),
         PolicySetting.Truth("standardize", "allow standardisation rounds, which compute the columns' means and variances", (p, b) => p with { Standardize = b }),
-        PolicySetting.Number("max-epsilon", 1_000, "lifetime privacy budget per row, over all jobs; if set, jobs without an epsilon are refused. Default: 10, for jobs with an epsilon", (p, x) => p with { MaxEpsilon = x }),
+        PolicySetting.Number("max-epsilon", 1_000, "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. Default: 10, for jobs with an epsilon", (p, x) => p with { MaxEpsilon = x }),
         PolicySetting.Number("max-delta", 0.01, "delta of the privacy budget. Default: 0.00001", (p, x) => p with { MaxDelta = x }),
         PolicySetting.Texts("columns", "names of columns", "columns of a table that may be read, including the label; other columns are not parsed", _ => true, (p, v) => p with { Columns = v }),
         PolicySetting.Share("data-share", "fraction of the training examples that may be used; the subset is fixed while the data is unchanged", (p, x) => p with { DataShare = x }),
     ];
+
+    private static OwnerPolicy? WithLevels(OwnerPolicy policy, IReadOnlyList<string> texts)
+    {
+        var levels = new Dictionary<string, ProtectionLevel>();
+        foreach (string text in texts)
+        {
+            var (dataset, name) = text.Split('=', StringSplitOptions.TrimEntries) is [not "" and var left, var right] ? (left, right) : ("", text);
+            if (!ProtectionLevels.Names.TryGetValue(name, out var level) || !levels.TryAdd(dataset, level))
+            {
+                return null;
+            }
+        }
+
+        return levels.Count > 0 ? policy with { Levels = levels } : null;
+    }
 
     private static bool IsHex(string text, int length) => text.Length == length && text.All(c => char.IsAsciiHexDigitLower(c) || char.IsAsciiDigit(c));
 }

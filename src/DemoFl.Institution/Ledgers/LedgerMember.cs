@@ -54,6 +54,7 @@ public sealed class LedgerMember : IAsyncDisposable
                 Blocks = settings.Blocks,
                 Observer = observer,
                 Charge = settings.Charge,
+                Release = settings.Release,
                 Patience = 4 * settings.Heartbeat,
                 Beat = settings.Heartbeat,
             },

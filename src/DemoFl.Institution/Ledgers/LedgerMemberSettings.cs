@@ -25,6 +25,9 @@ public sealed record LedgerMemberSettings : PeerPlace
     /// </summary>
     public Action<long>? Charge { get; init; }
 
+    /// <inheritdoc cref="LedgerNodeSettings.Release"/>
+    internal Action<long, Contribution>? Release { get; init; }
+
     /// <summary>Optional callback with the names of the reachable peers, whenever they change.</summary>
     public Action<IReadOnlyList<string>>? Reaches { get; init; }
 

@@ -78,7 +78,7 @@ internal sealed class CsvSet
             : null;
         if (barred is not null)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
-        var all = SchemaExamples.Read(_path, task, mapping, _options);
+        var all = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy);
         var (train, test) = HoldOut.Deal(all.Count, _testShare, _seed);
         var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)));
         if (task.IsAgreed || _scale == "none" || (task.Scales is null && _scale.Length == 0))

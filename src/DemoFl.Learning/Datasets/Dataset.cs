@@ -15,6 +15,9 @@ public sealed class Dataset
     /// <summary>The most classes.</summary>
     public const int MaxClasses = 65_536;
 
+    /// <summary>Every feature of a blank row, which differentially private training counts but does not learn from.</summary>
+    internal const float Blank = float.PositiveInfinity;
+
     private readonly Lazy<FeatureRows> _features;
     private readonly int[]? _order;
     private readonly int[] _labels;

@@ -13,6 +13,9 @@ public sealed record DatasetLimits(IReadOnlyList<string>? Columns = null, double
     /// <summary>Everything may be used.</summary>
     public static DatasetLimits None { get; } = new();
 
+    /// <summary>Whether a table is read for differential privacy: no cell decides whether its row counts, or whether reading fails.</summary>
+    internal bool ForPrivacy { get; init; }
+
     internal TrainTest Apply(TrainTest parts) =>
         TrainingShare < 1 ? parts with { Train = parts.Train.Subset(HoldOut.Deal(parts.Train.Count, 1 - TrainingShare, Seed).Train) } : parts;
 }

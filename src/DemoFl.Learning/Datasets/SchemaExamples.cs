@@ -2,13 +2,17 @@ using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
-/// <summary>Reads an owner's file into training examples under a schema. Rows without a target are skipped.</summary>
+/// <summary>
+/// Reads an owner's file into training examples under a schema. Rows without a target are skipped. For differential privacy they are kept
+/// as blank rows, so that neither the row count nor the held-out rows depend on the schema or on any cell.
+/// </summary>
 internal static class SchemaExamples
 {
     /// <exception cref="InvalidDataException">The file violates the schema; the message lists all violations.</exception>
-    public static Dataset Read(string path, TableTask task, TableMapping? mapping, TableOptions options)
+    public static Dataset Read(string path, TableTask task, TableMapping? mapping, TableOptions options, bool forPrivacy = false)
     {
         using var rows = SchemaRows.Open(path, task.Schema, mapping, options);
+        rows.Clamps = forPrivacy;
         int target = task.Schema.Target!.Value,
             width = task.Inputs.All.Length;
         if (!rows.HasTarget)
@@ -25,6 +29,11 @@ internal static class SchemaExamples
                 task.Inputs.Write(rows, features.Add(targets.Count));
                 targets.Add((float)rows[target]);
             }
+            else if (forPrivacy)
+            {
+                features.Add(targets.Count).Fill(Dataset.Blank);
+                targets.Add(0);
+            }
 
             if (!task.IsAgreed)
             {
@@ -37,7 +46,15 @@ internal static class SchemaExamples
             }
         }
 
-        rows.Misfits.RequireNone(path);
+        if (forPrivacy)
+        {
+            rows.RequireColumns(path);
+        }
+        else
+        {
+            rows.Misfits.RequireNone(path);
+        }
+
         var names = new TableNames(
             [.. task.Inputs.All.Select(i => i.Name)],
             task.Target.Name,

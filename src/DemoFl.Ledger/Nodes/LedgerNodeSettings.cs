@@ -30,6 +30,9 @@ public sealed record LedgerNodeSettings
     /// </summary>
     public Action<long>? Charge { get; init; }
 
+    /// <summary>Records a new vector, with its block number, before it is stored or sent. Throws if it must not leave.</summary>
+    internal Action<long, Contribution>? Release { get; init; }
+
     /// <summary>Timeout for late vectors and votes, 5 s by default. It grows with each attempt at a block.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -59,7 +59,9 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
     private Contribution Made(LedgerState state)
     {
         settings.Charge?.Invoke(settings.Blocks - state.Height);
-        return settings.Holder.Contribute(state);
+        var made = settings.Holder.Contribute(state);
+        settings.Release?.Invoke(state.Height + 1, made);
+        return made;
     }
 
     /// <summary>

@@ -14,12 +14,17 @@ internal static class AnnouncedJob
 
     private static string? Objection(JobTerms job, SubjectOrder order) =>
         order.Noise != job.Noise ? "the round's noise parameters differ from those of the job that this node joined"
-        : job.Noise is not null ? (order.Terms.Subject == PrivateTraining.Subject ? null : $"the round's task is {order.Terms.Subject}, without the job's differential privacy noise")
-        : job.Table is { IsAgreed: true } && order.Terms.Subject is TableRun.Preparation or TableRun.Filling or TableRun.Evaluation ? null
-        : job.Subject is null && order.Terms is { Subject: RollCall.Subject, Length: RollCall.Length } ? null
-        : order.Terms.Subject != job.Subject ? $"the round's task is {order.Terms.Subject}, but this node joined a job for {job.Subject ?? "training"}"
+        : job.Noise is not null && Declarations.Of(order).Protection != Protection.Dp
+            ? $"the round's task is {order.Terms.Subject}, without the job's differential privacy noise"
+        : Declarations.Of(order).Task != Declarations.Of(job.Subject, job.Noise).Task || (Declarations.Of(order).IsTraining && !Trains(job, order))
+            ? $"the round's task is {order.Terms.Subject}, but this node joined a job for {job.Subject ?? "training"}"
+        : job.Subject is null ? null
         : order.Length > job.Dimension ? $"the round asks for {order.Length} values, but the job that this node joined allows {job.Dimension} at most"
         : null;
+
+    /// <summary>Whether a training job can have this auxiliary round. Its handler checks the length.</summary>
+    private static bool Trains(JobTerms job, SubjectOrder order) => job.Subject is null
+        && (order.Terms.Subject == RollCall.Subject ? order.Length == RollCall.Length : job.Noise is not null || job.Table is { IsAgreed: true });
 
     private static string? Objection(JobTerms job, RoundSpec order) =>
         job.Noise is not null ? "the round trains without noise, but this node joined a job with differential privacy"

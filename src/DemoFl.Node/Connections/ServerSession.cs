@@ -79,7 +79,7 @@ internal sealed class ServerSession : IDisposable
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job"));
             var keyHash = Hash256.Of(server.PublicKey.Span);
             options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash));
-            string? refusal = options.Owner?.AtJoin(server.Name, keyHash, run, job) ?? Objection(options, job);
+            string? refusal = DisclosureGate.Of(options).AtJoin(server.Name, keyHash, run, job)?.Reason;
             if (refusal is null && job.Subject is null && options.Trainer is TableTrainer table && (looks || !table.HasRead(job)))
             {
                 throw new UnreadTableException(table, job);
@@ -220,16 +220,6 @@ internal sealed class ServerSession : IDisposable
         return part(control.ResponseStream.Current)
             ?? throw new NodeRefusedException($"The server sent {control.ResponseStream.Current.FrameCase} in the middle of the join; is it a DemoFl server?");
     }
-
-    /// <summary>A job below the owner's floors is refused at the door; each round is checked again.</summary>
-    private static string? Objection(NodeOptions options, JobTerms job) =>
-        !job.Delivery.HasLeaders && !options.Policy.AllowPlain
-            ? "the layout is plain, which shows updates to the server; start the node with --allow-plain to accept that"
-        : job.Delivery.HasLeaders && job.Leaders < options.Policy.MinLeaders
-            ? $"the federation has {job.Leaders} leaders, fewer than this node's floor of {options.Policy.MinLeaders}; raise 'leaders' in the job, or lower --min-leaders"
-        : job.Delivery.HasLeaders && job.KMin < options.Policy.MinKMin
-            ? $"k_min is {job.KMin}, below this node's floor of {options.Policy.MinKMin}; raise 'k-min' in the job, or lower --min-k"
-        : null;
 
     /// <summary>A roster that lists servers decides; otherwise TLS has vouched for whom we talk to, and the key holds for this connection.</summary>
     private static Credentials TrustedServer(NodeOptions options, JoinAccepted accepted)

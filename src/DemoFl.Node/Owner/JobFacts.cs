@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Node.Owner;
 
@@ -32,20 +33,35 @@ public sealed record JobFacts
     /// <summary>Whether leaders add noise to what opens.</summary>
     public bool HasNoise { get; init; }
 
+    /// <summary>The declared protection of the aggregates.</summary>
+    internal Protection Protection { get; init; }
+
+    /// <summary>The name of the node's dataset, or null.</summary>
+    internal string? Dataset { get; init; }
+
+    /// <summary>The privacy cost of the whole job, where it is known from a job file. A node charges round by round.</summary>
+    internal PrivacySpending? Cost { get; init; }
+
     /// <summary>What a server announces at the join.</summary>
-    public static JobFacts Of(JobTerms job) => new()
+    public static JobFacts Of(JobTerms job) => Of(Declarations.Of(job.Subject, job.Noise), job.Layout) with
     {
-        Model = job.Subject is null ? WithoutScaling(job.Model) : null, Subject = job.Subject, Layout = job.Layout, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
+        Model = job.Subject is null ? WithoutScaling(job.Model) : null, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
         Standardizes = job.Subject is null && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
+    };
+
+    /// <summary>The facts that follow from a declaration.</summary>
+    internal static JobFacts Of(Declaration declared, Layout layout) => new()
+    {
+        Subject = declared.IsTraining ? null : declared.Task, Layout = layout, Protection = declared.Protection,
+        Standardizes = declared.Standardizes, HasNoise = declared.Protection == Protection.Dp,
     };
 
     /// <summary>What a round's order says.</summary>
     public static JobFacts Of(RoundOrder order, LeaderSet? leaders)
     {
-        var facts = new JobFacts
+        var facts = Of(Declarations.Of(order), order.Layout) with
         {
-            Subject = IsOfTraining(order) || order is SubjectOrder { Terms.Subject: RollCall.Subject } ? null : (order as SubjectOrder)?.Terms.Subject, Standardizes = IsOfTraining(order) && order.Noise is null, HasNoise = order.Noise is not null, Layout = order.Layout, Leaders = leaders?.Seats.Length, KMin = order.KMin,
-            UploadDeadline = order.UploadDeadline,
+            HasNoise = order.Noise is not null, Leaders = leaders?.Seats.Length, KMin = order.KMin, UploadDeadline = order.UploadDeadline,
         };
         return order is RoundSpec { Training: var plan }
             ? facts with
@@ -56,9 +72,6 @@ public sealed record JobFacts
     }
 
     private static bool MeasuresColumns(string model) => Models.IsStandardized(model) || Models.IsPrepared(model);
-
-    /// <summary>Training on tables has rounds of its own before and behind it.</summary>
-    private static bool IsOfTraining(RoundOrder order) => order is SubjectOrder { Terms.Subject: TableRun.Preparation or TableRun.Filling or TableRun.Evaluation or PrivateTraining.Subject };
 
     /// <summary>Such a model is the model itself behind a layer; the owner says yes to either on its own.</summary>
     private static string WithoutScaling(string model) =>

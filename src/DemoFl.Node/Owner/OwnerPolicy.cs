@@ -1,4 +1,6 @@
 using System.Globalization;
+using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Node.Owner;
 
@@ -52,7 +54,7 @@ public sealed record OwnerPolicy
     /// <summary>Whether rounds are accepted in which parties give means and variances of their columns, in secure sums.</summary>
     public bool Standardize { get; init; } = true;
 
-    /// <summary>The most that training may tell of the data, over all jobs: then none is accepted without noise.</summary>
+    /// <summary>The lifetime privacy budget. If set, jobs of any task are refused unless they have noise.</summary>
     public double? MaxEpsilon { get; init; }
 
     /// <summary>The chance that it tells more.</summary>
@@ -67,12 +69,25 @@ public sealed record OwnerPolicy
     /// <summary>Whether rounds have to be counted.</summary>
     public bool CountsRounds => MaxRounds is not null || MaxRoundsADay is not null;
 
+    /// <summary>The weakest accepted level by dataset name; the empty name stands for all other datasets.</summary>
+    internal IReadOnlyDictionary<string, ProtectionLevel>? Levels { get; init; }
+
+    /// <summary>The lifetime privacy budget of each dataset.</summary>
+    internal PrivacyBudget Budget => new(MaxEpsilon ?? PrivacyBudget.Usual.Epsilon, MaxDelta ?? PrivacyBudget.Usual.Delta);
+
+    /// <summary>The level that the owner names for a dataset, or null.</summary>
+    internal ProtectionLevel? LevelOf(string? dataset) =>
+        Levels is not null && (Levels.TryGetValue(dataset ?? "", out var level) || Levels.TryGetValue("", out level)) ? level : null;
+
     /// <summary>What is wrong with a job or a round, setting by setting.</summary>
-    public IEnumerable<PolicyRefusal> Refuses(JobFacts job)
+    public IEnumerable<PolicyRefusal> Refuses(JobFacts job) => RefusesTerms(job).Concat(RefusesProtection(job));
+
+    /// <summary>The refusals by all settings but the level and the privacy budget.</summary>
+    internal IEnumerable<PolicyRefusal> RefusesTerms(JobFacts job)
     {
         if (job.Subject is { } subject && Subjects is not null && !Subjects.Contains(subject))
         {
-            yield return new PolicyRefusal("subjects", $"a {subject} is asked for, accepted are {string.Join(", ", Subjects)}");
+            yield return new PolicyRefusal("subjects", $"the task is {subject}, accepted are {string.Join(", ", Subjects)}");
         }
 
         if (Models is not null && job.Model is not null && !Models.Any(m => Covers(m, job.Model)))
@@ -105,23 +120,62 @@ public sealed record OwnerPolicy
             yield return new PolicyRefusal("min-upload-deadline", $"the upload deadline is {Seconds(job.UploadDeadline)}, accepted are {Seconds(MinUploadDeadline)} or more");
         }
 
-        if (MaxEpsilon is { } most && job is { Subject: null, HasNoise: false })
-        {
-            yield return new PolicyRefusal("max-epsilon", string.Create(CultureInfo.InvariantCulture, $"the job has no epsilon, and accepted are jobs whose epsilons come to {most} at most"));
-        }
-
         if (job.Standardizes && !Standardize)
         {
             yield return new PolicyRefusal("standardize", "parties give means and variances of their columns, and the policy does not accept that");
         }
     }
 
-    /// <summary>What is wrong with a server and its run.</summary>
-    public IEnumerable<PolicyRefusal> Refuses(string server, Hash256 serverKey, RunId run)
+    private IEnumerable<PolicyRefusal> RefusesProtection(JobFacts job)
+    {
+        const string AskWithNoise = "set an epsilon in the job";
+        if (MaxEpsilon is { } most && !job.HasNoise)
+        {
+            yield return new PolicyRefusal("max-epsilon", string.Create(CultureInfo.InvariantCulture, $"the job has no epsilon, and accepted are jobs whose epsilons come to {most} at most"))
+            {
+                Advice = AskWithNoise,
+            };
+        }
+
+        if (job.Cost is { } cost && PrivacyLoss.Of(cost).EpsilonAt(Budget.Delta) is var epsilon && epsilon > Budget.Epsilon)
+        {
+            yield return new PolicyRefusal("max-epsilon", string.Create(
+                CultureInfo.InvariantCulture,
+                $"the job spends an epsilon of {epsilon:G4} at a delta of {Budget.Delta}, and the lifetime budget is {Budget.Epsilon}"));
+        }
+
+        var (reason, advice) = (LevelOf(job.Dataset), job.Protection) switch
+        {
+            (ProtectionLevel.Dp, _) when !job.HasNoise => ("the job has no epsilon, and the dataset's level is dp", AskWithNoise),
+            (null or ProtectionLevel.Strict, Protection.Audited) => (
+                "the job's level is audited, and the dataset's is strict; put `level: audited` into the policy to accept that",
+                "ask at level strict or dp, or have the owner set level audited"),
+            ({ } named, Protection.Release2) => (
+                $"the job uses rounds of release 2, which lack the rules of level {named.Name()}; leave level out to accept them",
+                "start a new job with a schema on an upgraded server"),
+            _ => default((string?, string?)),
+        };
+        if (reason is not null)
+        {
+            yield return new PolicyRefusal("level", reason) { Advice = advice };
+        }
+    }
+
+    /// <summary>The refusal of a server that the policy does not name.</summary>
+    internal IEnumerable<PolicyRefusal> RefusesServer(string server, Hash256 serverKey)
     {
         if (Servers is not null && !Servers.Contains(server) && !Servers.Contains(serverKey.ToString()))
         {
             yield return new PolicyRefusal("servers", $"the server is '{server}' with the key {serverKey}, and the policy names neither");
+        }
+    }
+
+    /// <summary>What is wrong with a server and its run.</summary>
+    public IEnumerable<PolicyRefusal> Refuses(string server, Hash256 serverKey, RunId run)
+    {
+        foreach (var refusal in RefusesServer(server, serverKey))
+        {
+            yield return refusal;
         }
 
         if (Runs is not null && !Runs.Contains(run.ToString()))

@@ -5,29 +5,24 @@ namespace DemoFl.Node.Owner;
 /// <param name="Budget">The rounds so far; required where the policy limits them.</param>
 public sealed record OwnerRules(OwnerPolicy Policy, RoundBudget? Budget = null)
 {
-    /// <summary>What keeps this node from joining, or null; for the owner's eyes.</summary>
-    internal string? AtJoin(string server, Hash256 serverKey, RunId run, JobTerms job)
-    {
-        PolicyRefusal[] refusals = [.. Policy.Refuses(server, serverKey, run), .. Policy.Refuses(JobFacts.Of(job))];
-        return refusals.Length == 0 ? null : Refusal(refusals).Reason;
-    }
-
     /// <summary>
     /// What keeps this node from being a party of a round, or null. The owner reads all of it; the coordinator is told which settings, and not
     /// what they are set to.
     /// </summary>
-    internal PartyRefusal? OfRound(RoundOrder spec, LeaderSet? leaders, NodeId self)
+    internal PartyRefusal? OfRound(RoundOrder spec, LeaderSet? leaders, NodeId self, string? dataset = null)
     {
         var (total, today) = Budget?.Used ?? default;
         PolicyRefusal?[] refusals =
         [
-            .. Policy.Refuses(JobFacts.Of(spec, leaders)), leaders is null ? null : Policy.Refuses(leaders, self),
+            .. Policy.Refuses(JobFacts.Of(spec, leaders) with { Dataset = dataset }),
+            leaders is null ? null : Policy.Refuses(leaders, self),
             .. Policy.CountsRounds ? Policy.Refuses(total, today) : [],
         ];
-        PolicyRefusal[] real = [.. refusals.OfType<PolicyRefusal>()];
-        return real.Length == 0 ? null : Refusal(real);
+        return Refusal([.. refusals.OfType<PolicyRefusal>()]);
     }
 
-    private static PartyRefusal Refusal(PolicyRefusal[] refusals) => new(
-        $"the policy refuses {string.Join("; ", refusals.AsEnumerable())}", $"its owner's policy ({string.Join(", ", refusals.Select(r => r.Setting))})");
+    /// <summary>Combines the refusals; null if there are none.</summary>
+    internal static PartyRefusal? Refusal(PolicyRefusal[] refusals) => refusals.Length == 0 ? null : new(
+        $"the policy refuses {string.Join("; ", refusals.AsEnumerable())}",
+        $"its owner's policy ({string.Join(", ", refusals.Select(r => r.Advice is null ? r.Setting : $"{r.Setting}: {r.Advice}"))})");
 }

@@ -5,6 +5,9 @@ namespace DemoFl.Node.Owner;
 /// <param name="Reason">What was asked and what is accepted, for the owner.</param>
 public sealed record PolicyRefusal(string Setting, string Reason)
 {
+    /// <summary>The way out that the coordinator may be told, or null.</summary>
+    internal string? Advice { get; init; }
+
     /// <inheritdoc/>
     public override string ToString() => $"{Setting}: {Reason}";
 }

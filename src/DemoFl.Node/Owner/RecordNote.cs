@@ -11,6 +11,9 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
     /// <summary>To whom, where it is not another node.</summary>
     public const string Coordinator = "coordinator";
 
+    /// <summary>The receiver of a ledger's vector: every other party.</summary>
+    public const string Peers = "peers";
+
     /// <summary>Reasons are cut to this many characters.</summary>
     private const int MaxText = 1024;
 
@@ -54,7 +57,12 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
         ("run", spec.Run.ToString()), ("round", Number(spec.Round.Value)), ("layout", spec.Delivery.Name), ("to", to),
         ("length", byteLength), ("sha256", hash.ToString()),
         ("purpose", spec is RoundSpec { Purpose: not RoundPurpose.Update and var purpose } ? $"{purpose}".ToLowerInvariant() : null),
+        ("task", (spec as SubjectOrder)?.Terms.Subject),
     ]);
+
+    /// <summary>The party's gradient for a block of a ledger.</summary>
+    public static RecordNote LedgerVector(long block, long byteLength, Hash256 hash) => new("vector",
+        [("round", block), ("layout", "ledger"), ("to", Peers), ("length", byteLength), ("sha256", hash.ToString())]);
 
     /// <summary>As a leader: the sum of the masks of |B| parties.</summary>
     public static RecordNote Sum(RoundOrder spec, Attempt attempt, int parties, long byteLength) => new("sum",

@@ -6,18 +6,22 @@ using DemoFl.Sharing;
 namespace DemoFl.Node.Rounds;
 
 /// <summary>This party's answer in a round, before it is masked, and the nonce that it is announced by.</summary>
-internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVectors spares)
+internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVectors spares, OwnerBook? charged = null)
 {
+    private readonly OwnerBook? _book = charged ?? answer.Book;
     private bool _isWritten;
 
     /// <summary>The disclosure log head after this answer; null if the answer is not logged.</summary>
-    public BookHead? Book { get; } = answer.Book?.Head();
+    public BookHead? Book { get; } = (charged ?? answer.Book)?.Head();
+
+    /// <summary>Whether the answer is independent of the data.</summary>
+    public bool IsBlank => answer is BlankAnswer;
 
     /// <summary>nonce_i.</summary>
     public Nonce Nonce { get; } = new(new Hash256(RandomNumberGenerator.GetBytes(Hash256.Size)));
 
     /// <inheritdoc cref="OwnerBook.RefusalAfter"/>
-    public string? RefusalAfter(BookHead seen) => answer.Book?.RefusalAfter(seen);
+    public string? RefusalAfter(BookHead seen) => _book?.RefusalAfter(seen);
 
     /// <summary>Encodes the answer and subtracts its masks. Allowed once: reusing the nonce would make a two-time pad.</summary>
     /// <param name="shares">One seed per leader that gets a share; none in plain mode.</param>

@@ -26,12 +26,14 @@ internal sealed class RoundTasks(
     private const int JointLeaders = 3;
     private const int JointKeyBytes = 16;
 
+    private readonly DisclosureGate _gate = DisclosureGate.Of(options);
     private readonly VectorStreams _streams = new(session, spares);
     private readonly VectorHandover _handover = new(options.Name, session, channels, background, times, logger);
     private readonly List<Task> _closing = [];
     private Task _training = Task.CompletedTask;
     private Task _summing = Task.CompletedTask;
     private OpenRound? _open = kept;
+    private bool _hasWarned;
 
     /// <summary>Whether a round is open.</summary>
     public bool IsOpen => _open is not null;
@@ -49,6 +51,12 @@ internal sealed class RoundTasks(
 
     public void Prepare(RoundOrder spec)
     {
+        if (!_hasWarned && spec is SubjectOrder && Declarations.Of(spec) is { Protection: Protection.Release2 } old)
+        {
+            _hasWarned = true;
+            Log.OldRounds(logger, options.Name, old.Consent(spec.Layout));
+        }
+
         var (round, earlier) = (_open!, _training);
         _training = Task.WhenAll(earlier, background.Start("making the update", round, NoUpdate, async cancellation =>
         {
@@ -57,7 +65,9 @@ internal sealed class RoundTasks(
             // A subject takes one call at a time, and one that was cancelled may be slow to notice.
             await earlier;
             cancellation.ThrowIfCancellationRequested();
-            round.Answer = new OwnAnswer(spec, await subjects.Of(spec)!.AnswerAsync(spec, content, cancellation), spares);
+            var answer = await subjects.Of(spec)!.AnswerAsync(spec, content, cancellation);
+            cancellation.ThrowIfCancellationRequested();
+            round.Answer = new OwnAnswer(spec, answer, spares, _gate.Charge(spec, answer));
             return new NodeInput.UpdatePrepared(spec.Round, round.Answer.Nonce);
         }));
     }
@@ -133,7 +143,8 @@ internal sealed class RoundTasks(
             return message;
         }
 
-        _handover.Again(round, effect.Slot, NoUpdate, first, (update, receiver) => options.Record?.Require(NoteOf(round, update, receiver.Value.ToString())));
+        _handover.Again(round, effect.Slot, NoUpdate, first, (update, receiver) =>
+            _gate.ReleaseVector(round.Spec, counts: false, () => NoteOf(round, update, receiver.Value.ToString())));
         return null;
     }
 
@@ -218,7 +229,7 @@ internal sealed class RoundTasks(
                 sum = await times.OfAsync("conclude", spec, () => ConcludeAsync(joint, effect, round, sum, cancellation));
             }
 
-            options.Record?.Require(RecordNote.Sum(spec, effect.Attempt, effect.Parties.Length, sum.ByteLength + lanes.ByteLength));
+            _gate.ReleaseSum(spec, effect.Attempt, effect.Parties.Length, sum.ByteLength + lanes.ByteLength);
             var key = new VectorKey { Round = spec.Round.Value, Attempt = (uint)effect.Attempt.Number, Kind = VectorKind.Sum };
             await _streams.SubmitAsync(key, sum.Memory, lanes.Memory, ByteString.Empty, cancellation);
             return null;
@@ -315,8 +326,7 @@ internal sealed class RoundTasks(
         await round.Masking;
         if (round.Update is { } update)
         {
-            options.Owner?.Budget?.Take(isRoundZero: round.Spec.Round == default);
-            options.Record?.Require(NoteOf(round, update, to));
+            _gate.ReleaseVector(round.Spec, counts: round.Answer is not { IsBlank: true }, () => NoteOf(round, update, to));
         }
 
         return round.Update;

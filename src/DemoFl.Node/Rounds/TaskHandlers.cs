@@ -31,7 +31,7 @@ internal sealed class TaskHandlers(
     /// <summary>Why the round request violates the joined job or its task's rules, or null.</summary>
     public string? Objection(RoundOrder order) => AnnouncedJob.Objection(job, order) ?? Of(order)?.Objection(order);
 
-    /// <summary>The refusal for a task that the owner has not allowed, or null.</summary>
+    /// <summary>The refusal for a round that the gate admits, but that the node's trainer cannot answer; or null.</summary>
     public PartyRefusal? Refusal(RoundOrder order)
     {
         if (Of(order) is not null)
@@ -39,10 +39,7 @@ internal sealed class TaskHandlers(
             return null;
         }
 
-        string subject = ((SubjectOrder)order).Terms.Subject;
-        return new PartyRefusal(
-            $"the round asks for a {subject} of this owner's data, which the owner has not allowed; start the node with --allow {subject} to accept that",
-            $"its owner has not allowed '{subject}'"
-        );
+        string reason = $"the node's trainer cannot answer a round of {((SubjectOrder)order).Terms.Subject}; start the node with --data";
+        return new PartyRefusal(reason, reason);
     }
 }

@@ -57,6 +57,12 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Whether out-of-range numbers are read as missing.</summary>
     public bool BelievesBounds { get; set; }
 
+    /// <summary>
+    /// Whether numbers out of bounds are clamped and unreadable cells are missing. Differential privacy needs this, because an error
+    /// would reveal that such a row exists. Finish with <see cref="RequireColumns"/>.
+    /// </summary>
+    internal bool Clamps { get; set; }
+
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
 
@@ -128,7 +134,7 @@ public sealed class SchemaRows : IDisposable
         {
             if (_cells[i] is { } cells)
             {
-                double value = cells.Read(_table, _columns[i]);
+                double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
                 _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
             }
         }
@@ -152,6 +158,26 @@ public sealed class SchemaRows : IDisposable
         _table.Dispose();
     }
 
+    /// <summary>Refuses a file that lacks a column. Violations in cells are only a warning to the owner.</summary>
+    /// <exception cref="MisfitException">A column is missing.</exception>
+    internal void RequireColumns(string path)
+    {
+        var misfits = Misfits.All;
+        if (misfits.Any(m => m.Kind == MisfitKind.NoColumn))
+        {
+            Misfits.RequireNone(path);
+        }
+
+        if (misfits.Length > 0)
+        {
+            TableRead.Warn(
+                path,
+                $"Cells that violate the schema are clamped or read as missing under differential privacy: "
+                    + $"{misfits.Sum(m => m.Count) + Misfits.Others}, the first in line {misfits[0].Line}. `demofl data check` lists them."
+            );
+        }
+    }
+
     /// <summary>Sentences about the rows skipped so far.</summary>
     internal IEnumerable<string> RowNotes() => _rows.Notes();
 
@@ -165,6 +191,24 @@ public sealed class SchemaRows : IDisposable
         table.IndexOf(mapped ?? field) is >= 0 and var column ? column
         : mapped is null ? NameKey.FindColumn(table.Columns, field)
         : throw table.Malformed($"the mapping takes '{field}' from the column '{mapped}', and there is none");
+
+    private double ReadClamped(FieldCells cells, int index)
+    {
+        var field = Schema.Fields[index];
+        try
+        {
+            double value = cells.Read(_table, _columns[index]);
+            return field.HasLevels ? value
+                : value < field.Minimum ? field.Minimum.Value
+                : value > field.Maximum ? field.Maximum.Value
+                : value;
+        }
+        catch (InvalidDataException)
+        {
+            Misfits.Add(MisfitKind.NoNumber, field, TextOf(index), Line);
+            return double.NaN;
+        }
+    }
 
     /// <summary>Scans the file for a date that decides the order of day and month.</summary>
     private static bool? MonthFirst(string path, TableOptions? options, int column)

@@ -16,6 +16,7 @@ public sealed class PolicyReaderTests : FolderTests
         { "runs", [new string('0', 32)], ["7", new string('A', 32)] },
         { "models", ["mlp:*", "[softmax, external]", "'*'"], ["'m*p'", "[]"] },
         { "subjects", ["histogram", "[histogram, mean]"], ["[]", "'A plot'"] },
+        { "level", ["strict", "trial=dp", "[dp, trial=audited]"], ["open", "[]", "[dp, strict]", "=dp", "[a=dp, a=dp]", "a=b=dp"] },
         { "layouts", ["masked", "[masked, rotating]"], ["open", "[masked, Plain]", "[]"] },
         { "min-leaders", ["1", "15"], ["0", "16", "+3", "3.0"] },
         { "min-k", ["1", "65536"], ["0", "65537", "[3]"] },

@@ -57,13 +57,13 @@ public sealed class OwnerPolicyTests
         Assert.Equal("standardize", Assert.Single(new OwnerPolicy { Standardize = false }.Refuses(JobFacts.Of(tables, null))).Setting);
     }
 
-    /// <summary>Whose rows may tell no more than that wants noise in every round that trains; what else may be asked is a setting of its own.</summary>
+    /// <summary>An exact answer to any task would make the budget meaningless.</summary>
     [Fact]
-    public void Refuses_MaxEpsilon_TrainingWithoutNoiseAlone()
+    public void Refuses_MaxEpsilon_EveryRoundWithoutNoise()
     {
         var policy = new OwnerPolicy { MaxEpsilon = 1 };
         Assert.Empty(policy.Refuses(JobFacts.Of(OrderOf(PrivateTraining.Subject, new NoiseTerms(1, 1, 1, PrivacyUnit.Record)), null)));
-        Assert.Empty(policy.Refuses(JobFacts.Of(OrderOf("histogram", null), null)));
+        Assert.Equal("max-epsilon", Assert.Single(policy.Refuses(JobFacts.Of(OrderOf("histogram", null), null))).Setting);
         Assert.Equal("max-epsilon", Assert.Single(policy.Refuses(JobFacts.Of(OrderOf(TableRun.Preparation, null), null))).Setting);
 
         static SubjectOrder OrderOf(string subject, NoiseTerms? noise) => new(

@@ -8,7 +8,7 @@ namespace DemoFl.Learning;
 public sealed class ClippedSum(double clip, bool isWhole)
 {
     /// <summary>The clipping norm in fixed point, fine enough that discrete Gaussian noise behaves like continuous noise.</summary>
-    public const int Steps = 1 << 18;
+    public const int Steps = GaussianRounds.Sensitivity / 2;
 
     /// <summary>The L2 sensitivity under replacement of one row or party: twice the clipping norm.</summary>
     public const int MostChange = 2 * Steps;

@@ -4,10 +4,10 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-/// <summary>Party side of <see cref="PrivateTraining"/>: charges the owner's privacy budget before contributing to a round.</summary>
+/// <summary>Party side of <see cref="PrivateTraining"/>: sums the clipped gradients of a built-in model.</summary>
 /// <param name="model">The model architecture.</param>
 /// <param name="rows">The party's rows, raw or scaled by public bounds. No row may depend on another.</param>
-/// <param name="spending">The owner's privacy budget; null disables accounting.</param>
+/// <param name="spending">A privacy budget to charge when the party is used outside a node; null in a node, whose gate charges.</param>
 public sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spending = null) : IPartySubject
 {
     /// <inheritdoc/>
@@ -56,9 +56,8 @@ public sealed class PrivateParty(Model model, Dataset rows, SpendingRule? spendi
         }
 
         var book = OwnerBook.Open(spending.Book);
-        double noise = (double)order.Noise!.Deviation / ClippedSum.MostChange;
-        long ahead = order.Noise.Rounds - (long)order.Round.Value;
-        ExactGroup.Enter(() => book.Spend(PrivacySpending.Gaussian(noise), spending.Cap, PrivacySpending.Gaussian(noise, ahead)));
+        var ahead = GaussianRounds.Cost(order.Noise!, order.Noise!.Rounds - (long)order.Round.Value);
+        ExactGroup.Enter(() => book.Spend(GaussianRounds.Cost(order.Noise, 1), spending.Cap, ahead));
         return book;
     }
 }

@@ -49,6 +49,11 @@ public sealed class PrivateRounds
         for (int row = 0; row < rows.Count; row++)
         {
             cancellation.ThrowIfCancellationRequested();
+            if (rows.FeaturesOf(row)[0] == Dataset.Blank)
+            {
+                continue;
+            }
+
             rows.FeaturesOf(row).CopyTo(workspace.InputOf(0));
             workspace.Forward(own, 1);
             if (isCentring)

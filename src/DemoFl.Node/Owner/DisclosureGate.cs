@@ -1,0 +1,190 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Node.Owner;
+
+/// <summary>
+/// The one check that a party's answers and a leader's sums pass before they leave a node. It compares each round's
+/// <see cref="Declaration"/> with the owner's policy, charges the budgets and writes the owner's record. Thread-safe.
+/// </summary>
+/// <param name="rules">The owner's policy and count of rounds; null without a policy file.</param>
+/// <param name="record">The owner's record, or null.</param>
+/// <param name="spending">The dataset's privacy budget; null if it is not tracked.</param>
+internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? record, SpendingRule? spending)
+{
+    private static readonly OwnerRules NoRules = new(new OwnerPolicy());
+
+    private readonly OwnerRules _rules = rules ?? NoRules;
+
+    private NodeId Self { get; init; }
+
+    private string? Dataset { get; init; }
+
+    private NodePolicy Floors { get; init; } = new();
+
+    private EpsilonLatch Latch { get; init; } = new();
+
+    private bool AllowsExactTraining { get; init; }
+
+    private IReadOnlyDictionary<string, IPartySubject> Allowed { get; init; } = new Dictionary<string, IPartySubject>();
+
+    /// <summary>The gate of a node and its dataset. All state is in the options, so any number of instances agree.</summary>
+    public static DisclosureGate Of(NodeOptions options) =>
+        new(options.Owner, options.Record, options.Spending ?? (options.Trainer as IAnswersSubjects)?.Spending)
+        {
+            Self = new NodeId(new Hash256(options.Key.Id.Span)),
+            Dataset = options.Dataset,
+            Floors = options.Policy,
+            Latch = options.EpsilonLatch,
+            Allowed = options.Subjects,
+            AllowsExactTraining = options.AllowedByName.Concat(options.Owner?.Policy.Subjects ?? []).Contains(Declarations.Training),
+        };
+
+    /// <summary>Why the node takes no role in a job, not even a leader's; or null.</summary>
+    public PartyRefusal? AtJoin(string server, Hash256 serverKey, RunId run, JobTerms job)
+    {
+        var (declared, facts) = (Declarations.Of(job.Subject, job.Noise), FactsOf(job));
+
+        // A query's level is refused in its first round, so that the analyst hears the cause and does not wait for parties.
+        var refusals = declared.IsTraining ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
+        return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals])
+            ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
+            ?? Downgrade(declared)
+            ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
+    }
+
+    /// <summary>Why the node would decline the rounds of a job that it may join, or null.</summary>
+    public PartyRefusal? AsParty(JobTerms job) =>
+        NotAllowed(Declarations.Of(job.Subject, job.Noise)) ?? OwnerRules.Refusal([.. _rules.Policy.Refuses(FactsOf(job))]);
+
+    /// <summary>Notes that the node has joined a job.</summary>
+    /// <exception cref="RecordException">The note cannot be stored.</exception>
+    public void Enter(JobTerms job)
+    {
+        if (job.Noise is not null && AsParty(job) is null)
+        {
+            Latch.Set(Dataset);
+        }
+    }
+
+    /// <summary>Why the node neither answers nor leads a round, or null.</summary>
+    public string? Objection(RoundOrder order)
+    {
+        var declared = Declarations.Of(order);
+        if (declared.Protection == Protection.Dp)
+        {
+            if (order.Noise is not { } noise || !order.Delivery.HasLeaders)
+            {
+                return "differential privacy needs leaders that add noise, and the round has none";
+            }
+
+            if (order.Round.Value > (ulong)noise.Rounds)
+            {
+                return $"the noise was calibrated for {noise.Rounds} rounds, and they are used up";
+            }
+        }
+        else if (order.Noise is not null)
+        {
+            return $"the round has noise, but {declared.Subject} is not a differentially private task";
+        }
+
+        // An unknown task whose vectors go to the leaders may also be one whose sums must stay secret.
+        bool hasHandler = Allowed.TryGetValue(declared.Subject, out var handler);
+        bool cannotLead = declared.SumsStaySecret
+            ? handler is not IJointSubject
+            : !hasHandler && order.Delivery.ToLeaders && Declarations.Find(declared.Subject) is null;
+        return cannotLead ? $"its owner has not allowed '{declared.Task}', so it releases no share of the sum" : null;
+    }
+
+    /// <summary>Why the node does not answer a round, or null. It may still lead.</summary>
+    public PartyRefusal? AsParty(RoundOrder order, LeaderSet? leaders)
+    {
+        var declared = Declarations.Of(order);
+        return NotAllowed(declared)
+            ?? _rules.OfRound(order, leaders, Self, Dataset)
+            ?? (declared.SumsStaySecret ? OutsideLeaders(order, leaders) : null);
+    }
+
+    /// <summary>Charges the privacy budget for an answer, before it is announced. There are no refunds.</summary>
+    /// <returns>The disclosure log that has the answer, or null.</returns>
+    /// <exception cref="NoAnswerException">The budget does not cover the rest of the job.</exception>
+    public OwnerBook? Charge(RoundOrder order, PartyAnswer answer)
+    {
+        if (order.Noise is not { } noise || spending is null)
+        {
+            return answer.Book;
+        }
+
+        var book = OwnerBook.Open(spending.Book);
+        var cost = GaussianRounds.Cost(noise, answer is BlankAnswer ? 0 : 1);
+        ExactGroup.Enter(() => book.Spend(cost, spending.Cap, GaussianRounds.Cost(noise, noise.Rounds - (long)order.Round.Value)));
+        return book;
+    }
+
+    /// <summary>Counts the round and records a party's vector, before its first byte leaves.</summary>
+    /// <param name="order">The round request.</param>
+    /// <param name="counts">False for a blank answer, and for a vector that is sent again to a replacement leader.</param>
+    /// <param name="note">Describes the vector; called only if the owner keeps a record.</param>
+    /// <exception cref="RecordException">Nothing can be written, so the vector must not leave.</exception>
+    public void ReleaseVector(RoundOrder order, bool counts, Func<RecordNote> note)
+    {
+        if (counts)
+        {
+            _rules.Budget?.Take(isRoundZero: order.Round == default);
+        }
+
+        record?.Require(note());
+    }
+
+    /// <summary>Records a leader's sum before it leaves.</summary>
+    /// <exception cref="RecordException">Nothing can be written, so the sum must not leave.</exception>
+    public void ReleaseSum(RoundOrder order, Attempt attempt, int parties, long byteLength) =>
+        record?.Require(RecordNote.Sum(order, attempt, parties, byteLength));
+
+    private JobFacts FactsOf(JobTerms job) => JobFacts.Of(job) with { Dataset = Dataset };
+
+    private PartyRefusal? NotAllowed(Declaration declared) =>
+        declared.IsTraining || Allowed.ContainsKey(declared.Subject)
+            ? null
+            : new PartyRefusal(
+                $"the job's task is {declared.Task}, which the owner has not allowed; start the node with --allow {declared.Task} to "
+                    + $"accept that the server learns {declared.Server}",
+                $"its owner has not allowed '{declared.Task}'"
+            );
+
+    /// <summary>Every other exact task already needs the owner's consent by name.</summary>
+    private PartyRefusal? Downgrade(Declaration declared) =>
+        declared is { IsTraining: true, Protection: not Protection.Dp } && !AllowsExactTraining && Latch.IsSet(Dataset)
+            ? new PartyRefusal(
+                "this node joined a job with an epsilon, and the server now trains without noise; start the node with --allow training "
+                    + "to accept that",
+                "it joined a job with an epsilon, and its owner has not allowed 'training' without one"
+            )
+            : null;
+
+    /// <summary>
+    /// A release 2 leader that has not allowed the task releases its share. A leader that is also a party has allowed it, or else the
+    /// round has no sum; so at least its share stays secret.
+    /// </summary>
+    private PartyRefusal? OutsideLeaders(RoundOrder order, LeaderSet? leaders)
+    {
+        const string Reason =
+            "no leader is a party of this coopetitive job; stop the nodes that are not parties, or list them as leaders in the policy";
+        bool isSafe = _rules.Policy.Leaders is not null || leaders?.Seats.Any(seat => order.Participants.Contains(seat.Holder)) == true;
+        return isSafe ? null : new PartyRefusal(Reason, Reason);
+    }
+
+    /// <summary>The node's state machine checks these floors again in every round.</summary>
+    private string? BelowFloors(JobTerms job) =>
+        job.Delivery.HasLeaders switch
+        {
+            false when !Floors.AllowPlain =>
+                "the layout is plain, which shows updates to the server; start the node with --allow-plain to accept that",
+            true when job.Leaders < Floors.MinLeaders =>
+                $"the federation has {job.Leaders} leaders, fewer than this node's floor of {Floors.MinLeaders}; raise 'leaders' in the "
+                    + "job, or lower --min-leaders",
+            true when job.KMin < Floors.MinKMin =>
+                $"k_min is {job.KMin}, below this node's floor of {Floors.MinKMin}; raise 'k-min' in the job, or lower --min-k",
+            _ => null,
+        };
+}

@@ -1,0 +1,63 @@
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// States what one kind of round reveals, and to whom. The node's gate compares it with the owner's policy. The manual's table, the consent
+/// text and the console are generated from it.
+/// </summary>
+/// <param name="Subject">The name in the round request. Kinds of round that have none there use a name of their own.</param>
+/// <param name="Task">The task's name, which owners list in <c>--allow</c>.</param>
+/// <param name="Protection">The protection of the aggregate.</param>
+internal sealed record Declaration(string Subject, string Task, Protection Protection)
+{
+    /// <summary>The heading in the manual's table.</summary>
+    public required string Title { get; init; }
+
+    /// <summary>Completes "The server learns ...".</summary>
+    public required string Server { get; init; }
+
+    /// <summary>Completes "The result reveals ...".</summary>
+    public required string Result { get; init; }
+
+    /// <summary>Completes "Other parties learn ..."; null if they can learn as much as the server.</summary>
+    public string? Parties { get; init; }
+
+    /// <summary>Completes "One leader learns ..."; null for no more than a party.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>Sentences that an owner must read before consenting, or null.</summary>
+    public string? Caveat { get; init; }
+
+    /// <summary>Whether leaders compute on their shares of the sum, and must never release them.</summary>
+    public bool SumsStaySecret { get; init; }
+
+    /// <summary>Whether the round measures columns, which the policy key <c>standardize</c> can forbid.</summary>
+    public bool Standardizes { get; init; }
+
+    /// <summary>The layout's name and the collusion that breaks it, for a task without secure aggregation; otherwise null.</summary>
+    public (string Name, string Collusion)? OwnLayout { get; init; }
+
+    /// <summary>The level that results are labelled with; null outside the levels.</summary>
+    public ProtectionLevel? Level =>
+        Protection switch
+        {
+            Protection.Audited => ProtectionLevel.Audited,
+            Protection.Strict => ProtectionLevel.Strict,
+            Protection.Dp => ProtectionLevel.Dp,
+            _ => null,
+        };
+
+    /// <summary>Whether the round belongs to a training job, which needs no <c>--allow</c>.</summary>
+    public bool IsTraining => Task == Declarations.Training;
+
+    /// <summary>The server's view in an aggregation mode, as a noun phrase.</summary>
+    public string ServerView(Layout layout) => Delivery.Of(layout).HasLeaders ? Server : $"every party's own contribution to {Server}";
+
+    /// <summary>The server's view in an aggregation mode, as a sentence.</summary>
+    public string Sentence(Layout layout) => OwnLayout is null ? $"The server learns {ServerView(layout)}." : $"Other parties learn {Parties}.";
+
+    /// <summary>All that an owner consents to, in a few sentences.</summary>
+    public string Consent(Layout layout) => $"{Sentence(layout)} The result reveals {Result}. {Caveat}".TrimEnd();
+}

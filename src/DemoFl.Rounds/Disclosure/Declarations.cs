@@ -1,0 +1,54 @@
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>The catalogue of every <see cref="Declaration"/>. A node knows all of them, also for tasks that it only leads.</summary>
+internal static class Declarations
+{
+    /// <summary>The task name of training, including its preparation and evaluation.</summary>
+    public const string Training = "training";
+
+    /// <summary>In the order of the manual's table.</summary>
+    public static readonly IReadOnlyList<Declaration> All =
+    [
+        .. TrainingDeclarations.All,
+        .. PreparationDeclarations.All,
+        .. AnalyticsDeclarations.All,
+        .. TreeDeclarations.All,
+        .. PeerDeclarations.All,
+    ];
+
+    private static readonly Dictionary<string, Declaration> BySubject = All.ToDictionary(d => d.Subject);
+
+    /// <summary>The declaration of a round request's subject; null for a task of a library user or of a later release.</summary>
+    public static Declaration? Find(string subject) => BySubject.GetValueOrDefault(subject) is { OwnLayout: null } found ? found : null;
+
+    /// <summary>The declarations of all levels and rounds of a task.</summary>
+    public static IEnumerable<Declaration> OfTask(string task) => All.Where(d => d.Task == task);
+
+    /// <summary>The declaration of a round.</summary>
+    public static Declaration Of(RoundOrder order) =>
+        order switch
+        {
+            SubjectOrder other => Of(other.Terms.Subject, other.Noise),
+            RoundSpec { Training.Stage: not TrainingStage.Training } => TrainingDeclarations.Standardisation,
+            RoundSpec { Details.IsGradient: true } => TrainingDeclarations.Linear,
+            _ => TrainingDeclarations.Averaging,
+        };
+
+    /// <summary>The declaration of an announced job. An unknown subject counts as revealing exact sums.</summary>
+    /// <param name="subject">The job's subject; null for training.</param>
+    /// <param name="noise">The job's noise parameters, or null.</param>
+    public static Declaration Of(string? subject, NoiseTerms? noise) =>
+        subject is not null ? Find(subject) ?? Unknown(subject)
+        : noise is null ? TrainingDeclarations.Averaging
+        : TrainingDeclarations.Private;
+
+    private static Declaration Unknown(string subject) =>
+        new(subject, subject, Protection.ByName)
+        {
+            Title = subject,
+            Server = "the exact sum of the parties' answers",
+            Result = "anything that follows from those sums",
+        };
+}

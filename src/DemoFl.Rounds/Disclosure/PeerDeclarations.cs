@@ -1,0 +1,35 @@
+namespace DemoFl.Learning;
+
+/// <summary>The declarations of the ledger and the market, which have their own hosts and no secure aggregation.</summary>
+internal static class PeerDeclarations
+{
+    public static readonly Declaration Ledger = new("ledger", "ledger", Protection.ByName)
+    {
+        Title = "Ledger",
+        Server = "there is no server",
+        Parties = "every party's exact gradient in every block",
+        Result = "all of those gradients, to anyone who reads the ledger",
+        OwnLayout = ("ledger", "none is needed"),
+    };
+
+    public static readonly Declaration NoisyLedger = Ledger with
+    {
+        Subject = "ledger-dp",
+        Protection = Protection.Dp,
+        Title = "Ledger with epsilon-round",
+        Parties = "every party's noisy gradient in every block",
+        Caveat = "Epsilon adds up over the blocks. It does not cover a party's number of rows with a target.",
+        OwnLayout = ("ledger", "none: each party adds its own noise"),
+    };
+
+    public static readonly Declaration Market = new("market", "market", Protection.ByName)
+    {
+        Title = "Market",
+        Server = "ciphertexts, column summaries, validation errors and who trades",
+        Parties = "column names, approximate row counts, coarse centres and scales, and the published errors",
+        Result = "the model, to the buyer",
+        OwnLayout = ("market", "the server with the buyer or a validator: one owner's answers"),
+    };
+
+    public static readonly Declaration[] All = [Ledger, NoisyLedger, Market];
+}

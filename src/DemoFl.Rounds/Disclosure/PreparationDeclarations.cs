@@ -1,0 +1,30 @@
+namespace DemoFl.Learning;
+
+/// <summary>The declarations of the rounds before and after training on tables.</summary>
+internal static class PreparationDeclarations
+{
+    public static readonly Declaration[] All =
+    [
+        new("preparation", Declarations.Training, Protection.Release2)
+        {
+            Title = "Preparation of tables",
+            Server = "each column's exact count, mean and standard deviation",
+            Result = "the means and standard deviations",
+            Caveat = "A column with one value reveals that value.",
+            Standardizes = true,
+        },
+        new("filling", Declarations.Training, Protection.Training)
+        {
+            Title = "Imputation",
+            Server = "noisy counts of the imputed columns, by category or bin",
+            Result = "their modes and approximate medians",
+            Standardizes = true,
+        },
+        new("evaluation", Declarations.Training, Protection.Training)
+        {
+            Title = "Evaluation on held-out rows",
+            Server = "the total loss and error, and a noisy confusion matrix",
+            Result = "the metrics",
+        },
+    ];
+}

@@ -1,0 +1,23 @@
+namespace DemoFl.Learning;
+
+/// <summary>The protection of a round's aggregate. It decides which owners accept the round.</summary>
+internal enum Protection
+{
+    /// <summary>Model updates and metrics, without disclosure control. Accepted unless the owner requires differential privacy.</summary>
+    Training,
+
+    /// <summary>Exact values outside the levels. Allowing the task by name is the owner's consent.</summary>
+    ByName,
+
+    /// <summary>A round of release 2 that lacks some rules of <see cref="Strict"/>. Refused by owners who name a level.</summary>
+    Release2,
+
+    /// <inheritdoc cref="Privacy.ProtectionLevel.Audited"/>
+    Audited,
+
+    /// <inheritdoc cref="Privacy.ProtectionLevel.Strict"/>
+    Strict,
+
+    /// <summary>Differential privacy, charged to the owner's privacy budget. See <see cref="GaussianRounds"/>.</summary>
+    Dp,
+}

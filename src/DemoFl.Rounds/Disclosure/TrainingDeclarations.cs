@@ -1,0 +1,52 @@
+namespace DemoFl.Learning;
+
+/// <summary>The declarations of training rounds.</summary>
+internal static class TrainingDeclarations
+{
+    public static readonly Declaration Averaging = new(Declarations.Training, Declarations.Training, Protection.Training)
+    {
+        Title = "Training by federated averaging",
+        Server = "each round's summed update, example count, metrics and rounded per-tensor magnitudes",
+        Result = "the model",
+        Caveat =
+            "Updates have no disclosure control: a weight that only one row affects, as for a rare category or a column with one value, "
+            + "can reveal that row's value and outcome.",
+    };
+
+    public static readonly Declaration Linear = new("training-lbfgs", Declarations.Training, Protection.Training)
+    {
+        Title = "Training a linear model by L-BFGS (its default)",
+        Server = "each round's exact total loss and gradient, and so the count of every category by class, even of one person",
+        Result = "the coefficients, also of rare categories",
+        Caveat =
+            "The gradient of a column with one value reveals that value. If a party drops out near convergence, the change in the sum "
+            + "is close to that party's gradient; a k-min of all parties prevents that.",
+    };
+
+    public static readonly Declaration Groups = new("roll-call", Declarations.Training, Protection.Training)
+    {
+        Title = "Training with group-median",
+        Server = "each group's summed update, example count and metrics",
+        Result = "the model",
+        Caveat = "A party is hidden only within its group.",
+    };
+
+    public static readonly Declaration Private = new("private-training", Declarations.Training, Protection.Dp)
+    {
+        Title = "Training with an epsilon",
+        Server = "noisy sums of clipped gradients or updates, and the total number of rows",
+        Result = "a differentially private model",
+        Caveat = "Row counts are public: if a party misses a round, the difference is its row count.",
+    };
+
+    public static readonly Declaration Standardisation = new("training-standardize", Declarations.Training, Protection.Release2)
+    {
+        Title = "Standardisation without a schema",
+        Server = "each column's exact mean and variance",
+        Result = "the means and standard deviations",
+        Caveat = "Two runs that differ by one row reveal that row.",
+        Standardizes = true,
+    };
+
+    public static readonly Declaration[] All = [Averaging, Linear, Groups, Private, Standardisation];
+}
