@@ -48,6 +48,13 @@ public sealed record Job(
             : Rule(AboutAverages)
         );
 
+    /// <summary>The declaration of the job's main rounds.</summary>
+    internal Declaration Declaration =>
+        Subject is not null || Rules.Noise is not null ? Declarations.Of(Subject?.Name, Rules.Noise)
+        : Rules.Groups > 0 ? TrainingDeclarations.Groups
+        : Rules.Options is { IsLbfgs: true } ? TrainingDeclarations.Linear
+        : TrainingDeclarations.Averaging;
+
     private IRoundSubject AboutAverages =>
         Table is { IsAgreed: true }
             ? new TableRun(Rules, Table, Model!, HeldOut, IsJudgedByOwners) { Strategy = Strategy }

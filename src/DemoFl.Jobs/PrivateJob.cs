@@ -127,6 +127,10 @@ internal static class PrivateJob
             );
     }
 
+    /// <summary>The privacy cost of the whole job. Gaussian rounds compose exactly, so their number does not matter.</summary>
+    public static PrivacySpending CostOf(JobValues values) =>
+        PrivacySpending.Gaussian(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(1));
+
     /// <summary>Adds noise to the rules. Also returns the suffix of the job text that a resumed run must match.</summary>
     /// <param name="values">The job's settings.</param>
     /// <param name="rules">The rules without noise.</param>

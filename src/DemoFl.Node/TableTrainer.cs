@@ -15,7 +15,7 @@ namespace DemoFl.Node;
 /// <param name="turns">As for <see cref="EmbeddedTrainer"/>.</param>
 public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, SemaphoreSlim turns) : ITrainer, IAnswersSubjects, IValidator
 {
-    private Hash256? _table;
+    private (Hash256? Hash, bool IsExact) _table;
     private EmbeddedTrainer? _trainer;
     private Dictionary<string, IPartySubject> _preparing = [];
 
@@ -29,7 +29,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     public bool HasValidationData => _trainer is { HasValidationData: true };
 
     /// <summary>Whether the table was read for a job with these columns.</summary>
-    internal bool HasRead(JobTerms job) => _trainer is not null && _table == job.Table?.Hash;
+    internal bool HasRead(JobTerms job) => _trainer is not null && _table == (job.Table?.Hash, job.Noise is null);
 
     /// <summary>Reads it, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
@@ -43,7 +43,8 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
         var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => read(job));
         _preparing = job.Table is { IsAgreed: true } table ? SubjectsOf(table, job.Model, rows, heldOut) : [];
-        (_table, _trainer) = (job.Table?.Hash, new EmbeddedTrainer(name, rows, turns) { Spending = Spending, Validation = heldOut });
+        _table = (job.Table?.Hash, job.Noise is null);
+        _trainer = new EmbeddedTrainer(name, rows, turns) { Validation = heldOut };
     }
 
     /// <inheritdoc/>

@@ -10,6 +10,7 @@ using DemoFl.Institution;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
+using DemoFl.Node.Owner;
 using DemoFl.Protocol;
 using DemoFl.Trees;
 using Microsoft.Extensions.Logging;
@@ -142,9 +143,11 @@ internal static class InstitutionCommand
         RunPlace.Make(folder, "--folder");
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         Data.WarnIfSynthetic(parsed);
+        var (rules, record, _) = owner.Open(name, parsed.GetValue(Keys)!.FullName);
+        var gate = new DisclosureGate(rules, record, Data.SpendingOf(parsed, 0, owner.Budget));
         return await new LedgerInstitution
         {
-            Job = job, Peers = peers, Name = name, Key = key, Data = data, Spending = Data.SpendingOf(parsed, 0, owner.Budget), Place = (place.Address, place.Port, parsed.GetValue(HttpPort)),
+            Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(HttpPort)),
             Proxy = parsed.GetValue(Proxy)!, Folder = folder, Farewell = stay,
         }.RunAsync(Console.Out, parsed.GetValue(Json), parsed.GetValue(Level), stop.Token);
     }

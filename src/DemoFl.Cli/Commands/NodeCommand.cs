@@ -107,6 +107,7 @@ internal static class NodeCommand
                 var subjects = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, new PartyDataset(
                     column => Data.ReadColumn(parsed, i, column, owner.Limits), () => Data.TableOf(parsed, i, owner.Limits), OwnData.InRange(parsed, MinRows, 1, int.MaxValue), !parsed.GetValue(NoBook)));
                 options = options with { Owner = rules, Record = record, Books = books, Subjects = subjects };
+                options = options with { AllowedByName = parsed.GetValue(Allow)! };
                 return new Node.Node(options, connections[0], observer, logging.CreateLogger<Node.Node>());
             }).ToArray();
             using var export = new OtlpExport("demofl-node", parsed.GetValue(Name)!);

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Policies;
 using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Node.Owner;
 
 namespace DemoFl.Cli.Commands;
@@ -19,6 +20,7 @@ internal static class NodePolicyCommand
         var file = new Argument<FileInfo>("FILE") { Description = "The policy file." };
         var job = new Option<FileInfo?>("--job") { Description = "Job file to test against the policy; reports each violation." };
         var set = SharedOptions.Set();
+        var dataset = new Option<string?>("--dataset") { Description = "Name of the dataset whose level applies to the job." };
         var json = Facts.JsonOption();
         var command = new Command("check", $"""
             Validate a policy file for `demofl node --policy`, and optionally test a job against it. Exit code 3: the job would be refused.
@@ -29,24 +31,35 @@ internal static class NodePolicyCommand
             Examples:
               demofl node policy check policy.yaml
               demofl node policy check policy.yaml --job job.yaml
-            """) { file, job, set, json };
-        command.SetAction(parsed => Check(parsed, parsed.GetRequiredValue(file).ToString(), parsed.GetValue(job)?.ToString(), parsed.GetValue(set)!, json));
+            """) { file, job, set, dataset, json };
+        command.SetAction(parsed => Check(
+            parsed, parsed.GetRequiredValue(file).ToString(), parsed.GetValue(job)?.ToString(), parsed.GetValue(set)!, parsed.GetValue(dataset), json));
         return command;
     }
 
-    private static int Check(ParseResult parsed, string path, string? job, string[] overrides, Option<bool> json)
+    private static int Check(ParseResult parsed, string path, string? job, string[] overrides, string? dataset, Option<bool> json)
     {
         var (policy, settings) = PolicyReader.ReadAll(path);
         var facts = new JsonObject { ["policy"] = new JsonObject(settings.Select(s => KeyValuePair.Create(s.Setting.Key, (JsonNode?)s.Value))) };
-        var refusals = job is null && overrides.Length == 0 ? null : policy.Refuses(FactsOf(JobFile.Read(job, overrides))).ToArray();
+        var values = job is null && overrides.Length == 0 ? null : JobFile.Read(job, overrides);
+        var refusals = values is null ? null : policy.Refuses(JobFileFacts.Of(values) with { Dataset = dataset }).ToArray();
+        string? reveals = values is null ? null : JobFileFacts.DeclarationOf(values).Consent(values.Layout);
         string[] unknown = [.. settings.Select(s => s.Setting.Key).Where(k => BeyondJobs.Contains(k))];
         if (refusals is not null)
         {
             facts["refuses"] = JsonOutput.ArrayOf(refusals.Select(r => r.ToString()));
+            facts["reveals"] = reveals;
             facts["beyondTheJob"] = JsonOutput.ArrayOf(unknown);
         }
 
-        Facts.Write(parsed, json, facts, output => Write(output, path, job ?? "The job", settings, refusals, unknown));
+        Facts.Write(parsed, json, facts, output =>
+        {
+            Write(output, path, job ?? "The job", settings, refusals, unknown);
+            foreach (string consent in reveals is null ? policy.Subjects?.Select(DisclosureText.Consent) ?? [] : [reveals])
+            {
+                output.WriteLine($"\n{consent}");
+            }
+        });
         return refusals is { Length: > 0 } ? ExitCode.Refused : ExitCode.Success;
     }
 
@@ -73,13 +86,7 @@ internal static class NodePolicyCommand
 
         if (unknown.Length > 0)
         {
-            output.WriteLine($"Not checkable from a job file: {string.Join(", ", unknown)}. A node checks these when it joins, loads its data or opens a round.");
+            output.WriteLine($"Not fully checkable from a job file: {string.Join(", ", unknown)}. A node checks these when it joins, loads its data or opens a round.");
         }
     }
-
-    private static JobFacts FactsOf(JobValues job) => new()
-    {
-        Model = job.Model, Layout = job.Layout, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin, Epochs = job.Epochs,
-        UploadDeadline = job.UploadDeadline, Standardizes = job.Standardize, HasNoise = job.IsPrivate,
-    };
 }

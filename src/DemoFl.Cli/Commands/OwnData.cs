@@ -135,17 +135,19 @@ internal sealed class OwnData
     {
         string spec = parsed.GetValue(_data)!;
         var reading = new Lock();
-        (Hash256? Table, TrainTest[] Parts)? read = null;
+        ((Hash256?, bool) Table, TrainTest[] Parts)? read = null;
         return parties.Select((name, party) => new TableTrainer(name, job => PartsFor(job)[party], turns) { Spending = SpendingOf(parsed, party, budget) });
 
         TrainTest[] PartsFor(JobTerms job)
         {
             lock (reading)
             {
-                if (read is not { } known || known.Table != job.Table?.Hash)
+                if (read is not { } known || known.Table != (job.Table?.Hash, job.Noise is null))
                 {
-                    var set = job.Table is { } table ? Datasets.Load(spec, table, limits) : Datasets.Load(spec, limits);
-                    read = known = (job.Table?.Hash, [.. PartsOf(parsed, parties.Count, set.Train).Select((part, party) => new TrainTest(part, HeldOutOf(parsed, party, set.Test)))]);
+                    var set = job.Table is { } table
+                        ? Datasets.Load(spec, table, limits with { ForPrivacy = job.Noise is not null })
+                        : Datasets.Load(spec, limits);
+                    read = known = ((job.Table?.Hash, job.Noise is null), [.. PartsOf(parsed, parties.Count, set.Train).Select((part, party) => new TrainTest(part, HeldOutOf(parsed, party, set.Test)))]);
                     Datasets.ReturnMemory();
                 }
 

@@ -32,6 +32,7 @@ internal static class RecordText
     /// <summary>What a vector is in its layout.</summary>
     public static string Vector(RecordLine line) => (line.Text("purpose"), line.Text("layout") == "plain") switch
     {
+        _ when line.Text("layout") == "ledger" => "unmasked gradient",
         ("calibration", _) => "masked tensor magnitudes",
         ("evaluation", var plain) => $"{(plain ? "unmasked" : "masked")} validation metrics",
         (_, var plain) => plain ? "unmasked update" : "masked vector",

@@ -18,6 +18,11 @@ internal static class RecordTotals
             }
         }
 
+        if (vectors.Count(v => v.Text("layout") == "ledger") is > 0 and var blocks)
+        {
+            yield return $"{Count(blocks, "unmasked gradient")} left this node to the other parties of a ledger.";
+        }
+
         if (vectors.Length == 0)
         {
             yield return "No vector left this node.";

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
+using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Institution.Ledgers;
@@ -7,7 +9,8 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Ledger;
 using DemoFl.Node.Connections;
-using DemoFl.Privacy;
+using DemoFl.Node.Owner;
+using DemoFl.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Ledgers;
@@ -26,8 +29,8 @@ internal sealed record LedgerInstitution
     /// <summary>The party's training and held-out examples.</summary>
     public required TrainTest Data { get; init; }
 
-    /// <summary>The disclosure log and privacy budget; null if spending is not tracked.</summary>
-    public required SpendingRule? Spending { get; init; }
+    /// <summary>Enforces the owner's policy and budgets, and writes the owner's record.</summary>
+    public required DisclosureGate Gate { get; init; }
 
     public required (IPAddress Address, int Port, int? HttpPort) Place { get; init; }
 
@@ -40,6 +43,9 @@ internal sealed record LedgerInstitution
     /// <summary>Runs until the last block or until stopped.</summary>
     public async Task<int> RunAsync(TextWriter output, bool json, LogLevel level, CancellationToken stop)
     {
+        // The privacy budget is checked block by block, because a resumed ledger has fewer blocks ahead.
+        var others = Peers.Members.Where(m => m.Name != Name).Select(m => (m.Name, Hash256.Of(m.PublicKey.Span)));
+        Gate.AdmitLedger(JobFileFacts.Of(Job) with { Cost = null }, others);
         var holders = LedgerMemberSettings.HoldersOf(Peers);
         var settings = new LedgerMemberSettings
         {
@@ -55,7 +61,8 @@ internal sealed record LedgerInstitution
             Proxy = Proxy,
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
-            Charge = Spending is { } rule && Job.RoundEpsilon > 0 ? wanted => Spend(rule, wanted) : null,
+            Charge = blocks => Gate.ChargeBlock(Job.RoundEpsilon, blocks),
+            Release = (block, own) => Gate.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
         await using var member = await LedgerMember.StartAsync(settings, new LedgerLines(output, json, Data.Test), ConsoleLog.At(level));
@@ -67,7 +74,7 @@ internal sealed record LedgerInstitution
                     ["address"] = member.Address.ToString(),
                     ["pages"] = member.Pages?.ToString(),
                 }.ToJsonString()
-                : $"Listening on {member.Address}. Every other institution sees this one's gradients, with their noise."
+                : $"Listening on {member.Address}. {JobFileFacts.DeclarationOf(Job).Sentence(Layout.Plain)}"
         );
         var interrupted = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(member.Completion, interrupted) == interrupted)
@@ -91,10 +98,4 @@ internal sealed record LedgerInstitution
         );
         return ExitCode.Success;
     }
-
-    /// <summary>Charges the budget before each gradient. Refuses from the start unless the budget covers all remaining blocks.</summary>
-    private void Spend(SpendingRule rule, long wanted) =>
-        OwnerBook
-            .Open(rule.Book)
-            .Spend(PrivacySpending.Pure(Job.RoundEpsilon), rule.Cap, PrivacySpending.Pure(Job.RoundEpsilon, wanted - 1));
 }

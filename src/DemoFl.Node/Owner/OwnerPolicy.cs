@@ -137,7 +137,7 @@ public sealed record OwnerPolicy
             };
         }
 
-        if (job.Cost is { } cost && PrivacyLoss.Of(cost).EpsilonAt(Budget.Delta) is var epsilon && epsilon > Budget.Epsilon)
+        if (job.Cost is { } cost && PrivacyLoss.Of(cost).EpsilonAt(Budget.Delta) is var epsilon && !Budget.Covers(epsilon))
         {
             yield return new PolicyRefusal("max-epsilon", string.Create(
                 CultureInfo.InvariantCulture,

@@ -11,6 +11,9 @@ public readonly record struct PrivacyBudget(double Epsilon, double Delta)
     /// <summary>The default lifetime budget of a dataset.</summary>
     public static PrivacyBudget Usual { get; } = new(10, 1e-5);
 
+    /// <summary>Whether an epsilon is within the budget, up to the precision of <see cref="PrivacyLoss.EpsilonAt"/>.</summary>
+    internal bool Covers(double epsilon) => epsilon <= Epsilon * (1 + 1e-8);
+
     /// <summary>Calibrates the smallest Gaussian noise that keeps this many releases within the budget.</summary>
     /// <returns>The noise multiplier: the standard deviation divided by the L2 sensitivity.</returns>
     public double NoiseFor(long answers)

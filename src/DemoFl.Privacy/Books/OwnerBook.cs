@@ -129,7 +129,7 @@ public sealed class OwnerBook
         var pages = Pages();
         var next = spending.AddedTo(pages.Spent);
         double epsilon = PrivacyLoss.Of(ahead is { } rest ? rest.AddedTo(next) : next).EpsilonAt(cap.Delta);
-        if (epsilon > cap.Epsilon)
+        if (!cap.Covers(epsilon))
         {
             throw new BookRefusalException(
                 string.Create(

@@ -11,8 +11,8 @@ export function drawCurves(state) {
   const rounds = [...state.rounds.values()]
   const held = rounds.some(r => (r.loss ?? r.accuracy) !== undefined)
   const judged = held ? 'Evaluated on held-out data after every round.'
-    : rounds.some(r => r.trainingLoss !== undefined) ? 'Evaluated on the parties’ own data; the server learns only the aggregate.' : 'The model is evaluated after every round.'
-  set(document.getElementById('judged'), { text: judged })
+    : rounds.some(r => r.trainingLoss !== undefined) ? 'Evaluated on the parties’ own data.' : 'The model is evaluated after every round.'
+  set(document.getElementById('judged'), { text: `${judged} ${state.run.reveals}` })
   drawCurve('accuracy', rounds, r => (held ? r.accuracy : r.trainingAccuracy), percent, 1)
   drawCurve('loss', rounds, r => (held ? r.loss : r.trainingLoss), figure)
 }

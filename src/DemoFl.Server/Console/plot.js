@@ -27,7 +27,7 @@ export function drawPlot(state) {
   const most = Math.max(...plot.bars.map(b => b.value), 0) || 1
   if (!evaluated) {
     set($('curves-title'), { text: plot.title })
-    set($('judged'), { text: 'Aggregated over all parties. The server learns only the total.' })
+    set($('judged'), { text: state.run.reveals })
   }
   keyed($('plot'), plot.bars, b => b.label,
     () => html('li', {}, html('span'), html('div', { 'aria-hidden': 'true' }, html('div')), html('b')),

@@ -22,6 +22,9 @@ internal sealed record RunFacts(
 {
     /// <summary>The progress in the task's own unit, or null.</summary>
     public Learning.TaskProgress? Progress { get; init; }
+
+    /// <summary>One sentence on the server's view of the data, from the task's declaration.</summary>
+    public string Reveals { get; init; } = "";
 }
 
 /// <summary>So many nodes, or processes that can lead, are there, and so many are needed.</summary>

@@ -1,0 +1,54 @@
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Policies;
+
+/// <summary>Derives from a job's settings alone the facts that a node's gate would see.</summary>
+internal static class JobFileFacts
+{
+    /// <summary>The declaration of the job's main rounds.</summary>
+    public static Declaration DeclarationOf(JobValues job) =>
+        job switch
+        {
+            { IsLedger: true } => job.RoundEpsilon > 0 ? PeerDeclarations.NoisyLedger : PeerDeclarations.Ledger,
+            { Model: TreesModel.Name } => Declarations.Of(job.Texts["layout"] == "coopetitive" ? "joint-trees" : "trees", null),
+            { IsPrivate: true } => TrainingDeclarations.Private,
+            { Rule.Groups: > 0 } => TrainingDeclarations.Groups,
+            { IsLbfgs: true } => TrainingDeclarations.Linear,
+            _ => TrainingDeclarations.Averaging,
+        };
+
+    public static JobFacts Of(JobValues job)
+    {
+        if (job.IsLedger)
+        {
+            return new JobFacts
+            {
+                Model = job.Model,
+                Layout = Layout.Plain,
+                HasNoise = job.RoundEpsilon > 0,
+                Cost = job.RoundEpsilon > 0 ? PrivacySpending.Pure(job.RoundEpsilon, job.Rounds) : null,
+            };
+        }
+
+        var declared = DeclarationOf(job);
+        var facts = JobFacts.Of(job.Standardize ? TrainingDeclarations.Standardisation : declared, job.Layout) with
+        {
+            Leaders = job.Delivery.HasLeaders ? job.Leaders : null,
+            KMin = job.KMin,
+            UploadDeadline = job.UploadDeadline,
+            Cost = job.IsPrivate ? PrivateJob.CostOf(job) : null,
+        };
+        return declared.IsTraining
+            ? facts with
+            {
+                Model = job.Model,
+                Epochs = job.Epochs,
+                Standardizes = job.Standardize || job is { HasSchema: true, IsPrivate: false },
+            }
+            : facts;
+    }
+}
