@@ -21,6 +21,12 @@ public sealed record Job(
     /// <summary>The task of a non-training job; null for training.</summary>
     public IRoundSubject? Subject { get; init; }
 
+    /// <summary>The value of the job key <c>task</c>.</summary>
+    internal string TaskName { get; init; } = "training";
+
+    /// <summary>Whether the job is a question of a few rounds, whose result is tables.</summary>
+    internal bool IsQuery { get; init; }
+
     /// <summary>The initial state of a non-training job.</summary>
     public SubjectState? Begin { get; init; }
 

@@ -11,24 +11,19 @@ public static class JobFactory
     /// <summary>Failed rounds allowed before the run drops a group.</summary>
     private const int GroupAttempts = 5;
 
-    /// <summary>Builds a training job for <c>Server.StartAsync</c>.</summary>
+    /// <summary>Builds the job, of any task, for <c>Server.StartAsync</c>.</summary>
     /// <exception cref="FormatException">
     /// The model or dataset is unknown, or model, dataset and initial model do not match. May be a <see cref="SettingsException"/>.
     /// </exception>
     /// <exception cref="InvalidDataException">The dataset or initial model is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static Job Make(JobValues values) => Made(values) with { Settings = values.Texts };
+    public static Job Make(JobValues values) => values.Task.Create(values) with { Settings = values.Texts, TaskName = values.Task.Name, IsQuery = values.Task is QueryTask };
 
-    private static Job Made(JobValues values)
+    internal static Job Training(JobValues values)
     {
         if (values.IsLedger)
         {
             throw new SettingsException("layout is ledger, which has no server. `demofl run` runs all its parties on this machine.");
-        }
-
-        if (values.Model == TreesModel.Name)
-        {
-            return TreesModel.Make(values);
         }
 
         var start = StartModel.Of(values);

@@ -65,6 +65,8 @@ public static class JobFile
             TakeOverride(entry, texts, errors);
         }
 
+        Follow(texts, TaskRegistry.Key, task => task == TreesModel.Name, s => s.Key == "model" ? TreesModel.Name : null);
+        Follow(texts, TaskRegistry.Key, task => TaskRegistry.Find(task) is QueryTask, s => s.InQuery);
         Follow(texts, JobSettings.Mode, mode => mode == JobSettings.Sofl, s => s.InSofl);
         Follow(texts, "model", model => model == TreesModel.Name, s => s.InTrees);
         Follow(texts, PrivateJob.Key, PrivateJob.IsSet, s => s.InPrivate);
@@ -92,6 +94,11 @@ public static class JobFile
             (canonical[AveragingKey.Key], values.IsExact) = (AveragingKey.Clipped, false);
         }
 
+        if (values is { Task: QueryTask { NeedsEveryParty: true }, Parties: > 0 } && !IsSet("k-min"))
+        {
+            (canonical["k-min"], values.KMin) = ($"{values.Parties}", values.Parties);
+        }
+
         if (SolverKey.DefaultsToLbfgs(values, IsSet))
         {
             (canonical[SolverKey.Key], values.IsLbfgs) = (SolverKey.Lbfgs, true);
@@ -112,7 +119,8 @@ public static class JobFile
         values.Identity = string.Join(
             " ",
             JobSettings
-                .All.Where(s => s.Shapes && !(s.CameLater && canonical.GetValueOrDefault(s.Key) == s.Default))
+                .All.Where(s => s.Shapes && s.IsInIdentity && !values.IsInFirstState(s.Key))
+                .Where(s => !(s.CameLater && canonical.GetValueOrDefault(s.Key) == s.Default))
                 .Select(s => $"{s.Key}={canonical.GetValueOrDefault(s.Key)}")
         );
         return all.Length == 0 ? values : throw new SettingsException(all);
@@ -141,6 +149,10 @@ public static class JobFile
         else if (entry is { Key: EvaluationKeys.Metrics, Texts: { } names })
         {
             texts[entry.Key] = (string.Join(',', names.DefaultIfEmpty("none")), entry.Place);
+        }
+        else if (entry.Texts is { } items && JobSettings.All.First(s => s.Key == entry.Key).Separator is { } separator)
+        {
+            texts[entry.Key] = (string.Join(separator, items.DefaultIfEmpty(QueryKey.None)), entry.Place);
         }
         else if (entry.IsList || entry.Texts is not [var text])
         {

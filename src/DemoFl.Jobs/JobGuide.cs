@@ -13,7 +13,7 @@ internal static class JobGuide
         - Times are a number with `ms`, `s`, `m` or `h`.
         - Keys marked *fixed* must have the same value when a run is resumed.
         - Defaults in brackets apply with `mode: sofl`, `model: trees`, an `epsilon` above 0, `layout: ledger` or `layout: coopetitive`.
-          An explicit value overrides them.
+          A *query* is any task but training and trees. An explicit value overrides them.
 
         """;
 
@@ -26,6 +26,11 @@ internal static class JobGuide
         foreach (var (title, guide, settings) in JobTopics.All)
         {
             page.Append($"\n## {title}\n\nSee [{Path.GetFileNameWithoutExtension(guide).Replace('-', ' ')}](../{guide}).\n\n");
+            if (TaskRegistry.Queries.FirstOrDefault(task => task.Settings == settings) is { SharedKeys.Count: > 0 } query)
+            {
+                page.Append($"It also takes {string.Join(", ", query.SharedKeys.Select(key => $"`{key}`"))}.\n\n");
+            }
+
             page.Append("| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n");
             foreach (var s in settings)
             {

@@ -21,6 +21,15 @@ internal sealed record JobSetting(
     /// </summary>
     public bool CameLater { get; init; }
 
+    /// <summary>False if the job's canonical text covers the value in another way, such as by the hash of the task's first state.</summary>
+    public bool IsInIdentity { get; init; } = true;
+
+    /// <summary>Joins the items of a list in a job file; null if the key takes no list.</summary>
+    public char? Separator { get; init; }
+
+    /// <summary>The default in a query; null where that is the same.</summary>
+    public string? InQuery { get; init; }
+
     /// <summary>What takes the default's place in a job whose mode is sofl; null where that is the same.</summary>
     public string? InSofl { get; init; }
 
@@ -41,7 +50,7 @@ internal sealed record JobSetting(
 
     /// <summary>What takes the default's place, and with which key's value.</summary>
     public IEnumerable<ConditionalDefault> OtherDefaults =>
-        new (string Key, string? Value, string? Default)[] { (JobSettings.Mode, JobSettings.Sofl, InSofl), ("model", TreesModel.Name, InTrees), (PrivateJob.Key, null, InPrivate), ("layout", LedgerLayout.Name, InLedger), ("layout", TreesModel.Coopetitive, InCoopetitive), (SolverKey.Key, SolverKey.Lbfgs, InLbfgs) }
+        new (string Key, string? Value, string? Default)[] { (JobSettings.Mode, JobSettings.Sofl, InSofl), ("model", TreesModel.Name, InTrees), (PrivateJob.Key, null, InPrivate), ("layout", LedgerLayout.Name, InLedger), ("layout", TreesModel.Coopetitive, InCoopetitive), (SolverKey.Key, SolverKey.Lbfgs, InLbfgs), (TaskRegistry.Key, ConditionalDefault.Query, InQuery) }
             .Where(d => d.Default is not null).Select(d => new ConditionalDefault(d.Key, d.Value, d.Default!));
 
     /// <summary>The meaning, with what takes the default's place.</summary>

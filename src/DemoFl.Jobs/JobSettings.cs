@@ -15,6 +15,7 @@ internal static class JobSettings
 
     public static readonly IReadOnlyList<JobSetting> All =
     [
+        TaskRegistry.Setting,
         JobSetting.Text("model", "mlp:128", "softmax, linear, mlp:UNITS[,UNITS...], cnn, trees, external", "the model to train; softmax and linear are the same model, for classification or regression; trees: gradient-boosted trees on tables; external: a model defined by the nodes' own trainers", (v, t) => v.Model = t) with { InPrivate = "softmax", InLedger = "softmax" },
         JobSetting.Text("start", StartModel.Random, "random, FILE.safetensors", "initial model: random weights from the seed, or a file whose tensors are matched by name", (v, t) => v.Start = HomePath.Expand(t)) with { CameLater = true },
         JobSetting.Text("data", "generated", "FILE[,...], generated[:...], mnist:DIR, cifar10:DIR", "the dataset: a table (csv:FILE means the same), synthetic images or an image dataset", (v, t) => v.Data = t, Datasets.Canonical),
@@ -23,8 +24,8 @@ internal static class JobSettings
         JobSetting.Patterned("class-weights", "equal", "equal, WEIGHT/WEIGHT...", ClassWeightText.Pattern, "loss weight of each class for tabular data, in the order of the target's categories in the schema", ClassWeightText.Parse, (v, w) => v.ClassWeights = w) with { CameLater = true },
         JobSetting.Text("partition", "iid", "iid, shards:PER-PARTY, dirichlet:ALPHA, dirichlet-equal:ALPHA", "how `run` partitions the training examples among parties", (v, t) => v.Partition = t),
         JobSetting.Choice("standardize", "false", "standardise features that differ in scale: two initial rounds of secure aggregation over all nodes compute each column's mean and standard deviation, which are stored with the model", Truth, (v, t) => v.Standardize = t) with { CameLater = true },
-        JobSetting.Choice("evaluate", "true", "whether the server evaluates each committed model on the test examples", Truth, (v, t) => v.Evaluate = t) with { InTrees = "false" },
-        JobSetting.Integer("parties", 10, 1, 65_536, "nodes to wait for before the first election", (v, n) => v.Parties = (int)n),
+        JobSetting.Choice("evaluate", "true", "whether the server evaluates each committed model on the test examples", Truth, (v, t) => v.Evaluate = t) with { InTrees = "false", InQuery = "false" },
+        JobSetting.Integer("parties", 10, 1, 65_536, "nodes to wait for before the first election", (v, n) => v.Parties = (int)n) with { InQuery = "3" },
         JobSetting.Integer("processes", 10, 1, 1_000, "node processes that `run` starts; each hosts an equal share of the parties", (v, n) => v.Processes = (int)n, shapes: false),
         JobSetting.Integer("rounds", SolverKey.SgdRounds, 1, JobValues.MaxRounds, "number of rounds to commit; for trees, boosting rounds, each of which takes one protocol round per tree level", (v, n) => v.Rounds = (int)n, shapes: false) with { InTrees = "100", InPrivate = "20", InLedger = "200", InLbfgs = $"{SolverKey.LbfgsRounds}" },
         JobSetting.Number("fraction", 1, 0.000_001, 1, "fraction of the nodes selected in each round", (v, x) => v.Fraction = x),
@@ -40,7 +41,7 @@ internal static class JobSettings
         JobSetting.Choice("layout", "masked", "aggregation mode; masked and rotating: secure aggregation, with masked updates sent to the server or to a leader respectively; plain: no privacy; ledger: every party sees all noisy gradients and recomputes each step; coopetitive: trees by three-party computation, whose sums are never revealed", Layouts, (v, l) => (v.Layout, v.IsLedger) = l),
         JobSetting.Choice("ring", "32", "bits per value in secure aggregation; 16 halves the upload, 64 is the most precise", Rings, (v, k) => v.Ring = k),
         CompressKey.Setting,
-        JobSetting.Integer("k-min", 3, 1, 65_536, "minimum number of parties in a sum before it may be revealed", (v, n) => v.KMin = (int)n),
+        JobSetting.Integer("k-min", 3, 1, 65_536, "minimum number of parties in a sum before it may be revealed; all of them by default in queries other than histogram", (v, n) => v.KMin = (int)n),
         AveragingKey.Setting,
         JobSetting.Number("clip", 0.5, 1.0 / 1024, 1024, "with averaging clipped: initial bound on a parameter's weighted update (with compress, on blocks of 4,096 parameters); adapts between rounds by a public rule", (v, x) => v.Clip = x),
         JobSetting.Number("clip-min", 1.0 / 1024, 1.0 / 1024, 1024, "lower bound of the adaptive clip", (v, x) => v.ClipMin = x),
@@ -69,6 +70,7 @@ internal static class JobSettings
         .. PrivateJob.Settings,
         .. TreesModel.Settings,
         .. LedgerLayout.Settings,
+        .. TaskRegistry.Queries.SelectMany(task => task.Settings),
     ];
 
     private static SortedDictionary<string, (Layout, bool IsLedger)> Layouts =>

@@ -3,11 +3,10 @@ namespace DemoFl.Jobs;
 /// <summary>Groups the job keys by task or topic for the reference. Every key belongs to exactly one group.</summary>
 internal static class JobTopics
 {
-    /// <summary>Each group's title, its page in the manual, and its keys.</summary>
-    public static readonly (string Title, string Page, IEnumerable<JobSetting> Settings)[] All =
+    /// <summary>The groups of training keys: title, page in the manual, and keys.</summary>
+    public static readonly (string Title, string Page, IEnumerable<JobSetting> Settings)[] Training =
     [
-        ("Model and data", "guides/jobs.md", Named("model start data rounds seed")),
-        ("Parties", "guides/jobs.md", Named("parties fraction partition processes")),
+        ("Training", "guides/jobs.md", Named("model start rounds seed fraction partition")),
         ("Tables", "guides/schemas.md", Named("schema loss class-weights standardize")),
         ("Local training", "guides/jobs.md", Named("epochs batch lr momentum weight-decay proximal config")),
         ("Averaging", "guides/averaging.md", Named("averaging max-samples clip clip-min clip-max server-optimizer server-lr strategy")),
@@ -17,10 +16,17 @@ internal static class JobTopics
             "guides/evaluation.md",
             Named("evaluate evaluate-every metrics best-by patience stop-accuracy stop-loss")
         ),
-        ("Boosted trees", "guides/trees.md", TreesModel.Settings),
         ("Differential privacy", "guides/differential-privacy.md", PrivateJob.Settings),
         ("Robust aggregation", "guides/robust-aggregation.md", Named("rule")),
         ("Compression", "guides/compression.md", Named("ring compress")),
+    ];
+
+    public static readonly (string Title, string Page, IEnumerable<JobSetting> Settings)[] All =
+    [
+        ("Every task", "guides/jobs.md", Named("task data parties processes")),
+        .. Training,
+        ("Boosted trees", "guides/trees.md", TreesModel.Settings),
+        .. TaskRegistry.Queries.Select(task => ($"Task {task.Name}", task.Guide, task.Settings.AsEnumerable())),
         ("Ledger", "guides/ledger.md", LedgerLayout.Settings),
         ("Secure aggregation", "concepts/threat-model.md", Named("layout k-min leaders hybrid-keys")),
         ("Leaders", "concepts/how-it-works.md", Named("mode election intersect tenure on-leader-lost heartbeat missed-beats")),

@@ -21,6 +21,8 @@ public sealed class JobValues
 
     internal JobValues() { }
 
+    internal JobTask Task { get; set; } = TaskRegistry.All[0];
+
     /// <summary>A specification as <see cref="Learning.Models.Parse"/> takes it, or <see cref="TrainingPlan.ExternalModel"/>.</summary>
     public string Model { get; internal set; } = "";
 
@@ -253,7 +255,11 @@ public sealed class JobValues
             .All.Where(s =>
                 (s.Shapes || (IsPrivate && s.Key == "rounds")) && begun.TryGetValue(s.Key, out string? old) && old != Texts[s.Key]
             )
-            .Select(s => s.Key);
+            .Select(s => s.Key)
+            .Where(key => !IsInFirstState(key));
+
+    /// <summary>Whether the key enters the canonical text through the hash of a query's first state, as in release 2.</summary>
+    internal bool IsInFirstState(string key) => Task is QueryTask && key is "schema" or "min-rows";
 
     /// <summary>The same settings, with schemas read as release 2 did, to resume a run which that release stored.</summary>
     public JobValues WithRelease2Schema()

@@ -95,7 +95,7 @@ internal static class PrivateJob
 
     /// <summary>Validates a differentially private job; null if it is valid or has no epsilon.</summary>
     public static string? Objection(JobValues values) =>
-        !values.IsPrivate || values.IsLedger ? null
+        !values.IsPrivate || values.IsLedger || values.Task is QueryTask ? null
         : !values.Delivery.HasLeaders
             ? $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating."
         : values.Model is TreeRun.Subject or TrainingPlan.ExternalModel

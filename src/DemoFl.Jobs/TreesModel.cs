@@ -44,7 +44,7 @@ internal static class TreesModel
                         10,
                         1,
                         1_000_000,
-                        "trees: minimum rows in a leaf, across all parties; owners may require more",
+                        "minimum rows in a leaf or behind an exact statistic, across all parties; owners may require more",
                         (v, n) => v.Trees = v.Trees with { MinRows = (int)n }
                     ),
                     JobSetting.Number(
@@ -147,7 +147,7 @@ internal static class TreesModel
 
     /// <summary>The error for tree keys in a job with another model, or null.</summary>
     public static string? ObjectionOfOthers(JobValues values) =>
-        values.Model != Name
+        values is { Model: not Name, Task: not QueryTask }
         && Array.Find(Settings, s => !s.IsDefaultIn(values) && !(s.Key == "party-deadline" && values.Rule.Groups > 0)) is { } odd
             ? $"{odd.Key} is set, which only trees have, and model is {values.Model}. Leave it out, or set model to trees."
             : null;

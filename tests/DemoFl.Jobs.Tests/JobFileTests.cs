@@ -109,6 +109,7 @@ public sealed class JobFileTests : FolderTests
             { "pseudonyms", ["true", "false", "True"], ["1", "yes", ""] },
             { "garbage", ["0", "10"], ["-1", "0.5"] },
             { "liars", ["0", "3"], ["-1", "some"] },
+            { "task", ["training"], ["", "forest"] },
             { "solver", ["sgd"], ["newton", ""] },
             { "averaging", ["exact", "clipped"], ["plain"] },
             { "metrics", ["none", "dice, f1"], ["", "loss", "a,a"] },
@@ -137,9 +138,9 @@ public sealed class JobFileTests : FolderTests
     }
 
     [Fact]
-    public void Ranges_OfThisTest_CoverEveryKey() =>
+    public void Ranges_OfThisTest_CoverEveryKeyButThoseOfQueries() =>
         Assert.Equal(
-            JobSettings.All.Select(s => s.Key).Order(StringComparer.Ordinal),
+            JobSettings.All.Except(TaskRegistry.Queries.SelectMany(t => t.Settings)).Select(s => s.Key).Order(StringComparer.Ordinal),
             Ranges.Select(r => (string)r[0]).Order(StringComparer.Ordinal)
         );
 

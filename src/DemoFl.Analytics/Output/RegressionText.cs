@@ -48,7 +48,7 @@ internal static class RegressionText
         }
     }
 
-    private static IEnumerable<string> Notes(Regression regression)
+    public static IEnumerable<string> Notes(Regression regression)
     {
         if (regression.Family == RegressionFamily.Poisson && regression.Deviance > MuchDeviance * regression.Freedom)
         {

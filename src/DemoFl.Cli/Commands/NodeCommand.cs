@@ -5,6 +5,7 @@ using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
+using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
 using DemoFl.Privacy;

@@ -125,7 +125,7 @@ internal static class RunCommand
         var result = await ExecuteAsync(job, options, json, parsed.GetValue(Report)?.FullName, stop.Token);
         if (!json)
         {
-            Summarise(result);
+            Summarise(job.Task, result);
         }
 
         return result.ExitCode;
@@ -159,7 +159,7 @@ internal static class RunCommand
         }
     }
 
-    private static void Summarise(RunResult result)
+    private static void Summarise(JobTask task, RunResult result)
     {
         if (result.ExitCode == ExitCode.Failed)
         {
@@ -167,7 +167,13 @@ internal static class RunCommand
             return;
         }
 
-        Console.WriteLine($"{result.Report.Reason}. Model: {result.Report.Checkpoint ?? "none committed"}");
+        bool succeeded = result.ExitCode == ExitCode.Success;
+        if (task is QueryTask && succeeded)
+        {
+            Console.Write(File.ReadAllText(Path.Combine(result.Folder, RunResults.Text)));
+        }
+
+        Console.WriteLine($"{result.Report.Reason}. {RunEnd.Location(task, succeeded, result.Report.Checkpoint)}");
         if (result.Report.Best is { } best)
         {
             Console.WriteLine($"Best model, of round {result.Report.BestRound}: {best}");

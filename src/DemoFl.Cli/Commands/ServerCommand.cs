@@ -59,13 +59,9 @@ internal static class ServerCommand
             {
                 Server = ready.Settings, Servers = PeersFile.Read(cluster.FullName), Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),
             };
-            return (service, servers) switch
-            {
-                (true, null) => JobHost.RunAsync(ready.Settings, ready.TokenFile!, ready.Events, ready.Level, ready.ExitWithInput),
-                (true, _) => ClusterHost.ServeAsync(ready, servers),
-                (_, null) => RunHost.RunAsync(ready, values, JobFactory.Make),
-                _ => ClusterHost.RunAsync(ready, servers, values),
-            };
+            return servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
+                : service ? JobHost.RunAsync(ready)
+                : RunHost.RunAsync(ready, values);
         });
     }
 }

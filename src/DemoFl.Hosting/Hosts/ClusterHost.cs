@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Runs;
-using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Relay.Cluster;
@@ -12,74 +11,53 @@ internal static class ClusterHost
 {
     /// <param name="ready">Settings for serving nodes.</param>
     /// <param name="cluster">This server's cluster settings.</param>
-    /// <param name="values">The job's settings.</param>
-    public static async Task<int> RunAsync(ReadyServer ready, ClusterSettings cluster, JobValues values)
-    {
-        var (settings, events) = (ready.Settings, ready.Events);
-        RunHost.RequireSameJob(settings with { Resume = RunPlace.HoldsRun(settings.Folder) }, values);
-        Require(cluster);
-        var observer = ObserverOf(ready, cluster);
-        using var stop = new StopSignal(ready.ExitWithInput);
-        var job = StoredJob.Make(settings.Folder, values, JobFactory.Make);
-        Datasets.ReturnMemory();
-        await using var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level));
-        JobRecord.Write(settings.Folder, values);
-        Announce(server, cluster, events);
-        TrustWarning.Write(settings.Trust);
-        await using var hurrying = stop.Hurry.Register(() => _ = server.StopAsync());
-        var interrupted = Task.Delay(Timeout.InfiniteTimeSpan, stop.Token);
-        if (await Task.WhenAny(server.Completion, interrupted) == interrupted)
+    /// <param name="values">The job's settings; null for a service.</param>
+    public static Task<int> RunAsync(ReadyServer ready, ClusterSettings cluster, JobValues? values) =>
+        HostLoop.RunAsync(ready, async _ =>
         {
-            await server.StopAsync(RunHost.RoundPatience);
-            return RunHost.Conclude(
-                (false, "This server has left the run to the others"),
-                events,
-                interrupted: true,
-                trains: true,
-                TreeModels.Write(server.NewestCheckpoint),
-                server.Best
-            );
+            var server = await StartAsync(ready, cluster, values);
+            var (name, count) = (cluster.Self!.Name, cluster.Servers.Members.Length);
+            return new HostedServer(server, server.Address, server.Pages)
+            {
+                Facts = new JsonObject { ["cluster"] = server.ClusterAddress.ToString(), ["name"] = name },
+                Greeting = addresses => $"{name}, one of {count} servers, listens on {addresses}.{(values is null ? ready.TokenLine : "")}",
+                RunAsync = stop => UntilEndAsync(server, values?.Task, stop),
+            };
+        });
+
+    private static async Task<ClusterServer> StartAsync(ReadyServer ready, ClusterSettings cluster, JobValues? values)
+    {
+        Require(cluster);
+        IClusterObserver observer = ready.Events is { } events
+            ? new ClusterEventLines(events)
+            : new ClusterLines(Console.Out, ready.Names, cluster.Servers.Members.Length - 1);
+        if (values is null)
+        {
+            return await ClusterServer.ServeAsync(cluster, new JobDesk(), observer, ConsoleLog.At(ready.Level));
         }
 
-        return RunHost.Conclude(
-            await server.Completion,
-            events,
-            server.IsStopped,
-            trains: true,
-            TreeModels.Write(server.NewestCheckpoint),
-            server.Best
-        );
+        string folder = ready.Settings.Folder;
+        RunHost.RequireSameJob(ready.Settings with { Resume = RunPlace.HoldsRun(folder) }, values);
+        var job = StoredJob.Make(folder, values, JobFactory.Make);
+        Datasets.ReturnMemory();
+        var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level));
+        JobRecord.Write(folder, values);
+        return server;
     }
 
-    /// <summary>Runs one server of a cluster that accepts jobs, until it is stopped.</summary>
-    /// <param name="ready">Settings for serving nodes.</param>
-    /// <param name="cluster">This server's cluster settings.</param>
-    public static async Task<int> ServeAsync(ReadyServer ready, ClusterSettings cluster)
+    private static async Task<RunEnd?> UntilEndAsync(ClusterServer server, JobTask? task, StopSignal stop)
     {
-        Require(cluster);
-        using var stop = new StopSignal(ready.ExitWithInput);
-        await using var server = await ClusterServer.ServeAsync(
-            cluster,
-            new JobDesk(),
-            ObserverOf(ready, cluster),
-            ConsoleLog.At(ready.Level)
-        );
-        Announce(server, cluster, ready.Events);
-        if (ready.Events is null)
-        {
-            Console.WriteLine($"The admin token is in {ready.TokenFile}.");
-        }
-
-        TrustWarning.Write(ready.Settings.Trust);
         await using var hurrying = stop.Hurry.Register(() => _ = server.StopAsync());
-        var interrupted = Task.Delay(Timeout.InfiniteTimeSpan, stop.Token);
-        if (await Task.WhenAny(server.Completion, interrupted) != interrupted)
+        bool leaves = await Task.WhenAny(server.Completion, Task.Delay(Timeout.InfiniteTimeSpan, stop.Token)) != server.Completion;
+        var (succeeded, reason) = leaves ? (false, "This server has left the run to the others") : await server.Completion;
+        if (leaves || task is null)
         {
-            await server.Completion;
+            await server.StopAsync(HostLoop.RoundPatience);
         }
 
-        await server.StopAsync(RunHost.RoundPatience);
-        return ExitCode.Success;
+        return task is null
+            ? null
+            : new RunEnd(task, succeeded, reason, server.NewestCheckpoint) { IsInterrupted = leaves || server.IsStopped, Best = server.Best };
     }
 
     private static void Require(ClusterSettings cluster)
@@ -88,36 +66,5 @@ internal static class ClusterHost
         {
             throw new CliException(string.Join(Environment.NewLine, errors));
         }
-    }
-
-    private static IClusterObserver ObserverOf(ReadyServer ready, ClusterSettings cluster) =>
-        ready.Events is { } events
-            ? new ClusterEventLines(events)
-            : new ClusterLines(
-                Console.Out,
-                ready.Settings.Trust is RosterTrust trust ? NodeNames.Of(trust.Roster) : NodeNames.None,
-                cluster.Servers.Members.Length - 1
-            );
-
-    private static void Announce(ClusterServer server, ClusterSettings cluster, EventLines? events)
-    {
-        if (events is not null)
-        {
-            events.Write(
-                "listening",
-                new JsonObject
-                {
-                    ["address"] = server.Address.ToString(),
-                    ["pages"] = server.Pages?.ToString(),
-                    ["cluster"] = server.ClusterAddress.ToString(),
-                    ["name"] = cluster.Self!.Name,
-                }
-            );
-            return;
-        }
-
-        Console.WriteLine(
-            $"{cluster.Self!.Name}, one of {cluster.Servers.Members.Length} servers, listens on {server.Address}{(server.Pages is { } pages ? $", pages on {pages}" : "")}."
-        );
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Relay;
@@ -28,8 +27,6 @@ internal sealed class JobDesk : IJobDesk
 
     public IRunObserver Observe(TextWriter events) => new EventLines(events);
 
-    public void Conclude(TextWriter events, JobOutcome outcome) => new EventLines(events).Write("finished", new JsonObject
-    {
-        ["succeeded"] = outcome.Succeeded, ["reason"] = outcome.Reason, ["checkpoint"] = TreeModels.Write(outcome.Checkpoint),
-    });
+    public void Conclude(TextWriter events, JobOutcome outcome) =>
+        new RunEnd(TaskRegistry.Of(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(new EventLines(events));
 }

@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
-using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
-using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting;
 
@@ -10,23 +8,19 @@ internal static class JobHost
 {
     /// <summary>Runs until it is stopped, which is the orderly end.</summary>
     /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
-    public static async Task<int> RunAsync(ServerSettings settings, string tokenFile, EventLines? events, LogLevel level, bool exitWithInput)
+    public static Task<int> RunAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
     {
-        using var stop = new StopSignal(exitWithInput);
-        await using var server = await JobServer.StartAsync(settings, new JobDesk(), ConsoleLog.At(level));
-        await using var registration = stop.Token.Register(server.Stop);
-        if (events is not null)
+        var server = await JobServer.StartAsync(settings, new JobDesk(), ConsoleLog.At(ready.Level));
+        return new HostedServer(server, server.Address, server.Pages)
         {
-            events.Write("listening", new JsonObject { ["address"] = server.Address.ToString(), ["pages"] = server.Pages?.ToString(), ["tokenFile"] = tokenFile });
-        }
-        else
-        {
-            Console.WriteLine($"Listening on {server.Address}{(server.Pages is { } pages ? $", pages on {pages}" : "")}, for nodes and jobs.");
-            Console.WriteLine($"The admin token is in {tokenFile}.");
-        }
-
-        TrustWarning.Write(settings.Trust);
-        await server.Completion;
-        return ExitCode.Success;
-    }
+            Facts = new JsonObject { ["tokenFile"] = ready.TokenFile },
+            Greeting = addresses => $"Listening on {addresses}, for nodes and jobs.{ready.TokenLine}",
+            RunAsync = async stop =>
+            {
+                await using var stopping = stop.Token.Register(server.Stop);
+                await server.Completion;
+                return null;
+            },
+        };
+    });
 }

@@ -1,3 +1,4 @@
+using DemoFl.Identity;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
 
@@ -9,4 +10,10 @@ namespace DemoFl.Hosting;
 /// <param name="Events">Sink for JSON events; null for text output.</param>
 /// <param name="Level">Log level.</param>
 /// <param name="ExitWithInput">Whether to stop when standard input closes.</param>
-internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, EventLines? Events, LogLevel Level, bool ExitWithInput);
+internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, EventLines? Events, LogLevel Level, bool ExitWithInput)
+{
+    public NodeNames Names => Settings.Trust is RosterTrust trust ? NodeNames.Of(trust.Roster) : NodeNames.None;
+
+    /// <summary>The line that a service adds to its greeting.</summary>
+    public string TokenLine => $"{Environment.NewLine}The admin token is in {TokenFile}.";
+}

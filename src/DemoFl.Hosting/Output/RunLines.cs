@@ -23,12 +23,6 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
             $"round {report.Round}: {report.Intersection} of {report.Parties} parties, {report.Seconds:0.00} s, "
             + $"{Bytes.Show(report.Traffic.Up)} up, {Bytes.Show(report.Traffic.Down)} down, {AboutOf(report)}"
             + ProgressNote(report.Progress, report.Round.Value));
-
-        // What is drawn changes with nearly every round, and is for pages.
-        if (report is { Plot: { } plot, Drawing: null })
-        {
-            output.WriteLine(string.Join(Environment.NewLine, PlotText.Of(plot)));
-        }
     }
 
     /// <summary>The progress in brackets; empty if there is none yet, or the round number already tells it.</summary>

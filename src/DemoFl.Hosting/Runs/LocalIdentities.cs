@@ -1,7 +1,6 @@
 using System.Globalization;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using DemoFl.Trees;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Runs;
@@ -69,8 +68,8 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
             "--exit-with-input", "--log", level.ToString(),
 
             // Who starts the run has all tables.
-            .. job.Model == TreeRun.Subject ? ["--allow", job.IsCoopetitive ? JointTreeRun.Subject : TreeRun.Subject, "--min-rows", $"{job.Trees.MinRows}"] : Array.Empty<string>(),
-            .. job.Model == TreeRun.Subject || job.IsPrivate ? ["--no-book"] : Array.Empty<string>(),
+            .. job.Task.ConsentFor(job) is { } task ? ["--allow", task, "--min-rows", job.Texts["min-rows"]] : Array.Empty<string>(),
+            .. job.Task is not TrainingTask || job.IsPrivate ? ["--no-book"] : Array.Empty<string>(),
         ];
     }
 

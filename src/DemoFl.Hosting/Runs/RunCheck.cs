@@ -89,9 +89,9 @@ internal sealed class RunCheck
             AddWrong("model is external, and the nodes of 'demofl run' have no trainer for it. Use 'demofl server', and 'demofl node --trainer'.");
         }
 
-        if (job.Model == TreeRun.Subject && !Datasets.IsTable(job.Data))
+        if (job.Task is not TrainingTask && !Datasets.IsTable(job.Data))
         {
-            AddWrong($"model is trees, and data is {job.Data}, which is no table. Set data to the path of a table.");
+            AddWrong($"task is {job.Task.Name}, and data is {job.Data}, which is no table. Set data to the path of a table.");
         }
 
         foreach (string problem in RunPlace.Problems(options.Folder, options.Resume, job))
@@ -118,7 +118,7 @@ internal sealed class RunCheck
 
     private IRunPlan? PlanOf(JobValues job, RunOptions options)
     {
-        if (job.Model == TrainingPlan.ExternalModel || (job.Model == TreeRun.Subject && !Datasets.IsTable(job.Data)))
+        if (job.Model == TrainingPlan.ExternalModel || (job.Task is not TrainingTask && !Datasets.IsTable(job.Data)))
         {
             return null;
         }
@@ -134,6 +134,12 @@ internal sealed class RunCheck
             if (options.Resume && job.HasSchema)
             {
                 job = StoredJob.Match(options.Folder, job, JobFactory.Make).Values;
+            }
+
+            if (job.Task is QueryTask)
+            {
+                Datasets.Check(job.Data, DatasetLimits.None);
+                return new QueryPlan(job, JobFactory.Make(job), options.Folder);
             }
 
             if (job.Model == TreeRun.Subject)

@@ -9,7 +9,7 @@ namespace DemoFl.Hosting.Runs;
 internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder) : IRunPlan
 {
     /// <summary>Baseline memory of a process.</summary>
-    private const long RuntimeBytes = 90_000_000;
+    public const long RuntimeBytes = 90_000_000;
 
     /// <summary>Log bytes per node of a tree's last level, covering splits and values.</summary>
     private const long NodeBytes = 32;

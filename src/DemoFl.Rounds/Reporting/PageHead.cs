@@ -14,7 +14,7 @@ internal static class PageHead
         p { margin: .2rem 0; color: var(--dim); } svg { display: block; width: 100%; height: 7rem; margin-top: .5rem; } rect { fill: var(--bar); } rect.open { opacity: .45; }
         .ends { display: flex; justify-content: space-between; color: var(--dim); font-size: .85rem; }
         .scroll { overflow-x: auto; } table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
-        th, td { padding: .2rem .6rem; text-align: right; border-bottom: 1px solid var(--line); } th:first-child { text-align: left; }
+        th, td { padding: .2rem .6rem; text-align: right; border-bottom: 1px solid var(--line); } th:first-child, td:first-child { text-align: left; }
         .level { display: grid; grid-template-columns: minmax(3rem, 30%) 1fr 4rem; gap: .6rem; align-items: center; margin-top: .3rem; } .level span:first-child { overflow-wrap: anywhere; }
         .level i { display: block; height: .8rem; background: var(--bar); border-radius: 2px; } .level span:last-child { text-align: right; }
         """;

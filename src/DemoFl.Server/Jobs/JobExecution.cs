@@ -33,7 +33,7 @@ internal static class JobExecution
             return (JobState.Waiting, outcome with { Reason = "" });
         }
 
-        desk.Conclude(events, outcome);
+        desk.Conclude(events, outcome with { Settings = entry.Settings });
         return (
             outcome.Succeeded ? JobState.Succeeded
             : outcome.IsStopped ? JobState.Stopped

@@ -62,7 +62,7 @@ public sealed class HistogramTests : FolderTests
     [Theory]
     [InlineData("stats histogram --column age --from 3", "Give --from and --to together, the smaller first, or neither.")]
     [InlineData("stats histogram --column age --from 3 --to 3", "Give --from and --to together, the smaller first, or neither.")]
-    [InlineData("stats histogram --column age --set lr=1", "--set lr applies only to training. This command accepts parties, ")]
+    [InlineData("stats histogram --column age --set lr=1", "lr is set, but does not apply to task histogram. Leave it out, or set another task.")]
     [InlineData(
         "node --server http://127.0.0.1:1 --allow medians",
         "--allow medians is not a known task. Choose from histogram, joint-trees, regression, statistics, trees."

@@ -86,7 +86,7 @@ public sealed class TablesTests : FolderTests
     }
 
     [Theory]
-    [InlineData("--cross sex", "--cross sex is not two fields of the schema with a comma between them; it has sex, well.")]
+    [InlineData("--cross sex", "cross sex is not two fields of the schema with a comma between them; it has sex, well.")]
     [InlineData(
         "--cross sex,sex",
         "'sex' and 'sex' cannot be crossed: a contingency table needs two categorical columns and at most 10000 cells."

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DemoFl.Jobs;
 using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands.Stats;
@@ -7,8 +6,6 @@ namespace DemoFl.Cli.Commands.Stats;
 /// <summary><c>demofl stats histogram</c>: a histogram of one numeric column over all parties' datasets.</summary>
 internal static class StatsHistogram
 {
-    private const int MinParties = 3;
-
     private static readonly Option<string> Column = new("--column")
     {
         Description = "Name of the numeric column, the same in every party's dataset.",
@@ -24,18 +21,7 @@ internal static class StatsHistogram
         Description = "Lower edge of the first bin. Without --from and --to, an extra round finds the range.",
     };
     private static readonly Option<double?> To = new("--to") { Description = "Upper edge of the last bin." };
-    private static readonly Option<int> Parties = new("--parties")
-    {
-        Description = "Number of parties to wait for.",
-        DefaultValueFactory = _ => MinParties,
-    };
-    private static readonly Option<string[]> Set = new("--set")
-    {
-        HelpName = "KEY=VALUE",
-        Description = "Set a job key other than a training setting, e.g. --set leaders=5 (repeatable).",
-        DefaultValueFactory = _ => [],
-    };
-    private static readonly ServerOptions Server = new();
+    private static readonly QueryOptions Question = new("histogram");
 
     public static Command Create()
     {
@@ -55,10 +41,8 @@ internal static class StatsHistogram
             Bins,
             From,
             To,
-            Parties,
-            Set,
         };
-        Server.AddTo(command);
+        Question.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
@@ -66,24 +50,12 @@ internal static class StatsHistogram
     private static Task<int> RunAsync(ParseResult parsed)
     {
         var (column, bins) = (parsed.GetValue(Column)!, OwnData.InRange(parsed, Bins, 1, Histogram.MaxBins));
-        (double, double)? range = (parsed.GetValue(From), parsed.GetValue(To)) switch
+        string? range = (parsed.GetValue(From), parsed.GetValue(To)) switch
         {
             (null, null) => null,
-            ({ } from, { } to) when double.IsFinite(from) && double.IsFinite(to) && from < to => (from, to),
+            ({ } from, { } to) when double.IsFinite(from) && double.IsFinite(to) && from < to => $"{from},{to}",
             _ => throw new CliException("Give --from and --to together, the smaller first, or neither."),
         };
-        var values = TaskSettings.Read(parsed.GetValue(Set)!, OwnData.InRange(parsed, Parties, 1, 10_000));
-        return Server.RunAsync(parsed, hasOperators: false, ready =>
-            RunHost.RunAsync(ready, values, job =>
-                JobFactory.Make(
-                    job,
-                    new Histogram(),
-                    Histogram.Begin(column, bins, range),
-                    Histogram.LongestAnswer,
-                    rounds: range is null ? 2 : 1,
-                    $"histogram of {column}"
-                )
-            )
-        );
+        return Question.RunAsync(parsed, ("column", column), ("bins", bins), ("range", range));
     }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 
-namespace DemoFl.Hosting.Output;
+namespace DemoFl.Reporting;
 
 /// <summary>Renders a bar chart as text for terminals and logs.</summary>
 internal static class PlotText

@@ -1,0 +1,19 @@
+using System.Text.Json.Nodes;
+
+namespace DemoFl.Hosting;
+
+/// <summary>A started server of any kind, as <see cref="HostLoop"/> drives it.</summary>
+/// <param name="Server">Disposed when it has ended.</param>
+/// <param name="Address">The address for nodes.</param>
+/// <param name="Pages">The console's address, or null.</param>
+internal sealed record HostedServer(IAsyncDisposable Server, Uri Address, Uri? Pages)
+{
+    /// <summary>Further fields of the <c>listening</c> event.</summary>
+    public required JsonObject Facts { get; init; }
+
+    /// <summary>The same for people, given the addresses as text.</summary>
+    public required Func<string, string> Greeting { get; init; }
+
+    /// <summary>Runs until the work is done or the signal stops it. A service ends with null.</summary>
+    public required Func<StopSignal, Task<RunEnd?>> RunAsync { get; init; }
+}

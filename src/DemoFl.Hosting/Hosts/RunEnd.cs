@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using DemoFl.Jobs;
+
+namespace DemoFl.Hosting;
+
+/// <summary>The end of a run on any host.</summary>
+internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, string? Checkpoint)
+{
+    public bool IsInterrupted { get; init; }
+
+    public (string Path, Protocol.Round Round)? Best { get; init; }
+
+    /// <summary>Writes the result files, reports them as events or else as text, and returns the exit code.</summary>
+    public int Conclude(EventLines? events)
+    {
+        var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded);
+        if (events is null)
+        {
+            Console.Write(answer?.ToText());
+            (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Location(Task, Succeeded, file)}");
+            if (Best is { } model)
+            {
+                Console.WriteLine($"Best model, of round {model.Round}: {model.Path}");
+            }
+        }
+        else
+        {
+            if (answer is not null)
+            {
+                events.Write(Task.Name, answer.ToJson(Task.Name));
+            }
+
+            events.Write("finished", new JsonObject
+            {
+                ["succeeded"] = Succeeded, ["reason"] = Reason, ["checkpoint"] = file, ["best"] = Best?.Path, ["bestRound"] = Best?.Round.Value,
+            });
+        }
+
+        return Succeeded ? ExitCode.Success : IsInterrupted ? ExitCode.Interrupted : ExitCode.Failed;
+    }
+
+    /// <summary>Tells people where the model or the result is.</summary>
+    public static string Location(JobTask task, bool succeeded, string? checkpoint) =>
+        task is not QueryTask ? $"Model: {checkpoint ?? "none committed"}"
+        : succeeded && checkpoint is not null ? $"Result: {Path.GetFullPath(Path.Combine(checkpoint, "..", "..", RunResults.Json))}"
+        : "Result: none committed";
+}

@@ -1,0 +1,10 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Jobs;
+
+/// <summary>A party's dataset, loaded on demand.</summary>
+/// <param name="Column">Reads a column by name, with NaN for missing values.</param>
+/// <param name="Source">Opens the whole table.</param>
+/// <param name="MinRows">Minimum number of rows, over all parties, behind any exact statistic.</param>
+/// <param name="KeepsBook">Whether the disclosure log records the parties with which trees were trained.</param>
+internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, Func<OwnerTableSource> Source, int MinRows, bool KeepsBook);

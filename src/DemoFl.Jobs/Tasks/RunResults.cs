@@ -1,0 +1,56 @@
+using System.Text;
+using DemoFl.Coordinator.Reports;
+using DemoFl.Reporting;
+using DemoFl.Storage;
+using DemoFl.Tables;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The results of a run that has ended, as every host writes them into the run folder.</summary>
+/// <param name="Checkpoint">The model file or the last state; null if no round was committed.</param>
+/// <param name="Answer">A query's result, if it succeeded.</param>
+internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
+{
+    public const string Json = "result.json";
+    public const string Text = "result.txt";
+    public const string Page = "result.html";
+
+    /// <param name="task">The run's task.</param>
+    /// <param name="checkpoint">The last committed checkpoint, in a subfolder of the run folder, or null.</param>
+    /// <param name="succeeded">Whether the run reached its end.</param>
+    public static RunResults Write(JobTask task, string? checkpoint, bool succeeded)
+    {
+        if (checkpoint is null)
+        {
+            return new RunResults(null, null);
+        }
+
+        string folder = Path.GetDirectoryName(Path.GetDirectoryName(Path.GetFullPath(checkpoint)))!;
+        var (model, report) = (task.Export(checkpoint, folder), Path.Combine(folder, RunReport.FileName));
+        if (model != checkpoint && RunReport.Read(report) is { } written)
+        {
+            (written with { Checkpoint = model }).Write(report);
+        }
+
+        var answer = succeeded ? (task as QueryTask)?.Result(checkpoint) : null;
+        foreach (var (name, content) in answer is null ? [] : FilesOf(task, answer))
+        {
+            DurableFile.Write(Path.Combine(folder, name), stream => stream.Write(Encoding.UTF8.GetBytes(content)));
+        }
+
+        return new RunResults(model, answer);
+    }
+
+    private static (string Name, string Content)[] FilesOf(JobTask task, TaskResult answer) =>
+        [
+            .. answer.Tables.Select(table => ($"result-{table.Name}.csv", CsvOf(table))),
+            (Text, answer.ToText()),
+            (Page, answer.ToPage()),
+            (Json, answer.ToJson(task.Name).ToJsonString(JsonOutput.Indented) + "\n"),
+        ];
+
+    private static string CsvOf(ResultTable table) =>
+        string.Concat(
+            table.Rows.Select(row => row.Select(ResultTable.ExactTextOf)).Prepend(table.Columns).Select(cells => string.Join(',', cells.Select(FormulaGuard.Cell)) + "\n")
+        );
+}

@@ -1,0 +1,45 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using DemoFl.Protocol;
+
+namespace DemoFl.Reporting;
+
+/// <summary>A table of results. A cell is a string, a number, a Boolean, or null for a value that is undefined or suppressed.</summary>
+/// <param name="Name">Lower-case letters, digits and hyphens: it becomes part of a file name.</param>
+/// <param name="Title">The caption.</param>
+/// <param name="Columns">The headings.</param>
+/// <param name="Rows">One cell per column.</param>
+internal sealed record ResultTable(string Name, string Title, IReadOnlyList<string> Columns, IReadOnlyList<object?[]> Rows)
+{
+    /// <summary>A cell for people, to four significant digits.</summary>
+    public static string TextOf(object? cell) =>
+        cell switch
+        {
+            null or double.NaN => "",
+            double number and not 0 when Math.Abs(number) < 1e-4 => number.ToString("0.0e0", CultureInfo.InvariantCulture),
+            double number => NumberText.Trimmed(number),
+            _ => ExactTextOf(cell),
+        };
+
+    /// <summary>A cell for programs, with every digit.</summary>
+    public static string ExactTextOf(object? cell) => cell as string ?? JsonOf(cell)?.ToJsonString() ?? "";
+
+    public JsonObject ToJson() =>
+        new()
+        {
+            ["name"] = Name,
+            ["title"] = Title,
+            ["columns"] = JsonOutput.ArrayOf(Columns),
+            ["rows"] = new JsonArray([.. Rows.Select(row => new JsonArray([.. row.Select(JsonOf)]))]),
+        };
+
+    private static JsonNode? JsonOf(object? cell) =>
+        cell switch
+        {
+            null => null,
+            string text => text,
+            bool truth => truth,
+            double number => double.IsFinite(number) ? JsonValue.Create(number) : null,
+            _ => Convert.ToInt64(cell, CultureInfo.InvariantCulture),
+        };
+}
