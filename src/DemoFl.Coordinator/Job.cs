@@ -49,7 +49,8 @@ public sealed record Job(
     public IRoundSubject About =>
         Subject
         ?? (
-            Rules.Noise is not null ? new PrivateTraining(Rules, Model!, HeldOut)
+            Rules.Noise is { Plan: not null } ? new PrivateTrainerRun(Rules)
+            : Rules.Noise is not null ? new PrivateTraining(Rules, Model!, HeldOut)
             : Rule is null ? AboutAverages
             : Rule(AboutAverages)
         );

@@ -31,7 +31,8 @@ public static class JobFactory
         if (values.Model == TrainingPlan.ExternalModel)
         {
             // The server knows only an external model's tensors.
-            return WithRule(new Job(text, start!.Layout, start.Values, Rules(values, start.Layout.Length)), values);
+            var external = new Job(text, start!.Layout, start.Values, Rules(values, start.Layout.Length));
+            return WithRule(values.IsPrivate ? PrivateTrainerJob.Apply(external, values) : external, values);
         }
 
         // The test set gives the input shape even if evaluation is off.

@@ -215,6 +215,9 @@ public sealed class JobValues
     /// <summary>The L2 norm that gradients are clipped to under differential privacy.</summary>
     public double GradientClip { get; internal set; }
 
+    /// <summary>The Poisson sampling rate of external trainers under differential privacy per record.</summary>
+    internal double SampleRate { get; set; }
+
     /// <summary>Boosted-tree hyperparameters. Rounds, learning rate and seed come from the job.</summary>
     public Trees.TreeSettings Trees { get; internal set; } = new();
 

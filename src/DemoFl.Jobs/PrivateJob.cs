@@ -49,9 +49,11 @@ internal static class PrivateJob
                         0.5,
                         0.000_001,
                         1_000_000,
-                        "with epsilon: the L2 norm that each gradient is clipped to; lr then bounds the length of the first step, which shrinks with more noise",
+                        "with epsilon: the L2 norm that each gradient, or an external trainer's update, is clipped to; with a built-in model, "
+                            + "lr bounds the length of the first step, which shrinks with more noise",
                         (v, x) => v.GradientClip = x
                     ),
+                    PrivateTrainerJob.SampleRate,
                 ]
         ).Select(s => s with { CameLater = true }),
     ];
@@ -98,11 +100,13 @@ internal static class PrivateJob
         !values.IsPrivate || values.IsLedger || values.Task is QueryTask ? null
         : !values.Delivery.HasLeaders
             ? $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating."
-        : values.Model is TreeRun.Subject or TrainingPlan.ExternalModel
+        : values.Model is TreeRun.Subject
             ? $"epsilon is set, and model {values.Model} has no gradients that noise could be added to. Set model to softmax, linear, mlp or cnn."
         : Datasets.IsTable(values.Data) && !values.HasSchema && !values.Data.Contains("scale=none", StringComparison.Ordinal)
             ? "epsilon is set, and the columns of data would be scaled by their exact means, which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds."
-        : Array.Find(OfOthers, key => !JobSettings.All.First(s => s.Key == key).IsDefaultIn(values)) is { } odd
+        : !PrivateTrainerJob.Samples(values) && !PrivateTrainerJob.SampleRate.IsDefaultIn(values)
+            ? "sample-rate is set, but applies only to model external with unit record. Leave it out."
+        : Array.Find(OfOthers, key => !PrivateTrainerJob.Uses(key, values) && !JobSettings.All.First(s => s.Key == key).IsDefaultIn(values)) is { } odd
             ? $"{odd} is set, but does not apply to training with epsilon. Leave it out."
         : null;
 
@@ -117,7 +121,7 @@ internal static class PrivateJob
     public static NoiseTerms NoiseOf(JobValues values, bool findsMiddles)
     {
         double deviation = Math.Ceiling(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(values.Rounds) * ClippedSum.MostChange);
-        return deviation <= DiscreteGaussian.MostDeviation
+        var noise = deviation <= DiscreteGaussian.MostDeviation
             ? new NoiseTerms((uint)deviation, values.Rounds, values.GradientClip, values.Unit)
             {
                 Middles = findsMiddles ? values.Rounds / RoundsForEachOfMiddles : 0,
@@ -125,11 +129,16 @@ internal static class PrivateJob
             : throw new SettingsException(
                 $"epsilon is {values.Epsilon} for {values.Rounds} rounds, which needs more noise than leaders can sample and would make the model useless. Raise epsilon, or lower rounds."
             );
+        return PrivateTrainerJob.Samples(values)
+            ? GaussianRounds.Amplify(noise, values.SampleRate, new PrivacyBudget(values.Epsilon, values.Delta))
+            : noise;
     }
 
-    /// <summary>The privacy cost of the whole job. Gaussian rounds compose exactly, so their number does not matter.</summary>
+    /// <summary>The privacy cost of the whole job. Without sampling, the number of rounds does not matter.</summary>
     public static PrivacySpending CostOf(JobValues values) =>
-        PrivacySpending.Gaussian(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(1));
+        PrivateTrainerJob.Samples(values)
+            ? GaussianRounds.Cost(NoiseOf(values, findsMiddles: false), values.Rounds)
+            : PrivacySpending.Gaussian(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(1));
 
     /// <summary>Adds noise to the rules. Also returns the suffix of the job text that a resumed run must match.</summary>
     /// <param name="values">The job's settings.</param>

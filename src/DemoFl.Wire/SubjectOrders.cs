@@ -42,6 +42,7 @@ public static class SubjectOrders
                 Clip = value.Clip,
                 Unit = (uint)value.Unit,
                 Middles = (uint)value.Middles,
+                Plan = value.Plan is { } plan ? ToWire(plan, value.SampleRate) : null,
             };
 
     /// <summary>Decodes differential privacy parameters; null for none.</summary>
@@ -57,6 +58,8 @@ public static class SubjectOrders
             )
             {
                 Middles = Field.Int(value.Middles, "noise.middles", int.MaxValue),
+                Plan = value.Plan is null ? null : FromWire(value.Plan),
+                SampleRate = Field.Between(value.Plan?.SampleRate ?? 1, "noise.plan.sample_rate", NoiseTerms.MinSampleRate, 1),
             }
         : throw new WireFormatException($"noise.unit {value.Unit} is not known.");
 
@@ -115,4 +118,30 @@ public static class SubjectOrders
         closing.Order is { } other ? FromWire(other)
         : closing.Spec is { } training ? RoundSpecs.FromWire(training)
         : null;
+
+    private static V1.TrainerPlan ToWire(TrainerPlan plan, double sampleRate) =>
+        new()
+        {
+            Epochs = (uint)plan.Epochs,
+            BatchSize = (uint)plan.BatchSize,
+            LearningRate = plan.LearningRate,
+            Momentum = plan.Momentum,
+            WeightDecay = plan.WeightDecay,
+            Proximal = plan.Proximal,
+            Config = plan.Config,
+            SampleRate = sampleRate,
+        };
+
+    private static TrainerPlan FromWire(V1.TrainerPlan plan) =>
+        new(
+            Field.Int(plan.Epochs, "noise.plan.epochs", 100_000),
+            Field.Int(plan.BatchSize, "noise.plan.batch_size", 1_000_000),
+            Field.Finite(plan.LearningRate, "noise.plan.learning_rate"),
+            Field.Finite(plan.Momentum, "noise.plan.momentum"),
+            Field.Finite(plan.WeightDecay, "noise.plan.weight_decay"),
+            Field.Between(plan.Proximal, "noise.plan.proximal", 0, TrainingPlan.MaxProximal)
+        )
+        {
+            Config = Field.Text(plan.Config, "noise.plan.config"),
+        };
 }

@@ -86,6 +86,7 @@ public sealed class JobFileTests : FolderTests
             { "epsilon", ["0", "0.5", "1000"], ["-1", "1001", "low"] },
             { "delta", ["1e-15", "0.01"], ["0", "0.1"] },
             { "unit", ["record", "owner"], ["row", ""] },
+            { "sample-rate", ["0.0001", "1"], ["0", "1.1"] },
             { "gradient-clip", ["0.000001", "1000000"], ["0", "-1"] },
             { "epsilon-round", ["0", "0.3", "1000"], ["-0.1", "1001"] },
             { "example-clip", ["0.5", "1000000"], ["0", "-1"] },
@@ -161,6 +162,7 @@ public sealed class JobFileTests : FolderTests
         string[] goesWith =
             TreesModel.Settings.Any(s => s.Key == key) ? Trees
             : LedgerLayout.Settings.Any(s => s.Key == key) ? ["layout=ledger"]
+            : key == "sample-rate" ? ["epsilon=1", "model=external", "start=m.safetensors", "evaluate=false"]
             : PrivateJob.Settings.Any(s => s.Key == key) ? ["epsilon=1"]
             : key == "rule" ? ["layout=plain"]
             : [];

@@ -15,6 +15,7 @@ internal static class JobFileFacts
         {
             { IsLedger: true } => job.RoundEpsilon > 0 ? PeerDeclarations.NoisyLedger : PeerDeclarations.Ledger,
             { Model: TreesModel.Name } => Declarations.Of(job.Texts["layout"] == "coopetitive" ? "joint-trees" : "trees", null),
+            { IsPrivate: true, Model: TrainingPlan.ExternalModel } => TrainingDeclarations.PrivateTrainer,
             { IsPrivate: true } => TrainingDeclarations.Private,
             { Rule.Groups: > 0 } => TrainingDeclarations.Groups,
             { IsLbfgs: true } => TrainingDeclarations.Linear,

@@ -78,6 +78,12 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
                 return "differential privacy needs leaders that add noise, and the round has none";
             }
 
+            // Otherwise the round would be charged for an amplification that does not happen.
+            if (noise.SampleRate < 1 && (declared != TrainingDeclarations.PrivateTrainer || noise.Unit != PrivacyUnit.Record))
+            {
+                return "the round has a sampling rate, but its task does not sample rows";
+            }
+
             if (order.Round.Value > (ulong)noise.Rounds)
             {
                 return $"the noise was calibrated for {noise.Rounds} rounds, and they are used up";

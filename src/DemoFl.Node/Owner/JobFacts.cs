@@ -62,6 +62,7 @@ public sealed record JobFacts
         var facts = Of(Declarations.Of(order), order.Layout) with
         {
             HasNoise = order.Noise is not null, Leaders = leaders?.Seats.Length, KMin = order.KMin, UploadDeadline = order.UploadDeadline,
+            Epochs = order.Noise?.Plan?.Epochs,
         };
         return order is RoundSpec { Training: var plan }
             ? facts with

@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -17,7 +19,7 @@ namespace DemoFl.Node.Trainers;
 /// <param name="logger">For what a trainer did not do.</param>
 /// <param name="clock">The system's without.</param>
 public sealed class ExternalTrainer(string party, TrainerAddress address, ILogger<ExternalTrainer> logger, TimeProvider? clock = null)
-    : ITrainer, IValidator, IDisposable
+    : ITrainer, IValidator, IAnswersSubjects, IDisposable
 {
     /// <summary>How long a trainer may take to say what it is.</summary>
     public static readonly TimeSpan DescribeDeadline = TimeSpan.FromSeconds(10);
@@ -25,6 +27,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private const string ServiceName = "demofl.v1.Trainer";
     private const string DoesNotMeasure =
         "the federation standardises its columns, and its trainer does not say that it can measure them; see docs/guides/scaling.md, or start this node with --data";
+    private const string DoesNotClip =
+        "the job has differential privacy per record, and its trainer does not compute per-example gradients; use PyTorchTrainer, or set "
+        + "unit to owner in the job";
 
     private static readonly TimeSpan CheckDeadline = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
@@ -38,6 +43,13 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     /// <inheritdoc/>
     public bool HasValidationData { get; private set; }
+
+    /// <summary>The privacy budget of the trainer's data; null if it is not tracked.</summary>
+    public SpendingRule? Spending { get; init; }
+
+    IReadOnlyDictionary<string, IPartySubject> IAnswersSubjects.Subjects => _job?.Noise is null
+        ? new Dictionary<string, IPartySubject>()
+        : new() { [TrainingDeclarations.PrivateTrainer.Subject] = new PrivateTrainerParty(this, _job.Dimension) };
 
     private Trainer.TrainerClient Client => new(new GuardedInvoker(_channel));
 
@@ -70,18 +82,20 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <inheritdoc/>
     public async Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation)
     {
-        if (job.Noise is not null)
+        if (job.Noise is { Plan: null })
         {
-            return "the federation trains with differential privacy, for which this node must clip the gradient of each row itself; start it with --data instead of --trainer";
+            return "the federation trains a built-in model with differential privacy, for which this node must clip the gradient of each row itself; start it with --data instead of --trainer";
         }
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
         var request = new DescribeRequest { Party = party, Model = job.Model, Tensors = { TensorsOf(job.Tensors) } };
+        request.PerExample = job.Noise?.Unit == PrivacyUnit.Record;
         try
         {
             var description = await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
             (_measures, HasValidationData) = (description.Statistics, description.Evaluates);
             return description.Objection.Length > 0 ? $"its trainer objects: {TrainerWords.Quote(description.Objection)}"
+                : request.PerExample && !description.PerExample ? DoesNotClip
                 : Difference(description, job) ?? (_columns is not null && !_measures ? DoesNotMeasure : null);
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unimplemented)
@@ -122,16 +136,43 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
         CallAsync(spec, call => call.EvaluateAsync(Header(spec, _job!), parameters, cancellation), cancellation);
 
+    /// <summary>
+    /// One round under differential privacy. The model is replaced by the trained one, or per record by the sum of clipped gradients.
+    /// Returns the number of privacy units: the dataset's size, or 1 for an owner.
+    /// </summary>
+    internal Task<long> AnswerPrivatelyAsync(Memory<float> values, RoundOrder order, CancellationToken cancellation)
+    {
+        var (job, noise, plan) = (_job!, order.Noise!, order.Noise!.Plan!);
+        var header = Header(order, job, new LocalPlan
+        {
+            Epochs = (uint)plan.Epochs, BatchSize = (uint)plan.BatchSize, LearningRate = plan.LearningRate, Momentum = plan.Momentum,
+            WeightDecay = plan.WeightDecay, Proximal = plan.Proximal, Config = plan.Config, Index = (uint)order.Round.Value,
+            Rounds = (uint)noise.Rounds, Seed = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))),
+        });
+        if (noise.Unit == PrivacyUnit.Owner)
+        {
+            return InvokeAsync(order, call => call.TrainUncheckedAsync(header, values, cancellation), cancellation);
+        }
+
+        (header.Plan.Stage, header.Plan.SampleRate, header.Plan.Clip) = ("gradients", noise.SampleRate, noise.Clip);
+        return InvokeAsync(order, call => call.SumGradientsAsync(header, values, job.Tensors, cancellation), cancellation);
+    }
+
     private async Task<TrainingResult> CallAsync(
         RoundSpec spec, Func<TrainerCall, Task<TrainingResult>> run, CancellationToken cancellation)
+    {
+        var result = await InvokeAsync(spec, run, cancellation);
+        WarnOfMetrics(spec, result);
+        return result;
+    }
+
+    private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
         var time = TrainingTime(spec.UploadDeadline);
         using var call = Client.Train(Options(time, cancellation));
         try
         {
-            var result = await run(new TrainerCall(call, address));
-            WarnOfMetrics(spec, result);
-            return result;
+            return await run(new TrainerCall(call, address));
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && cancellation.IsCancellationRequested)
         {
@@ -198,9 +239,11 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
     }
 
-    private TrainHeader Header(RoundSpec spec, JobTerms job) => new()
+    private TrainHeader Header(RoundSpec spec, JobTerms job) => Header(spec, job, PlanOf(spec, party));
+
+    private TrainHeader Header(RoundOrder spec, JobTerms job, LocalPlan plan) => new()
     {
-        Party = party, Model = job.Model, Round = spec.Round.Value, Plan = PlanOf(spec, party), Tensors = { TensorsOf(job.Tensors) },
+        Party = party, Model = job.Model, Round = spec.Round.Value, Plan = plan, Tensors = { TensorsOf(job.Tensors) },
         ByteLength = sizeof(float) * (ulong)job.Dimension,
     };
 

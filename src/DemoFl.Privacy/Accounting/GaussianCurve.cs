@@ -23,6 +23,9 @@ internal readonly record struct GaussianCurve(double Shift)
         return Math.Max(0, near > 0 ? (Density(near) * MillsRatio(near)) - second : 1 - (Density(near) * MillsRatio(-near)) - second);
     }
 
+    /// <summary>P(Z > x) for a standard normal Z.</summary>
+    public static double Tail(double x) => x < 0 ? 1 - Tail(-x) : Density(x) * MillsRatio(x);
+
     private static double Density(double x) => Math.Exp(-x * x / 2) / Math.Sqrt(2 * Math.PI);
 
     /// <summary>Mills' ratio: P(Z > x) divided by the density, for x ≥ 0.</summary>

@@ -3,7 +3,7 @@ namespace DemoFl.Privacy;
 /// <summary>
 /// A privacy loss distribution (PLD) accountant (Sommer, Meiser, Mohammadi 2019). The privacy loss is the log-likelihood ratio of the
 /// outputs with and without a row, and adds up under composition. Exact for Gaussian noise; pure-epsilon mechanisms are composed as their
-/// worst case. Immutable.
+/// worst case, and subsampled Gaussian ones numerically. Immutable.
 /// </summary>
 public sealed class PrivacyLoss
 {
@@ -15,7 +15,7 @@ public sealed class PrivacyLoss
 
     private readonly GaussianCurve _gaussian;
 
-    /// <summary>The loss distribution of the non-Gaussian mechanisms.</summary>
+    /// <summary>The loss distribution of the pure and the subsampled mechanisms.</summary>
     private readonly (double Loss, double Probability)[] _others;
     private readonly double _infiniteMass;
 
@@ -26,9 +26,21 @@ public sealed class PrivacyLoss
     public static PrivacyLoss Of(params IReadOnlyCollection<PrivacySpending> spent)
     {
         // Gaussian mechanisms compose to a single one whose shift is the root of the sum of squared shifts.
-        double squares = spent.Where(s => s.IsGaussian).Sum(s => s.Times / (s.Parameter * s.Parameter)),
+        double squares = spent.Where(s => s is { IsGaussian: true, SampleRate: null }).Sum(s => s.Times / (s.Parameter * s.Parameter)),
             infiniteMass = 0;
         (double Loss, double Probability)[] others = [(0, 1)];
+        LossGrid[] sampled =
+        [
+            .. spent
+                .Where(s => s is { SampleRate: not null, Times: > 0 })
+                .Select(s => new SubsampledGaussian(s.SampleRate!.Value, 2 * s.Parameter).Losses().Repeat(s.Times)),
+        ];
+        if (sampled.Length > 0)
+        {
+            var all = sampled.Aggregate((some, more) => some.Compose(more));
+            (others, infiniteMass) = (all.Points, all.InfiniteMass);
+        }
+
         foreach (var pure in spent.Where(s => !s.IsGaussian))
         {
             others = Sum(others, LossesOf(pure), ref infiniteMass);
@@ -48,6 +60,11 @@ public sealed class PrivacyLoss
         if (DeltaAt(0) <= delta)
         {
             return 0;
+        }
+
+        if (_infiniteMass >= delta)
+        {
+            return double.PositiveInfinity;
         }
 
         while (DeltaAt(high) > delta)

@@ -8,6 +8,9 @@ namespace DemoFl.Privacy;
 /// <param name="Times">The number of releases, each with independent noise.</param>
 public readonly record struct PrivacySpending(bool IsGaussian, double Parameter, long Times)
 {
+    /// <summary>The Poisson sampling rate of a Gaussian release; null if it covers all rows.</summary>
+    internal double? SampleRate { get; private init; }
+
     /// <summary>Releases with Gaussian noise.</summary>
     /// <param name="noise">The noise multiplier: the standard deviation divided by the L2 sensitivity.</param>
     /// <param name="times">The number of releases.</param>
@@ -16,11 +19,33 @@ public readonly record struct PrivacySpending(bool IsGaussian, double Parameter,
     /// <summary>Releases with pure differential privacy (delta = 0).</summary>
     public static PrivacySpending Pure(double epsilon, long times = 1) => new(false, epsilon, times);
 
+    /// <summary>Releases of a sum over a secret Poisson sample, with Gaussian noise.</summary>
+    /// <param name="noise">The standard deviation divided by the replace-one sensitivity, which is twice the clipping norm.</param>
+    /// <param name="rate">The probability that a row is sampled, above 0 and up to 1.</param>
+    /// <param name="times">The number of releases, each with a fresh sample.</param>
+    internal static PrivacySpending Subsampled(double noise, double rate, long times) =>
+        new(true, noise, times) { SampleRate = rate < 1 && 2 * noise >= SubsampledGaussian.MinSigma ? rate : null };
+
+    /// <summary>
+    /// The entries as a disclosure log stores them. A subsampled release has a negated parameter, and is followed by its negated rate with
+    /// zero releases. Release 2 keeps both entries, and safely accounts for them as if every row were sampled.
+    /// </summary>
+    internal static ImmutableArray<PrivacySpending> ToStored(ImmutableArray<PrivacySpending> spent) =>
+        [.. spent.SelectMany(s => s.SampleRate is { } rate ? [Gaussian(-s.Parameter, s.Times), Gaussian(-rate, 0)] : new[] { s })];
+
+    /// <summary>The inverse of <see cref="ToStored"/>.</summary>
+    internal static ImmutableArray<PrivacySpending> FromStored(ImmutableArray<PrivacySpending> stored) =>
+        [
+            .. stored
+                .Select((s, i) => s is { Parameter: < 0, Times: > 0 } ? Subsampled(-s.Parameter, -stored[i + 1].Parameter, s.Times) : s)
+                .Where(s => s.Times > 0),
+        ];
+
     /// <summary>Adds this cost to earlier ones, keeping one entry per mechanism.</summary>
     internal ImmutableArray<PrivacySpending> AddedTo(ImmutableArray<PrivacySpending> earlier)
     {
-        var (isGaussian, parameter) = (IsGaussian, Parameter);
-        int same = earlier.IndexOf(earlier.FirstOrDefault(s => s.IsGaussian == isGaussian && s.Parameter == parameter));
+        var mechanism = this with { Times = 0 };
+        int same = earlier.IndexOf(earlier.FirstOrDefault(s => s with { Times = 0 } == mechanism));
         return Times == 0 ? earlier
             : same < 0 ? earlier.Add(this)
             : earlier.SetItem(same, earlier[same] with { Times = checked(earlier[same].Times + Times) });

@@ -66,7 +66,7 @@ internal sealed record DisclosureLogFile(
         byte[] signer = reader.ReadBytes(reader.Read7BitEncodedInt());
         var (marks, isOutdated, noised) = (ReadNumbers(reader), reader.ReadBoolean(), ReadNumbers(reader));
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
-        return new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, hasSpending ? ReadSpending(reader) : []);
+        return new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, hasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : []);
     }
 
     public void Write(Stream stream)
@@ -99,8 +99,9 @@ internal sealed record DisclosureLogFile(
 
         if (!Spent.IsEmpty)
         {
-            writer.Write7BitEncodedInt(Spent.Length);
-            foreach (var spending in Spent)
+            var stored = PrivacySpending.ToStored(Spent);
+            writer.Write7BitEncodedInt(stored.Length);
+            foreach (var spending in stored)
             {
                 writer.Write(spending.IsGaussian);
                 writer.Write(spending.Parameter);

@@ -26,6 +26,18 @@ public sealed record NoiseTerms(uint Deviation, int Rounds, double Clip, Privacy
     /// <summary>Number of initial rounds that estimate the column centres used in training.</summary>
     public int Middles { get; init; }
 
-    internal CanonicalWriter AddTo(CanonicalWriter writer) =>
-        writer.UInt64(Deviation).Int32(Rounds).Double(Clip).Int32((int)Unit).Int32(Middles);
+    /// <summary>The smallest <see cref="SampleRate"/>.</summary>
+    public const double MinSampleRate = 0.000_1;
+
+    /// <summary>The settings of external trainers; null unless the model is external.</summary>
+    public TrainerPlan? Plan { get; init; }
+
+    /// <summary>The probability that a row is in a round's secret Poisson sample. Below 1 only with a <see cref="Plan"/>.</summary>
+    public double SampleRate { get; init; } = 1;
+
+    internal CanonicalWriter AddTo(CanonicalWriter writer)
+    {
+        var written = writer.UInt64(Deviation).Int32(Rounds).Double(Clip).Int32((int)Unit).Int32(Middles);
+        return Plan?.AddTo(written).Double(SampleRate) ?? written;
+    }
 }

@@ -42,7 +42,8 @@ internal static class Declarations
     public static Declaration Of(string? subject, NoiseTerms? noise) =>
         subject is not null ? Find(subject) ?? Unknown(subject)
         : noise is null ? TrainingDeclarations.Averaging
-        : TrainingDeclarations.Private;
+        : noise.Plan is null ? TrainingDeclarations.Private
+        : TrainingDeclarations.PrivateTrainer;
 
     private static Declaration Unknown(string subject) =>
         new(subject, subject, Protection.ByName)

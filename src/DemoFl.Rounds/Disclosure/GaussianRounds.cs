@@ -26,5 +26,21 @@ internal static class GaussianRounds
 
     /// <summary>The privacy cost of answering this many rounds.</summary>
     public static PrivacySpending Cost(NoiseTerms noise, long rounds) =>
-        PrivacySpending.Gaussian((double)noise.Deviation / Sensitivity, rounds);
+        PrivacySpending.Subsampled((double)noise.Deviation / Sensitivity, noise.SampleRate, rounds);
+
+    /// <summary>Lowers noise that suffices without sampling to the smallest that suffices at this sampling rate.</summary>
+    public static NoiseTerms Amplify(NoiseTerms noise, double sampleRate, PrivacyBudget budget)
+    {
+        // The search stops at 0.01 %, so that the last bits of a platform's exp() do not change a resumed run's noise.
+        var (low, enough) = (0u, noise with { SampleRate = sampleRate });
+        while (enough.Deviation - low > 1 + (enough.Deviation / 10_000))
+        {
+            var middle = enough with { Deviation = low + ((enough.Deviation - low) / 2) };
+            bool suffices = PrivacyLoss.Of(Cost(middle, middle.Rounds)).DeltaAt(budget.Epsilon) <= budget.Delta;
+            (low, enough) = suffices ? (low, middle) : (middle.Deviation, enough);
+        }
+
+        // At a rate close to 1, the numerical bound can be looser than the exact one without sampling.
+        return enough.Deviation < noise.Deviation ? enough : noise;
+    }
 }

@@ -34,9 +34,17 @@ internal static class TrainingDeclarations
     public static readonly Declaration Private = new("private-training", Declarations.Training, Protection.Dp)
     {
         Title = "Training with an epsilon",
-        Server = "noisy sums of clipped gradients or updates, and the total number of rows",
+        Server = "noisy sums of clipped gradients, and the total number of rows",
         Result = "a differentially private model",
         Caveat = "Row counts are public: if a party misses a round, the difference is its row count.",
+    };
+
+    public static readonly Declaration PrivateTrainer = new("private-trainer", Declarations.Training, Protection.Dp)
+    {
+        Title = "Training your own model with an epsilon",
+        Server = "noisy sums of clipped gradients and the total number of rows, or with unit owner only noisy sums of clipped updates",
+        Result = "a differentially private model",
+        Caveat = "Epsilon covers neither a trainer's running time nor its failures. Per record, the trainer itself samples and clips.",
     };
 
     public static readonly Declaration Standardisation = new("training-standardize", Declarations.Training, Protection.Release2)
@@ -48,5 +56,5 @@ internal static class TrainingDeclarations
         Standardizes = true,
     };
 
-    public static readonly Declaration[] All = [Averaging, Linear, Groups, Private, Standardisation];
+    public static readonly Declaration[] All = [Averaging, Linear, Groups, Private, PrivateTrainer, Standardisation];
 }

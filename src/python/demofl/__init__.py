@@ -17,9 +17,9 @@ Federations that standardize their columns: :mod:`demofl.scaling`. A server's ow
 from . import scaling, trees
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
-from .trainer import Evaluation, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
+from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 __all__ = [
-    "AddressError", "Evaluation", "Job", "JobRefused", "Plan", "Round", "Server", "Strategy", "Trainer", "TrainingCancelled",
+    "AddressError", "Evaluation", "GradientSum", "Job", "JobRefused", "Plan", "Round", "Server", "Strategy", "Trainer", "TrainingCancelled",
     "Update", "scaling", "serve", "start", "trees",
 ]

@@ -11,12 +11,16 @@ _Field = descriptor_pb2.FieldDescriptorProto
 # name: [(number, name, type, repeated, oneof)]; a type with a dot is a message of the same package.
 _TENSOR = {"Tensor": [(1, "name", "string"), (2, "dimensions", "uint32", True)]}
 _TRAINER = {
-    "DescribeRequest": [(1, "party", "string"), (2, "model", "string"), (3, "tensors", ".Tensor", True)],
-    "TrainerDescription": [(1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool")],
+    "DescribeRequest": [(1, "party", "string"), (2, "model", "string"), (3, "tensors", ".Tensor", True), (4, "per_example", "bool")],
+    "TrainerDescription": [
+        (1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool"),
+        (5, "per_example", "bool"),
+    ],
     "LocalPlan": [
         (1, "epochs", "uint32"), (2, "batch_size", "uint32"), (3, "learning_rate", "double"), (4, "momentum", "double"),
         (5, "weight_decay", "double"), (6, "proximal", "double"), (7, "seed", "fixed64"),
         (8, "stage", "string"), (9, "index", "uint32"), (10, "rounds", "uint32"), (11, "config", "string"),
+        (12, "sample_rate", "double"), (13, "clip", "double"),
     ],
     "TrainHeader": [
         (1, "party", "string"), (2, "model", "string"), (3, "round", "uint64"), (4, "plan", ".LocalPlan"), (5, "tensors", ".Tensor", True),
@@ -26,6 +30,7 @@ _TRAINER = {
     "TrainSummary": [
         (1, "sample_count", "int64"), (2, "loss_sum", "double"), (3, "correct", "int64"), (4, "evaluated", "int64"),
         (5, "has_accuracy", "bool"), (6, "held_out", "bool"), (7, "metrics", ".Metric", True), (8, "in_training", "bool"),
+        (9, "per_example", "bool"),
     ],
     "Metric": [(1, "name", "string"), (2, "sum", "double"), (3, "count", "double")],
     "TrainReply": [(1, "piece", "bytes", False, "part"), (2, "summary", ".TrainSummary", False, "part")],

@@ -13,7 +13,7 @@ import grpc
 from . import _messages as wire
 from . import _vectors
 from ._summary import summary_of
-from .trainer import Evaluation, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
+from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 TRAINER = "demofl.v1.Trainer"
 HEALTH = "grpc.health.v1.Health"
@@ -64,7 +64,7 @@ class TrainerService:
 
     def describe(self, request, context):
         """What the trainer says to the federation's job."""
-        job = Job(request.party, request.model, _vectors.shapes_of(request.tensors))
+        job = Job(request.party, request.model, _vectors.shapes_of(request.tensors), request.per_example)
         with self._turn_of(context):
             try:
                 shapes = self._trainer.describe(job)
@@ -77,7 +77,7 @@ class TrainerService:
         names += [name for name in shapes or {} if name not in job.tensors]
         return wire.TrainerDescription(
             tensors=[wire.Tensor(name=name, dimensions=shapes[name]) for name in names], statistics=self._measures,
-            evaluates=self._evaluates)
+            evaluates=self._evaluates, per_example=callable(getattr(self._trainer, "clipped_gradients", None)))
 
     def train(self, requests, context) -> Iterator:
         """One round: the header and W_t in, W_i and the summary out."""
@@ -93,7 +93,7 @@ class TrainerService:
         if header.plan.stage == "evaluation":
             yield wire.TrainReply(summary=self._evaluated(parameters, _plan_of(header, context), context))
             return
-        if header.plan.stage and not self._measures:
+        if header.plan.stage not in ("", "gradients") and not self._measures:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, f"this trainer does not measure columns (stage '{header.plan.stage}')")
         summary, pieces = self._trained(parameters, shapes, _plan_of(header, context), context)
         for piece in pieces:
@@ -117,6 +117,11 @@ class TrainerService:
     def _trained(self, parameters, shapes, plan, context):
         with self._turn_of(context):
             try:
+                if plan.stage == "gradients":
+                    summed = self._trainer.clipped_gradients(parameters, plan)
+                    if not isinstance(summed, GradientSum):
+                        raise TypeError(f"clipped_gradients() must return a demofl.GradientSum, not {type(summed).__name__}")
+                    return wire.TrainSummary(sample_count=summed.dataset_size, per_example=True), _vectors.pack(summed.gradients, shapes)
                 update = self._trainer.train(parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
@@ -158,7 +163,8 @@ def _plan_of(header, context) -> Plan:
     return Plan(
         party=header.party, round=header.round, epochs=plan.epochs, batch_size=plan.batch_size, learning_rate=plan.learning_rate,
         momentum=plan.momentum, weight_decay=plan.weight_decay, proximal=plan.proximal, seed=plan.seed, stage=plan.stage or "training",
-        cancelled=lambda: not context.is_active(), index=plan.index, rounds=plan.rounds, config=_config_of(plan.config, context))
+        cancelled=lambda: not context.is_active(), index=plan.index, rounds=plan.rounds, config=_config_of(plan.config, context),
+        sample_rate=plan.sample_rate, clip=plan.clip)
 
 
 def _config_of(text: str, context) -> dict:

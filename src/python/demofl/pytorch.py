@@ -19,9 +19,10 @@ from ._torch.loop import Loop
 from ._torch.modes import Modes
 from ._torch.objective import Metric, Objective, right_answers
 from ._torch.objective import dice as dice  # noqa: F401
+from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
 from ._torch.state import ModuleState, is_continuous, listed
-from .trainer import Evaluation, Job, JobRefused, Parameters, Plan, Shape, Update
+from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan, Shape, Update
 
 Loss = Callable[[Any, Any], torch.Tensor]
 OptimizerFactory = Callable[[Iterable[torch.nn.Parameter], Plan], torch.optim.Optimizer]
@@ -115,6 +116,8 @@ class PyTorchTrainer:
             shapes = dict(job.tensors) or {name: selection.state.shape(name) for name in selection.default()}
             try:
                 selection.check_job(shapes)
+                if job.per_example:
+                    self._require_per_example(selection, shapes)
             except ValueError as error:
                 raise JobRefused(str(error)) from error
             _warn_of_omissions(selection, shapes)
@@ -139,6 +142,14 @@ class PyTorchTrainer:
             trained, self._sample_count or count, figures.loss_sum, figures.correct, figures.evaluated, metrics=figures.metrics,
             held_out=validation is not None, has_accuracy=figures.has_accuracy)
 
+    def clipped_gradients(self, parameters: Parameters, plan: Plan) -> GradientSum:
+        """One round of differential privacy per record: the sum of a secret Poisson sample's clipped gradients, by ``torch.func``."""
+        with self._modes.training():
+            selection = self._load(parameters)
+            count = self._require_per_example(selection, parameters)
+            gradients = ClippedGradients(self._loop, selection, parameters)
+            return GradientSum(gradients.sum(self._dataset, poisson_sample(count, plan.sample_rate), plan), count)
+
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
         """The figures of ``parameters``, with this party's local tensors, on ``holdout``."""
         if self._holdout is None:
@@ -162,6 +173,17 @@ class PyTorchTrainer:
         """Float32 copies of the tensors named in ``local``. With a checkpoint they make up this party's model."""
         selection = self._selection()
         return selection.state.read(name for name in selection.state.tensors if name in selection.local)
+
+    def _require_per_example(self, selection: Selection, names: Collection[str]) -> int:
+        """The dataset's size. Raises ValueError unless this trainer can run DP-SGD."""
+        if not hasattr(torch, "func"):
+            raise ValueError("differential privacy per record needs torch.func; install PyTorch 2 or later")
+        if self._optimizer is not sgd or self._schedule is not None or self._sample_count is not None:
+            raise ValueError(
+                "with differential privacy per record the server takes the step, so optimizer=, schedule= and sample_count= do not apply; "
+                "leave them out, and set lr and server-optimizer in the job")
+        require_separable(selection, names)
+        return self._dataset.population()
 
     def _selection(self) -> Selection:
         return Selection(self.model, *self._patterns)

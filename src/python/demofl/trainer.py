@@ -33,6 +33,9 @@ class Job:
     tensors: Mapping[str, Shape]
     """The shapes of its parameters, by name, in the order in which they lie in the vector."""
 
+    per_example: bool = False
+    """Whether the job has differential privacy per record, so that every round calls ``clipped_gradients``."""
+
 
 @dataclass(frozen=True)
 class Plan:
@@ -53,7 +56,7 @@ class Plan:
 
     stage: str = "training"
     """``training``; before it, in a federation that standardizes its columns, ``means`` and ``variances`` (:mod:`demofl.scaling`).
-    ``evaluation`` in a call of ``evaluate``."""
+    ``evaluation`` in a call of ``evaluate``, and ``gradients`` in one of ``clipped_gradients``."""
 
     cancelled: Callable[[], bool] = field(default=lambda: False, repr=False, compare=False)
     """Whether the node has given this call up."""
@@ -67,6 +70,12 @@ class Plan:
 
     config: Mapping[str, Any] = field(default_factory=dict, hash=False)
     """The job's ``config:``."""
+
+    sample_rate: float = 0.0
+    """In the stage ``gradients``: the probability with which each example is sampled."""
+
+    clip: float = 0.0
+    """In the stage ``gradients``: the L2 norm, over all tensors, that each example's gradient is clipped to."""
 
     def __post_init__(self) -> None:
         if self.index == 0 and self.stage != "evaluation":
@@ -121,6 +130,17 @@ class Evaluation:
     has_accuracy: bool = False
 
 
+@dataclass(frozen=True)
+class GradientSum:
+    """The answer to a round with differential privacy per record."""
+
+    gradients: Mapping[str, np.ndarray]
+    """The sum of the sampled examples' clipped gradients, accumulated in float64, with the parameters' names and shapes."""
+
+    dataset_size: int
+    """The number of examples that the sample was drawn from. Never the sample's own size, which must stay secret."""
+
+
 class Trainer(Protocol):
     """Trains one party. Called from one thread at a time, though not always the same one.
 
@@ -128,6 +148,8 @@ class Trainer(Protocol):
 
     One with validation data also has ``evaluate(parameters, plan)``, which returns an :class:`Evaluation`. The method is recognised by its
     argument named ``plan``; an attribute ``evaluates`` overrides that.
+
+    One that supports differential privacy per record has ``clipped_gradients(parameters, plan)``, which returns a :class:`GradientSum`.
     """
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:

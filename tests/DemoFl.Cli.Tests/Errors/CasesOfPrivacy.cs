@@ -12,6 +12,8 @@ internal static class CasesOfPrivacy
         [
             "epsilon is set, and the columns of data would be scaled by their exact means, which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds."
         ] = f => ["run", "--set", "epsilon=1", "--set", "data=csv:patients.csv"],
+        ["sample-rate is set, but applies only to model external with unit record. Leave it out."] = f =>
+            ["run", "--set", "epsilon=1", "--set", "sample-rate=0.1"],
         ["{key} is set, but does not apply to training with epsilon. Leave it out."] = f =>
             ["run", "--set", "epsilon=1", "--set", "standardize=true"],
         ["{key} is set, and epsilon is not. Leave it out, or set epsilon."] = f => ["run", "--set", "delta=0.001"],

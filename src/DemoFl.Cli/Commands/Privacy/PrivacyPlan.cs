@@ -53,6 +53,11 @@ internal static class PrivacyPlan
         }
 
         var job = JobFactory.Make(values);
+        if (job.Model is null)
+        {
+            return ShowNoise(parsed, values, job.Rules.Noise!, job.Rules.EffectiveLeaders);
+        }
+
         var (terms, leaders, rows) = (job.Rules.Noise!, job.Rules.EffectiveLeaders, RowsOf(parsed, values));
         double noise = (double)terms.Deviation / ClippedSum.MostChange;
         PrivacySpending round = PrivacySpending.Gaussian(noise),
@@ -92,6 +97,40 @@ internal static class PrivacyPlan
             Line("Renyi DP", $"epsilon {NumberText.Trimmed(RenyiLoss.EpsilonAt(values.Delta, all))}, as most other tools report it");
             Line("data", $"{rows:N0} synthetic rows of {job.Model.Input.Length:N0} features");
             Line("error", $"{NumberText.Percent(without, 3)} without noise, {NumberText.Percent(with, 3)} with it{scale}");
+
+            void Line(string name, FormattableString text) => output.WriteLine(IRunPlan.Line(name, text));
+        });
+        return ExitCode.Success;
+    }
+
+    /// <summary>The noise alone, for a job without a built-in model to rehearse with.</summary>
+    private static int ShowNoise(ParseResult parsed, JobValues values, NoiseTerms terms, int leaders)
+    {
+        double noise = (double)terms.Deviation / GaussianRounds.Sensitivity;
+        var facts = new JsonObject
+        {
+            ["epsilon"] = values.Epsilon,
+            ["delta"] = values.Delta,
+            ["unit"] = values.Texts["unit"],
+            ["rounds"] = terms.Rounds,
+            ["sampleRate"] = terms.SampleRate,
+            ["noise"] = noise,
+            ["leaders"] = leaders,
+        };
+        Facts.Write(parsed, Json, facts, output =>
+        {
+            Line("budget", $"epsilon {values.Epsilon}, delta {values.Delta}, for each {values.Texts["unit"]} and the whole job");
+            Line("rounds", $"{terms.Rounds:N0}, each on {NumberText.Trimmed(100 * terms.SampleRate, 3)} % of the rows");
+            Line("noise", $"standard deviation {NumberText.Trimmed(noise, 3)} times the sensitivity, from each of {leaders} leaders");
+            if (terms.Plan is not null)
+            {
+                Line("in total", $"a noise multiplier of {NumberText.Trimmed(2 * noise * Math.Sqrt(leaders), 3)}, times gradient-clip");
+            }
+
+            if (parsed.GetValue(Rows) is not null)
+            {
+                Line("per round", $"{terms.SampleRate * RowsOf(parsed, values):N0} rows expected");
+            }
 
             void Line(string name, FormattableString text) => output.WriteLine(IRunPlan.Line(name, text));
         });

@@ -25,7 +25,7 @@ public sealed class PrivateRounds
     public int Length => _trained + 1;
 
     /// <summary>The scale of the row count, large enough that noise changes it by far less than half a row.</summary>
-    private long RowSteps => 64L * _terms.Deviation;
+    internal static long RowStepsOf(NoiseTerms terms) => 64L * terms.Deviation;
 
     /// <summary>Adds a party's answer to a sum.</summary>
     /// <param name="round">The round.</param>
@@ -69,7 +69,7 @@ public sealed class PrivateRounds
 
         memory.PutBack();
         clipped.Finish(sum);
-        sum[_trained] += RowSteps * (_terms.Unit == PrivacyUnit.Owner ? 1 : rows.Count);
+        sum[_trained] += RowStepsOf(_terms) * (_terms.Unit == PrivacyUnit.Owner ? 1 : rows.Count);
     }
 
     /// <summary>Applies the round's aggregate to the model.</summary>
@@ -81,7 +81,7 @@ public sealed class PrivateRounds
     /// <exception cref="UnusableSumException">There were no rows.</exception>
     public void Take(Round round, ReadOnlySpan<long> sum, double rate, int leaders, Span<float> parameters)
     {
-        double count = Math.Round((double)sum[_trained] / RowSteps);
+        double count = Math.Round((double)sum[_trained] / RowStepsOf(_terms));
         if (count < 1)
         {
             throw new UnusableSumException("the parties have no rows");

@@ -26,19 +26,22 @@ public sealed class PrivateTraining(CoordinatorRules rules, Model model, Dataset
         model.Layers is [DenseLayer] ? new float[model.Layout.Length] : model.Initialise(seed);
 
     /// <inheritdoc/>
-    public NextStep Next(SubjectState state)
+    public NextStep Next(SubjectState state) => Next(state, Subject, _rounds.Length, _terms);
+
+    /// <summary>Requests rounds until those that the noise was calibrated for are used up.</summary>
+    internal static NextStep Next(SubjectState state, string subject, int length, NoiseTerms terms)
     {
         int committed = ((TrainingState)state).CommittedRounds;
-        return committed >= _terms.Rounds
+        return committed >= terms.Rounds
             ? new NextStep.End(true, $"{committed} rounds committed")
             : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Subject, state.Hash, _rounds.Length) { Noise = _terms })
+                new SubjectQuestion(new SubjectTerms(subject, state.Hash, length) { Noise = terms })
                 {
                     Until = new Expiry(
-                        new Round((ulong)_terms.Rounds),
+                        new Round((ulong)terms.Rounds),
                         new NextStep.End(
                             committed > 0,
-                            $"{committed} rounds committed; {_terms.Rounds - committed} were aborted but still spent privacy budget"
+                            $"{committed} rounds committed; {terms.Rounds - committed} were aborted but still spent privacy budget"
                         )
                     ),
                 }

@@ -6,7 +6,7 @@ import copy
 from typing import Any, Callable, Iterator, List, Mapping, NamedTuple, Optional
 
 import torch
-from torch.utils.data import BatchSampler, DataLoader, IterableDataset, TensorDataset, default_collate
+from torch.utils.data import BatchSampler, DataLoader, IterableDataset, RandomSampler, SequentialSampler, TensorDataset, default_collate
 
 Collate = Callable[[List[Any]], Any]
 
@@ -48,6 +48,24 @@ class Source:
             return seen
         dataset: Any = data.dataset
         return min(_drawn(data) or seen, len(dataset))
+
+    def population(self) -> int:
+        """The number of examples to sample from. Raises ValueError unless :meth:`single` can fetch any of them."""
+        data = self._data
+        if isinstance(data, DataLoader) and _draws_all(data):
+            data = data.dataset
+        if not _is_indexed(data):
+            raise ValueError(
+                f"Poisson sampling needs the {self._role} as a Dataset with __len__ and __getitem__; "
+                "give that (or a Subset) in place of an IterableDataset or a DataLoader with its own sampler")
+        return len(data)
+
+    def single(self, index: int) -> Any:
+        """One example, collated alone, so that no padding or mixing depends on another."""
+        data = self._data
+        if isinstance(data, DataLoader):
+            return data.collate_fn([data.dataset[index]])
+        return (self._collate_fn or default_collate)([data[index]])
 
     def _batches(self, size: int, order: Optional[torch.Generator]) -> Iterator[Batch]:
         data = self._data
@@ -99,6 +117,11 @@ def to_device(value: Any, device: str) -> Any:
 
 def _is_indexed(data: Any) -> bool:
     return hasattr(data, "__getitem__") and hasattr(data, "__len__") and not isinstance(data, (IterableDataset, str))
+
+
+def _draws_all(loader: Any) -> bool:
+    sampler = loader.batch_sampler.sampler if type(loader.batch_sampler) is BatchSampler else None
+    return type(sampler) in (RandomSampler, SequentialSampler) and _drawn(loader) == len(loader.dataset)
 
 
 def _drawn(loader: Any) -> int:

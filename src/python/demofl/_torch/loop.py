@@ -53,10 +53,11 @@ class Loop:
         total = NO_EXAMPLES
         for batch in data.batches(max(plan.batch_size, 1)):
             plan.check()
-            total = self.objective.add(total, batch.size, *self._run(batch))
+            total = self.objective.add(total, batch.size, *self.run(batch))
         return total
 
-    def _run(self, batch: Batch) -> _Result:
+    def run(self, batch: Batch) -> _Result:
+        """A batch's loss, output and target."""
         pair = self.forward(self.model, to_device(batch.content, self.device))
         if not isinstance(pair, (tuple, list)) or len(pair) != 2:
             raise TypeError(f"forward= must return (output, target), not {type(pair).__name__}")
@@ -68,7 +69,7 @@ class Loop:
 
         def gradient() -> Any:
             optimizer.zero_grad()
-            loss, output, target = self._run(batch)
+            loss, output, target = self.run(batch)
             loss.backward()
             for weight, anchor in anchors:  # FedProx: the gradient of mu/2 |w - w_t|^2
                 pull = (weight.detach() - anchor).mul_(mu)

@@ -1,0 +1,136 @@
+"""The party's half of DP-SGD: a secret Poisson sample, and the sum of its clipped per-example gradients. Leaders add the noise."""
+
+from __future__ import annotations
+
+import os
+from typing import Any, Collection, Dict, Iterator, List, Mapping, Tuple
+
+import numpy as np
+import torch
+from torch.nn.modules.batchnorm import _BatchNorm
+from torch.utils._pytree import tree_flatten, tree_unflatten
+
+from ..trainer import Parameters, Plan
+from .data import Batch, Source, to_device
+from .loop import Loop
+from .selection import Selection
+from .state import listed
+
+Tensors = Dict[str, torch.Tensor]
+
+_MAX_CHUNK = 64
+_MAX_CHUNK_VALUES = 1 << 24  # of per-example gradients held at once
+
+
+def poisson_sample(count: int, rate: float) -> List[int]:
+    """Each index with probability ``rate``, from the operating system's generator: a known sample amplifies no privacy."""
+    uniform = np.frombuffer(os.urandom(8 * count), np.uint64) >> np.uint64(11)
+    return [int(index) for index in np.flatnonzero(uniform < np.uint64(rate * 2 ** 53))]
+
+
+def require_separable(selection: Selection, names: Collection[str]) -> None:
+    """Raises ValueError unless an example's gradient depends only on that example and the federation's model."""
+    state = selection.state
+    mixing = [name or type(module).__name__ for name, module in state.model.named_modules() if _mixes_examples(module)]
+    if mixing:
+        raise ValueError(
+            f"layers {listed(mixing)} mix examples, which differential privacy per record does not allow; "
+            "use GroupNorm or LayerNorm, or freeze them in eval()")
+    trainable = [name for name, parameter in state.parameters.items() if parameter.requires_grad]
+    local = [name for name in trainable if name in selection.local]
+    if local:
+        raise ValueError(f"{listed(local)} are trained locally, which differential privacy per record does not cover; share or freeze them")
+    constant = [name for name in names if name not in trainable or state.tensors[name].is_complex()]
+    if constant:
+        raise ValueError(f"{listed(constant)} have no real gradient and would only get noise; name them in local= and write a new start file")
+
+
+class ClippedGradients:
+    """Sums per-example gradients of the tensors ``names``. The module sees every example alone, as a batch of one."""
+
+    def __init__(self, loop: Loop, selection: Selection, names: Collection[str]) -> None:
+        self._loss = _ExampleLoss(loop)
+        self._device = loop.device
+        self._parameters = {name: selection.state.parameters[name] for name in names}
+        named = {parameter: name for name, parameter in self._parameters.items()}
+        # Tied here, with each module once: functional_call's own tying fails to restore a module that is used twice.
+        self._names_by_path = {
+            path: named[parameter] for prefix, module in self._loss.named_modules()
+            for path, parameter in module.named_parameters(prefix, recurse=False, remove_duplicate=False) if parameter in named}
+        self._vectorises = True
+
+    def sum(self, data: Source, rows: List[int], plan: Plan) -> Parameters:
+        """The sum over ``rows``, each gradient clipped to the L2 norm ``plan.clip``. A gradient that is not finite counts as zero."""
+        sizes = [parameter.numel() for parameter in self._parameters.values()]
+        total = torch.zeros(sum(sizes), dtype=torch.float64)
+        chunk = min(_MAX_CHUNK, max(1, _MAX_CHUNK_VALUES // len(total)))
+        for start in range(0, len(rows), chunk):
+            plan.check()
+            for gradients in self._per_example([to_device(data.single(row), self._device) for row in rows[start:start + chunk]]):
+                flat = torch.cat([gradient.reshape(len(gradient), -1).cpu() for gradient in gradients], dim=1).double()
+                norms = flat.norm(dim=1)
+                if not norms.isfinite().all():
+                    flat, norms = flat[norms.isfinite()], norms[norms.isfinite()]
+                total += (plan.clip / norms.clamp(min=plan.clip)) @ flat
+        parts = zip(self._parameters.items(), total.float().split(sizes))
+        return {name: part.reshape(parameter.shape).numpy() for (name, parameter), part in parts}
+
+    def _per_example(self, examples: List[Any]) -> Iterator[List[torch.Tensor]]:
+        """Gradients with the examples in their first dimension."""
+        if self._vectorises:
+            try:
+                yield self._vectorised(examples)
+                return
+            except (RuntimeError, TypeError, ValueError):  # examples of different shapes, or an operation that vmap lacks
+                self._vectorises = False
+        for example in examples:
+            yield [gradient[None] for gradient in self._of_one(example)]
+
+    def _vectorised(self, examples: List[Any]) -> List[torch.Tensor]:
+        leaves, structures = zip(*map(tree_flatten, examples))
+        if any(structure != structures[0] for structure in structures):
+            raise ValueError("the examples have different fields")
+
+        def loss(weights: Tensors, fields: List[torch.Tensor]) -> torch.Tensor:
+            return self._call(weights, tree_unflatten(fields, structures[0]))
+
+        stacked = [torch.stack(field) for field in zip(*leaves)]
+        gradients = torch.func.vmap(torch.func.grad(loss), in_dims=(None, 0), randomness="different")(self._weights(), stacked)
+        return [gradients[name] for name in self._parameters]
+
+    def _of_one(self, example: Any) -> List[torch.Tensor]:
+        weights = {name: weight.requires_grad_() for name, weight in self._weights().items()}
+        wanted = list(weights.values())
+        gradients: Tuple[Any, ...] = torch.autograd.grad(self._call(weights, example), wanted, allow_unused=True)
+        return [torch.zeros_like(weight) if gradient is None else gradient.to_dense() for weight, gradient in zip(wanted, gradients)]
+
+    def _weights(self) -> Tensors:
+        return {name: parameter.detach() for name, parameter in self._parameters.items()}
+
+    def _call(self, weights: Mapping[str, torch.Tensor], example: Any) -> torch.Tensor:
+        # Copies of the buffers, so that no example leaves a trace for the next one.
+        tensors = {
+            path: buffer.clone() for prefix, module in self._loss.named_modules()
+            for path, buffer in module.named_buffers(prefix, recurse=False, remove_duplicate=False)}
+        tensors.update({path: weights[name] for path, name in self._names_by_path.items()})
+        loss: torch.Tensor = torch.func.functional_call(self._loss, tensors, (example,), tie_weights=False)
+        return loss
+
+
+class _ExampleLoss(torch.nn.Module):
+    """The owner's forward pass and loss as one module, for ``functional_call``."""
+
+    def __init__(self, loop: Loop) -> None:
+        super().__init__()
+        self.model, self._loop = loop.model, loop
+
+    def forward(self, example: Any) -> torch.Tensor:
+        return self._loop.run(Batch(example, 1))[0]
+
+
+def _mixes_examples(module: torch.nn.Module) -> bool:
+    if isinstance(module, _BatchNorm):
+        return module.training or not module.track_running_stats
+    if isinstance(module, (torch.nn.Embedding, torch.nn.EmbeddingBag)):
+        return module.max_norm is not None  # rescales, in place, the rows that an example looks up
+    return module.training and bool(getattr(module, "track_running_stats", False))
