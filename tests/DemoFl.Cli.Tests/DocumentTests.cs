@@ -17,6 +17,7 @@ public sealed partial class DocumentTests
     [
         "design.md",
         "protocol.md",
+        "who-learns-what.md",
         "cli.md",
         "job-keys.md",
         "python-api.md",

@@ -12,7 +12,8 @@ internal static class AllowedTasks
         {
             HelpName = "TASK",
             Description =
-                $"Allow a task besides training: {string.Join(", ", TaskRegistry.Consents)} (repeatable). Only sums over all parties are revealed.",
+                $"Allow a task: {string.Join(", ", TaskRegistry.Consents)} (repeatable). This consents to all that "
+                + "`demofl node policy explain TASK` lists. training needs it only to run without noise after a job with an epsilon.",
             DefaultValueFactory = _ => [],
         };
 
@@ -26,7 +27,7 @@ internal static class AllowedTasks
         IEnumerable<string> named,
         PartyDataset table
     ) =>
-        named.FirstOrDefault(n => !TaskRegistry.Consents.Contains(n)) is { } unknown
+        named.FirstOrDefault(n => n != Declarations.Training && !TaskRegistry.Consents.Contains(n)) is { } unknown
             ? throw new CliException($"--allow {unknown} is not a known task. Choose from {string.Join(", ", TaskRegistry.Consents)}.")
             : TaskRegistry.HandlersFor(allowed.Union(named), table);
 }

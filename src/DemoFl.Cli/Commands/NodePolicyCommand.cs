@@ -13,7 +13,28 @@ internal static class NodePolicyCommand
     /// <summary>Settings that are about more than a job says.</summary>
     private static readonly string[] BeyondJobs = ["servers", "runs", "leaders", "columns", "data-share", "max-epsilon", "max-delta", "max-rounds", "max-rounds-a-day"];
 
-    public static Command Create() => new("policy", "Check policy files, which restrict the jobs a node accepts.") { CreateCheck() };
+    public static Command Create() => new("policy", "Check policy files, which restrict the jobs a node accepts.") { CreateCheck(), CreateExplain() };
+
+    private static Command CreateExplain()
+    {
+        var task = new Argument<string>("TASK") { HelpName = "TASK", Description = "A name for --allow, or ledger or market." };
+        task.AcceptOnlyFromAmong([.. Declarations.All.Select(d => d.Task).Distinct()]);
+        var json = Facts.JsonOption();
+        var command = new Command("explain", """
+            Show what a task reveals, and to whom, at each level. Allowing the task consents to this.
+
+            Examples:
+              demofl node policy explain trees
+            """) { task, json };
+        command.SetAction(parsed =>
+        {
+            string name = parsed.GetRequiredValue(task);
+            var facts = new JsonObject { ["task"] = name, ["reveals"] = DisclosureText.Consent(name) };
+            Facts.Write(parsed, json, facts, output => output.WriteLine(DisclosureText.Consent(name)));
+            return ExitCode.Success;
+        });
+        return command;
+    }
 
     private static Command CreateCheck()
     {
@@ -55,9 +76,9 @@ internal static class NodePolicyCommand
         Facts.Write(parsed, json, facts, output =>
         {
             Write(output, path, job ?? "The job", settings, refusals, unknown);
-            foreach (string consent in reveals is null ? policy.Subjects?.Select(DisclosureText.Consent) ?? [] : [reveals])
+            if (reveals is not null)
             {
-                output.WriteLine($"\n{consent}");
+                output.WriteLine(reveals);
             }
         });
         return refusals is { Length: > 0 } ? ExitCode.Refused : ExitCode.Success;

@@ -14,7 +14,7 @@ internal static class JobFileFacts
         job switch
         {
             { IsLedger: true } => job.RoundEpsilon > 0 ? PeerDeclarations.NoisyLedger : PeerDeclarations.Ledger,
-            { Model: TreesModel.Name } => Declarations.Of(job.Texts["layout"] == "coopetitive" ? "joint-trees" : "trees", null),
+            _ when job.Task.ConsentFor(job) is { } task => AtLevel(task, job),
             { IsPrivate: true, Model: TrainingPlan.ExternalModel } => TrainingDeclarations.PrivateTrainer,
             { IsPrivate: true } => TrainingDeclarations.Private,
             { Rule.Groups: > 0 } => TrainingDeclarations.Groups,
@@ -51,5 +51,13 @@ internal static class JobFileFacts
                 Standardizes = job.Standardize || job is { HasSchema: true, IsPrivate: false },
             }
             : facts;
+    }
+
+    /// <summary>The task's declaration at the job's level, or else the one that new jobs use outside the levels.</summary>
+    private static Declaration AtLevel(string task, JobValues job)
+    {
+        string level = job.IsPrivate ? ProtectionLevel.Dp.Name() : job.Texts.GetValueOrDefault("level", ProtectionLevel.Strict.Name());
+        var all = Declarations.OfTask(task).ToArray();
+        return Array.Find(all, d => d.Level?.Name() == level) ?? Array.Find(all, d => d.Protection == Protection.ByName) ?? all[0];
     }
 }

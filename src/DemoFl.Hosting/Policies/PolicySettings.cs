@@ -1,4 +1,5 @@
 using DemoFl.Identity;
+using DemoFl.Jobs;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -14,7 +15,7 @@ internal static class PolicySettings
             t => IsHex(t, 64) || NodeName.IsValid(t), (p, v) => p with { Servers = v }),
         PolicySetting.Texts("runs", "run ids (32 hex digits)", "allowed runs", t => IsHex(t, 32), (p, v) => p with { Runs = v }),
         PolicySetting.Texts("models", "model names; a trailing * matches any suffix", "allowed models; external is a model of your own trainer", t => !t[..^1].Contains(OwnerPolicy.AnyEnding), (p, v) => p with { Models = v }),
-        PolicySetting.Texts("subjects", "names: histogram, joint-trees, regression, statistics, trees", "tasks allowed besides training; listing one consents to it, like --allow",
+        PolicySetting.Texts("subjects", $"names: {string.Join(", ", TaskRegistry.Consents)}, training", "tasks allowed besides training; listing one consents to it, like --allow",
             t => t.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'), (p, v) => p with { Subjects = v }),
         new("level", "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
             "weakest protection level accepted. Default: strict, and rounds of release 2 with a warning", IsList: true, WithLevels),
@@ -31,7 +32,7 @@ internal static class PolicySettings
         PolicySetting.Number("max-epsilon", 1_000, "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. Default: 10, for jobs with an epsilon", (p, x) => p with { MaxEpsilon = x }),
         PolicySetting.Number("max-delta", 0.01, "delta of the privacy budget. Default: 0.00001", (p, x) => p with { MaxDelta = x }),
         PolicySetting.Texts("columns", "names of columns", "columns of a table that may be read, including the label; other columns are not parsed", _ => true, (p, v) => p with { Columns = v }),
-        PolicySetting.Share("data-share", "fraction of the training examples that may be used; the subset is fixed while the data is unchanged", (p, x) => p with { DataShare = x }),
+        PolicySetting.Share("data-share", "fraction of the training examples that may be used; the subset is fixed while the data is unchanged. Trees are then refused; allowed queries read all rows", (p, x) => p with { DataShare = x }),
     ];
 
     private static OwnerPolicy? WithLevels(OwnerPolicy policy, IReadOnlyList<string> texts)

@@ -120,6 +120,11 @@ public sealed record OwnerPolicy
             yield return new PolicyRefusal("min-upload-deadline", $"the upload deadline is {Seconds(job.UploadDeadline)}, accepted are {Seconds(MinUploadDeadline)} or more");
         }
 
+        if (DataShare < 1 && job.Subject is "trees" or "joint-trees")
+        {
+            yield return new PolicyRefusal("data-share", "trees train on every row; give the node a table of only the rows that may be used");
+        }
+
         if (job.Standardizes && !Standardize)
         {
             yield return new PolicyRefusal("standardize", "parties give means and variances of their columns, and the policy does not accept that");

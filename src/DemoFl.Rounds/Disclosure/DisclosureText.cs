@@ -6,10 +6,10 @@ namespace DemoFl.Learning;
 /// <summary>Renders the declarations as the owner's consent text and as the manual's table.</summary>
 internal static class DisclosureText
 {
-    /// <summary>The consent that allowing a task gives: one line per level and kind of round.</summary>
-    public static string Consent(string task) => string.Join('\n', Declarations.OfTask(task).Select(Consent));
+    /// <summary>The consent that allowing a task gives: one paragraph per level and kind of round.</summary>
+    public static string Consent(string task) => string.Join("\n\n", Declarations.OfTask(task).Select(Consent));
 
-    /// <summary>One line of the consent text, for aggregation modes with leaders.</summary>
+    /// <summary>One paragraph of the consent text, for aggregation modes with leaders.</summary>
     public static string Consent(Declaration declared) => $"{Heading(declared)}: {declared.Consent(Layout.Masked)}";
 
     /// <summary>The Markdown table of every task, level and layout, by observer.</summary>

@@ -28,6 +28,28 @@ public sealed class ReferenceTests
         GeneratedPage.Verify("reference/policy-keys.md", PolicyIntroduction + table + GeneratedPage.Footer);
     }
 
+    [Fact]
+    public void Page_WhoLearnsWhat_IsUpToDate() =>
+        GeneratedPage.Verify(
+            "reference/who-learns-what.md",
+            $"""
+            # Who learns what
+
+            Every task, [level](../operate/policies.md#levels) and layout, by observer. Nodes enforce the same declarations, and
+            `demofl node policy explain TASK` prints them. Read this page with the [threat model](../concepts/threat-model.md).
+
+            Sums are over all parties in a round. The server also sees who takes part, who refuses, and how long each takes. Without a
+            server, the coordinating institution has that role. Training on tables adds the rows on preparation, imputation and evaluation.
+
+            {DisclosureText.Table()}
+
+            ## Caveats
+
+            {DisclosureText.Caveats()}
+            {GeneratedPage.Footer}
+            """
+        );
+
     [PythonFact]
     public async Task Page_PythonApi_IsUpToDate()
     {

@@ -93,5 +93,5 @@ public sealed class OwnerPolicyTests
 
     private static string IdOf(int node) => Some.Node(node).Value.ToString();
 
-    private static LeaderSet Leaders() => new(Some.Run, new Term(1), [.. Enumerable.Range(1, 3).Select(i => new Seat(new Slot(i - 1), Some.Node(i), new Incarnation((UInt128)i), new Term(1)))]);
+    internal static LeaderSet Leaders() => new(Some.Run, new Term(1), [.. Enumerable.Range(1, 3).Select(i => new Seat(new Slot(i - 1), Some.Node(i), new Incarnation((UInt128)i), new Term(1)))]);
 }

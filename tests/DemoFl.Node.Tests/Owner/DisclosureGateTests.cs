@@ -1,0 +1,129 @@
+using DemoFl.Node.Owner;
+using DemoFl.Node.Tests.Trainers;
+using DemoFl.Privacy;
+using DemoFl.Trees;
+
+namespace DemoFl.Node.Tests.Owner;
+
+public sealed class DisclosureGateTests : FolderTests
+{
+    private static readonly IdentityKey Key = IdentityKey.Create();
+    private static readonly PrivacyBudget Budget = new(1, 1e-5);
+    private static readonly NoiseTerms Noise = GaussianRounds.Calibrate(Budget, rounds: 2, blankRounds: 1)!;
+    private static readonly JobTerms Exact = FakeTrainer.Job;
+
+    private readonly NodeOptions _options = new()
+    {
+        Server = new Uri("http://127.0.0.1"),
+        Name = "alice",
+        Key = Key,
+        Trust = new FirstUseTrust(),
+        Trainer = StubTrainer.Steady(),
+        Incarnation = Member.NewIncarnation(),
+    };
+
+    [Theory]
+    [InlineData(null, "Training ByName Release2 Strict Dp")]
+    [InlineData("audited", "Training ByName Audited Strict Dp")]
+    [InlineData("strict", "Training ByName Strict Dp")]
+    [InlineData("dp", "Dp")]
+    public void Level_OfAnOwner_AcceptsItselfAndStrongerOnes(string? level, string accepted)
+    {
+        var policy = new OwnerPolicy { Levels = ProtectionLevels.Names.Where(n => n.Key == level).ToDictionary(_ => "", n => n.Value) };
+        bool Accepts(Protection protection) =>
+            !policy.Refuses(JobFacts.Of(TrainingDeclarations.Averaging with { Protection = protection }, Layout.Masked)).Any();
+
+        Assert.Equal(accepted, string.Join(' ', Enum.GetValues<Protection>().Where(Accepts)));
+    }
+
+    [Fact]
+    public async Task Node_ThatJoinedWithAnEpsilon_RefusesTheServersNextJobWithoutOne()
+    {
+        var rules = Rules.Of(nodes: 3, rounds: 3);
+        var trainer = new EmbeddedTrainer("alice", new Dataset(Rules.Model.Input, 3, [1, 2, 3, 4], [0]), new SemaphoreSlim(1));
+        await using var first = await Federation.StartAsync(rules with { Noise = Noise });
+        int port = first.Address.Port;
+        var struck = first.StrikeServerAsync(happened => happened is CoordinatorEvent.Committed);
+        var nodes = first.JoinAll([trainer, trainer, trainer]);
+        await struck;
+
+        await using var second = await Federation.StartAsync(rules, with: settings => settings with { Port = port });
+        foreach (var node in nodes)
+        {
+            var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => node.Completion);
+            Assert.Contains("--allow training", refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact]
+    public void Latch_InAFolder_SurvivesARestartForItsDatasetUnlessTrainingIsAllowed()
+    {
+        NodeOptions Restarted() => _options with { EpsilonLatch = EpsilonLatch.In(Folder["state"]), Dataset = "trial" };
+        DisclosureGate.Of(Restarted()).Enter(Exact);
+        Assert.Null(AtJoin(Restarted(), Exact));
+
+        DisclosureGate.Of(Restarted()).Enter(Exact with { Noise = Noise });
+        Assert.NotNull(AtJoin(Restarted(), Exact));
+        Assert.Null(AtJoin(Restarted(), Exact with { Noise = Noise }));
+        Assert.Null(AtJoin(Restarted() with { Dataset = "other" }, Exact));
+        Assert.Null(AtJoin(Restarted() with { AllowedByName = ["training"] }, Exact));
+        Assert.Null(AtJoin(Restarted() with { Owner = new OwnerRules(new OwnerPolicy { Subjects = ["training"] }) }, Exact));
+    }
+
+    [Fact]
+    public void Node_ThatHasNotAllowedSecretSums_NeitherJoinsNorLeads()
+    {
+        var gate = DisclosureGate.Of(_options);
+        Assert.All(Declarations.All.Where(d => d.SumsStaySecret), declared =>
+        {
+            Assert.Contains($"--allow {declared.Task}", AtJoin(_options, Exact with { Subject = declared.Subject }), StringComparison.Ordinal);
+            Assert.NotNull(gate.Objection(OrderOf(declared.Subject)));
+        });
+        Assert.NotNull(gate.Objection(OrderOf(JointTreeRun.Subject)));
+        Assert.NotNull(gate.Objection(OrderOf("of-a-later-release")));
+        Assert.Null(gate.Objection(OrderOf(TreeRun.Subject)));
+    }
+
+    [Fact]
+    public void Party_OfSecretSums_NeedsALeaderThatIsAParty()
+    {
+        var subjects = new Dictionary<string, IPartySubject> { [JointTreeRun.Subject] = new JointTreeParty(() => null!) };
+        var (gate, order) = (DisclosureGate.Of(_options with { Subjects = subjects }), OrderOf(JointTreeRun.Subject));
+        Assert.Contains("no leader is a party", gate.AsParty(order, OwnerPolicyTests.Leaders())?.Told, StringComparison.Ordinal);
+        Assert.Null(gate.AsParty(order with { Participants = [Some.Node(2)] }, OwnerPolicyTests.Leaders()));
+    }
+
+    [Fact]
+    public void Objection_NoiseThatDoesNotMatchTheDeclaration_IsRefused()
+    {
+        var gate = DisclosureGate.Of(_options);
+        foreach (string subject in Declarations.All.Where(d => d is { Protection: Protection.Dp, OwnLayout: null }).Select(d => d.Subject))
+        {
+            Assert.Null(gate.Objection(OrderOf(subject, Noise, round: 3)));
+            Assert.NotNull(gate.Objection(OrderOf(subject, Noise, round: 4)));
+            Assert.NotNull(gate.Objection(OrderOf(subject)));
+            Assert.NotNull(gate.Objection(OrderOf(subject, Noise) with { Layout = Layout.Plain }));
+            Assert.NotNull(gate.Objection(OrderOf(subject, Noise with { SampleRate = 0.1, Unit = PrivacyUnit.Owner })));
+            Assert.Equal(subject == "private-trainer", gate.Objection(OrderOf(subject, Noise with { SampleRate = 0.1 })) is null);
+        }
+
+        Assert.NotNull(gate.Objection(OrderOf("histogram", Noise)));
+    }
+
+    [Fact]
+    public void Charge_BlankRound_CostsNothingAndFindsAnExhaustedBudget()
+    {
+        var gate = new DisclosureGate(null, null, new SpendingRule(Folder["t.book"], Budget));
+        double Charge(ulong round, PartyAnswer answer) => gate.Charge(OrderOf("any", Noise, round), answer)!.Loss().EpsilonAt(Budget.Delta);
+
+        Assert.Equal(0, Charge(1, new BlankAnswer()));
+        Assert.InRange(Charge(2, new ExactAnswer([1])), 0.6, 0.8);
+        Assert.Throws<NoAnswerException>(() => Charge(1, new BlankAnswer()));
+        Assert.Equal(1, Charge(3, new ExactAnswer([1])), 5);
+    }
+
+    private static string? AtJoin(NodeOptions options, JobTerms job) => DisclosureGate.Of(options).AtJoin("fl", default, default, job)?.Reason;
+
+    private static SubjectOrder OrderOf(string subject, NoiseTerms? noise = null, ulong round = 1) =>
+        new(default, new Round(round), new SubjectTerms(subject, default, 1) { Noise = noise }, Layout.Rotating, [], 3, default, default);
+}
