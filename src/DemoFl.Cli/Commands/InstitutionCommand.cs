@@ -82,6 +82,7 @@ internal static class InstitutionCommand
         using var owner = NodeOwner.Read(parsed, Data.IsExternal(parsed));
         using var trainers = await Data.OpenAsync(parsed, [name], owner.Limits, owner.Budget, logging, stop.Token);
         var (rules, record, _) = owner.Open(name, keys);
+        owner.TrackBudget(trainers[0], name, keys);
         var settings = new InstitutionSettings
         {
             Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = trainers[0], Owner = rules, Record = record,

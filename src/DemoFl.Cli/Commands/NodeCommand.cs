@@ -8,6 +8,7 @@ using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
+using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using Grpc.Core;
@@ -108,7 +109,14 @@ internal static class NodeCommand
                 var subjects = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, new PartyDataset(
                     column => Data.ReadColumn(parsed, i, column, owner.Limits), () => Data.TableOf(parsed, i, owner.Limits), OwnData.InRange(parsed, MinRows, 1, int.MaxValue), !parsed.GetValue(NoBook)));
                 options = options with { Owner = rules, Record = record, Books = books, Subjects = subjects };
-                options = options with { AllowedByName = parsed.GetValue(Allow)! };
+                string folder = parsed.GetValue(Keys)!.FullName;
+                var latch = parsed.GetValue(Stay) ? EpsilonLatch.In(OwnerFolder.PathOf(folder, name)) : options.EpsilonLatch;
+                options = options with { AllowedByName = parsed.GetValue(Allow)!, EpsilonLatch = latch };
+                if (!parsed.GetValue(NoBook))
+                {
+                    owner.TrackBudget(trainers[i], name, folder);
+                }
+
                 return new Node.Node(options, connections[0], observer, logging.CreateLogger<Node.Node>());
             }).ToArray();
             using var export = new OtlpExport("demofl-node", parsed.GetValue(Name)!);

@@ -30,7 +30,7 @@ internal sealed class NodeOwner : IDisposable
     public DatasetLimits Limits => new(_policy?.Columns, _policy?.DataShare ?? 1);
 
     /// <summary>The most that training with differential privacy may tell of the data.</summary>
-    public PrivacyBudget Budget => new(_policy?.MaxEpsilon ?? PrivacyBudget.Usual.Epsilon, _policy?.MaxDelta ?? PrivacyBudget.Usual.Delta);
+    public PrivacyBudget Budget => _policy?.Budget ?? PrivacyBudget.Usual;
 
     /// <summary>Whether the policy says yes to showing updates to the server.</summary>
     public bool AllowsPlain => _policy?.Layouts?.Any(l => !Delivery.Of(l).HasLeaders) ?? false;
@@ -80,6 +80,15 @@ internal sealed class NodeOwner : IDisposable
         catch (RecordException e)
         {
             throw new CliException(TextTable.Printable(e.Message), Refusals.CodeOf(e), e);
+        }
+    }
+
+    /// <summary>Gives an external trainer its privacy budget. Its data has no path here, so the log lies beside the node's key.</summary>
+    public void TrackBudget(Node.ITrainer trainer, string name, string keys)
+    {
+        if (trainer is Node.Trainers.ExternalTrainer external)
+        {
+            external.Spending = new SpendingRule(Path.Combine(keys, $"{name}.trainer.book"), Budget);
         }
     }
 

@@ -44,8 +44,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// <inheritdoc/>
     public bool HasValidationData { get; private set; }
 
-    /// <summary>The privacy budget of the trainer's data; null if it is not tracked.</summary>
-    public SpendingRule? Spending { get; init; }
+    /// <summary>The privacy budget of the trainer's data; null if it is not tracked. Set it before the node joins.</summary>
+    public SpendingRule? Spending { get; set; }
 
     IReadOnlyDictionary<string, IPartySubject> IAnswersSubjects.Subjects => _job?.Noise is null
         ? new Dictionary<string, IPartySubject>()

@@ -21,19 +21,22 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
         return ResultOf(summary, isTraining: true);
     }
 
-    /// <summary>A round with differential privacy per record: the sum of clipped gradients replaces W_t. Returns the dataset's size.</summary>
+    /// <summary>Differential privacy per record: the sum of clipped gradients replaces W_t. Returns the dataset's size.</summary>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
-    public async Task<long> SumGradientsAsync(TrainHeader header, Memory<float> values, ParameterLayout layout, CancellationToken cancellation)
+    public async Task<long> SumGradientsAsync(
+        TrainHeader header, Memory<float> values, ParameterLayout layout, CancellationToken cancellation)
     {
         await SendAsync(header, values, cancellation);
         var summary = await ReceiveAsync(values, cancellation);
         RequireFinite(values.Span, layout);
 
         // A trainer that ignores the stage returns weights, whose sensitivity is unbounded.
-        return summary.PerExample ? ResultOf(summary, isTraining: true).SampleCount : throw Unusable("did not answer with clipped gradients");
+        return summary.PerExample
+            ? ResultOf(summary, isTraining: true).SampleCount
+            : throw Unusable("did not answer with clipped gradients");
     }
 
-    /// <summary>A round with differential privacy per owner. Divergence depends on the data, so it is not an error. Returns the weight, 1.</summary>
+    /// <summary>Differential privacy per owner. Divergence depends on the data, so it is no error. Returns the weight, 1.</summary>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async Task<long> TrainUncheckedAsync(TrainHeader header, Memory<float> parameters, CancellationToken cancellation)
     {

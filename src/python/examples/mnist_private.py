@@ -1,4 +1,4 @@
-"""Three parties train a small CNN on MNIST with differential privacy per record; a plain DP-SGD loop with the same noise is the reference."""
+"""Three parties train a small CNN on MNIST with differential privacy per record, beside a plain DP-SGD loop with the same noise."""
 
 import argparse
 import contextlib
@@ -9,6 +9,7 @@ from typing import Dict
 
 import torch
 from torch import nn
+from torch.func import functional_call, grad, vmap
 from torch.utils.data import TensorDataset
 
 import federation
@@ -39,12 +40,12 @@ def plain_loop(data: TensorDataset, rounds: int, multiplier: float) -> nn.Module
     weights = {name: parameter.detach() for name, parameter in model.named_parameters()}
 
     def loss(at: Dict[str, torch.Tensor], image: torch.Tensor, label: torch.Tensor) -> torch.Tensor:
-        return nn.functional.cross_entropy(torch.func.functional_call(model, at, (image[None],)), label[None])
+        return nn.functional.cross_entropy(functional_call(model, at, (image[None],)), label[None])
 
     for _ in range(rounds):
         total = {name: multiplier * CLIP * torch.randn_like(weight) for name, weight in weights.items()}
         for rows in (torch.rand(len(data)) < SAMPLE_RATE).nonzero()[:, 0].split(64):
-            gradients = torch.func.vmap(torch.func.grad(loss), (None, 0, 0))(weights, *data[rows])
+            gradients = vmap(grad(loss), (None, 0, 0))(weights, *data[rows])
             norms = torch.stack([gradient.flatten(1).norm(dim=1) for gradient in gradients.values()]).norm(dim=0)
             for name, gradient in gradients.items():
                 total[name] += torch.tensordot(CLIP / norms.clamp(min=CLIP), gradient, 1)
@@ -76,7 +77,8 @@ def main() -> None:
         trainer.save_start(f"{folder}/start.safetensors")
         job = {
             "model": "external", "start": f"{folder}/start.safetensors", "evaluate": "false", "parties": PARTIES, "heartbeat": "10s",
-            "epsilon": arguments.epsilon, "rounds": arguments.rounds, "sample-rate": SAMPLE_RATE, "gradient-clip": CLIP, "lr": LEARNING_RATE,
+            "epsilon": arguments.epsilon, "rounds": arguments.rounds, "sample-rate": SAMPLE_RATE, "gradient-clip": CLIP,
+            "lr": LEARNING_RATE,
         }
         command = [*federation.DEMOFL, "privacy", "plan", "--json", *(f"--set={key}={value}" for key, value in job.items())]
         plan = json.loads(subprocess.check_output(command))

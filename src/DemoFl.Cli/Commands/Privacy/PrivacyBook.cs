@@ -41,7 +41,7 @@ internal static class PrivacyBook
     private static int Run(ParseResult parsed)
     {
         var (table, delta) = (parsed.GetValue(Table)!.FullName, parsed.GetValue(Delta));
-        if (!Path.Exists(table))
+        if (!Path.Exists(table) && !File.Exists($"{table}.book"))
         {
             throw new CliException($"There is no {table}. Give the path of a node's dataset.");
         }

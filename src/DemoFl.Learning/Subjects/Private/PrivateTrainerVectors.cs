@@ -23,7 +23,7 @@ internal static class PrivateTrainerVectors
         return answer;
     }
 
-    /// <summary>Encodes the sum of a sample's clipped gradients, so that one more example moves it by <see cref="ClippedSum.Steps"/> at most.</summary>
+    /// <summary>Encodes a sum of clipped gradients. One more example moves it by <see cref="ClippedSum.Steps"/> at most.</summary>
     /// <param name="sum">The sum, finite.</param>
     /// <param name="rows">The size of the whole dataset.</param>
     /// <param name="terms">The run's noise parameters.</param>

@@ -18,6 +18,7 @@ from .state import listed
 
 Tensors = Dict[str, torch.Tensor]
 
+_func: Any = getattr(torch, "func", None)  # PyTorch 1.13 lacks it, and refuses these jobs
 _MAX_CHUNK = 64
 _MAX_CHUNK_VALUES = 1 << 24  # of per-example gradients held at once
 
@@ -42,7 +43,8 @@ def require_separable(selection: Selection, names: Collection[str]) -> None:
         raise ValueError(f"{listed(local)} are trained locally, which differential privacy per record does not cover; share or freeze them")
     constant = [name for name in names if name not in trainable or state.tensors[name].is_complex()]
     if constant:
-        raise ValueError(f"{listed(constant)} have no real gradient and would only get noise; name them in local= and write a new start file")
+        raise ValueError(
+            f"{listed(constant)} have no real gradient and would only get noise; name them in local= and write a new start file")
 
 
 class ClippedGradients:
@@ -95,7 +97,7 @@ class ClippedGradients:
             return self._call(weights, tree_unflatten(fields, structures[0]))
 
         stacked = [torch.stack(field) for field in zip(*leaves)]
-        gradients = torch.func.vmap(torch.func.grad(loss), in_dims=(None, 0), randomness="different")(self._weights(), stacked)
+        gradients = _func.vmap(_func.grad(loss), in_dims=(None, 0), randomness="different")(self._weights(), stacked)
         return [gradients[name] for name in self._parameters]
 
     def _of_one(self, example: Any) -> List[torch.Tensor]:
@@ -113,7 +115,7 @@ class ClippedGradients:
             path: buffer.clone() for prefix, module in self._loss.named_modules()
             for path, buffer in module.named_buffers(prefix, recurse=False, remove_duplicate=False)}
         tensors.update({path: weights[name] for path, name in self._names_by_path.items()})
-        loss: torch.Tensor = torch.func.functional_call(self._loss, tensors, (example,), tie_weights=False)
+        loss: torch.Tensor = _func.functional_call(self._loss, tensors, (example,), tie_weights=False)
         return loss
 
 
