@@ -176,8 +176,6 @@ class PyTorchTrainer:
 
     def _require_per_example(self, selection: Selection, names: Collection[str]) -> int:
         """The dataset's size. Raises ValueError unless this trainer can run DP-SGD."""
-        if not hasattr(torch, "func"):
-            raise ValueError("differential privacy per record needs torch.func; install PyTorch 2 or later")
         if self._optimizer is not sgd or self._schedule is not None or self._sample_count is not None:
             raise ValueError(
                 "with differential privacy per record the server takes the step, so optimizer=, schedule= and sample_count= do not apply; "

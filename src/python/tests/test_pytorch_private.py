@@ -9,7 +9,6 @@ from torch_reference import F, nn, plan, pytorch, start_of, torch
 import demofl
 from demofl.arrays import FunctionTrainer
 
-pytest.importorskip("torch.func")
 data = torch.utils.data
 ROWS = [(torch.tensor([i / 9, (i % 7) - 3.0, 1.0]), i % 2) for i in range(70)]
 
@@ -68,6 +67,14 @@ def test_one_more_example_moves_the_sum_by_the_clip_at_most(make, value):
     for label in (0, 1):
         more = summed(model, [(torch.full((3,), value), label), *ROWS])
         assert np.linalg.norm(flat(more.gradients) - flat(summed(model, ROWS).gradients)) <= 1.5 * (1 + 1 / 1024)
+
+
+def test_ordinary_modules_are_vectorised():
+    pytest.importorskip("torch.func")
+    model, calls = tied(), []
+    model.register_forward_pre_hook(lambda *_: calls.append(1))
+    summed(model, ROWS)
+    assert len(calls) == 2
 
 
 def test_samples_are_poisson_and_follow_no_seed():

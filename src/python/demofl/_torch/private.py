@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import os
-from typing import Any, Collection, Dict, Iterator, List, Mapping, Tuple
+from contextlib import contextmanager
+from typing import Any, Collection, Dict, Iterator, List, Tuple
 
 import numpy as np
 import torch
@@ -18,7 +19,7 @@ from .state import listed
 
 Tensors = Dict[str, torch.Tensor]
 
-_func: Any = getattr(torch, "func", None)  # PyTorch 1.13 lacks it, and refuses these jobs
+_func: Any = getattr(torch, "func", None)  # PyTorch 1.13 lacks it, and takes the examples one by one
 _MAX_CHUNK = 64
 _MAX_CHUNK_VALUES = 1 << 24  # of per-example gradients held at once
 
@@ -54,12 +55,7 @@ class ClippedGradients:
         self._loss = _ExampleLoss(loop)
         self._device = loop.device
         self._parameters = {name: selection.state.parameters[name] for name in names}
-        named = {parameter: name for name, parameter in self._parameters.items()}
-        # Tied here, with each module once: functional_call's own tying fails to restore a module that is used twice.
-        self._names_by_path = {
-            path: named[parameter] for prefix, module in self._loss.named_modules()
-            for path, parameter in module.named_parameters(prefix, recurse=False, remove_duplicate=False) if parameter in named}
-        self._vectorises = True
+        self._vectorises = _func is not None
 
     def sum(self, data: Source, rows: List[int], plan: Plan) -> Parameters:
         """The sum over ``rows``, each gradient clipped to the L2 norm ``plan.clip``. A gradient that is not finite counts as zero."""
@@ -93,30 +89,27 @@ class ClippedGradients:
         if any(structure != structures[0] for structure in structures):
             raise ValueError("the examples have different fields")
 
-        def loss(weights: Tensors, fields: List[torch.Tensor]) -> torch.Tensor:
-            return self._call(weights, tree_unflatten(fields, structures[0]))
+        # Weights are tied here, with each module once: functional_call's own tying fails to restore a module that is used twice.
+        names = {parameter: name for name, parameter in self._parameters.items()}
+        paths = {
+            f"{prefix}.{key}": names[parameter] for prefix, module in self._loss.named_modules()
+            for key, parameter in module._parameters.items() if parameter in names}
+
+        def loss(weights: Tensors, fields: List[torch.Tensor]) -> Any:
+            example = tree_unflatten(fields, structures[0])
+            return _func.functional_call(self._loss, {path: weights[name] for path, name in paths.items()}, (example,), tie_weights=False)
 
         stacked = [torch.stack(field) for field in zip(*leaves)]
-        gradients = _func.vmap(_func.grad(loss), in_dims=(None, 0), randomness="different")(self._weights(), stacked)
+        weights = {name: parameter.detach() for name, parameter in self._parameters.items()}
+        with _scratch_buffers(self._loss):
+            gradients = _func.vmap(_func.grad(loss), in_dims=(None, 0), randomness="different")(weights, stacked)
         return [gradients[name] for name in self._parameters]
 
     def _of_one(self, example: Any) -> List[torch.Tensor]:
-        weights = {name: weight.requires_grad_() for name, weight in self._weights().items()}
-        wanted = list(weights.values())
-        gradients: Tuple[Any, ...] = torch.autograd.grad(self._call(weights, example), wanted, allow_unused=True)
-        return [torch.zeros_like(weight) if gradient is None else gradient.to_dense() for weight, gradient in zip(wanted, gradients)]
-
-    def _weights(self) -> Tensors:
-        return {name: parameter.detach() for name, parameter in self._parameters.items()}
-
-    def _call(self, weights: Mapping[str, torch.Tensor], example: Any) -> torch.Tensor:
-        # Copies of the buffers, so that no example leaves a trace for the next one.
-        tensors = {
-            path: buffer.clone() for prefix, module in self._loss.named_modules()
-            for path, buffer in module.named_buffers(prefix, recurse=False, remove_duplicate=False)}
-        tensors.update({path: weights[name] for path, name in self._names_by_path.items()})
-        loss: torch.Tensor = _func.functional_call(self._loss, tensors, (example,), tie_weights=False)
-        return loss
+        weights = list(self._parameters.values())
+        with _scratch_buffers(self._loss):
+            gradients: Tuple[Any, ...] = torch.autograd.grad(self._loss(example), weights, allow_unused=True)
+        return [torch.zeros_like(weight) if gradient is None else gradient.to_dense() for weight, gradient in zip(weights, gradients)]
 
 
 class _ExampleLoss(torch.nn.Module):
@@ -128,6 +121,19 @@ class _ExampleLoss(torch.nn.Module):
 
     def forward(self, example: Any) -> torch.Tensor:
         return self._loop.run(Batch(example, 1))[0]
+
+
+@contextmanager
+def _scratch_buffers(model: torch.nn.Module) -> Iterator[None]:
+    """Runs the module on copies of its buffers, so that no example leaves a trace for the next one."""
+    kept = [(module._buffers, key, buffer) for module in model.modules() for key, buffer in module._buffers.items()]
+    for buffers, key, buffer in kept:
+        buffers[key] = None if buffer is None else buffer.clone()
+    try:
+        yield
+    finally:
+        for buffers, key, buffer in kept:
+            buffers[key] = buffer
 
 
 def _mixes_examples(module: torch.nn.Module) -> bool:
