@@ -27,6 +27,24 @@ public sealed record Job(
     /// <summary>Whether the job is a question of a few rounds, whose result is tables.</summary>
     internal bool IsQuery { get; init; }
 
+    /// <summary>The job's number in a service's queue; 0 elsewhere.</summary>
+    internal uint Number { get; init; }
+
+    /// <summary>The name given at submission, or empty.</summary>
+    internal string Name { get; init; } = "";
+
+    /// <summary>The name of the submitter's token, or empty.</summary>
+    internal string Author { get; init; } = "";
+
+    /// <summary>The author's explanation for data owners, or empty.</summary>
+    internal string Purpose { get; init; } = "";
+
+    /// <summary>The names of the nodes that may join; empty for any.</summary>
+    internal IReadOnlyList<string> Sites { get; init; } = [];
+
+    /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
+    internal TimeSpan GatherDeadline { get; init; }
+
     /// <summary>The initial state of a non-training job.</summary>
     public SubjectState? Begin { get; init; }
 

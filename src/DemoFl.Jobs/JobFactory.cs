@@ -17,7 +17,7 @@ public static class JobFactory
     /// </exception>
     /// <exception cref="InvalidDataException">The dataset or initial model is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static Job Make(JobValues values) => values.Task.Create(values) with { Settings = values.Texts, TaskName = values.Task.Name, IsQuery = values.Task is QueryTask };
+    public static Job Make(JobValues values) => QueueKeys.Apply(values.Task.Create(values), values) with { Settings = values.Texts, TaskName = values.Task.Name, IsQuery = values.Task is QueryTask };
 
     internal static Job Training(JobValues values)
     {

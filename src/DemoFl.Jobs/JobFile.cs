@@ -73,6 +73,8 @@ public static class JobFile
         Follow(texts, "layout", layout => layout == LedgerLayout.Name, s => s.InLedger);
         Follow(texts, "layout", layout => layout == TreesModel.Coopetitive, s => s.InCoopetitive);
         Follow(texts, SolverKey.Key, solver => solver == SolverKey.Lbfgs, s => s.InLbfgs);
+        int sites = QueueKeys.SitesIn(texts[QueueKeys.Sites].Text).Length;
+        Follow(texts, QueueKeys.Sites, _ => sites > 0, s => s.Key == "parties" ? $"{sites}" : null);
         var values = new JobValues();
         var canonical = new SortedDictionary<string, string>(StringComparer.Ordinal);
         foreach (var setting in JobSettings.All)
@@ -107,6 +109,7 @@ public static class JobFile
 
         // Only individually valid values are checked for conflicts.
         values.Texts = canonical;
+        values.Given = canonical.Where(t => IsSet(t.Key)).ToDictionary();
         var contradictions = JobContradictions
             .All.Where(c => Array.TrueForAll(c.Keys, canonical.ContainsKey))
             .Select(c => c.Objection(values))

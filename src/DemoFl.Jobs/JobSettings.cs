@@ -67,6 +67,7 @@ internal static class JobSettings
         JobSetting.Duration("key-deadline", "30s", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), "time limit for key agreement after an election", (v, t) => v.KeyDeadline = t),
         JobSetting.Duration("upload-deadline", "120s", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24), "time limit from the start of a round to the end of uploads", (v, t) => v.UploadDeadline = t),
         JobSetting.Duration("close-deadline", "30s", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1), "time limit from the end of uploads to the commit", (v, t) => v.CloseDeadline = t),
+        .. QueueKeys.Settings,
         .. PrivateJob.Settings,
         .. TreesModel.Settings,
         .. LedgerLayout.Settings,

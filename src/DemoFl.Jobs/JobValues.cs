@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Ledger;
 using DemoFl.Node.Trainers;
 using DemoFl.Protocol;
@@ -245,6 +246,9 @@ public sealed class JobValues
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>
     public IReadOnlyDictionary<string, string> Texts { get; internal set; } = new SortedDictionary<string, string>();
 
+    /// <summary>The keys that were set explicitly, with their canonical values.</summary>
+    internal IReadOnlyDictionary<string, string> Given { get; set; } = new Dictionary<string, string>();
+
     /// <summary>The values that a resumed run must share, as one canonical line.</summary>
     internal string Identity { get; set; } = "";
 
@@ -269,6 +273,15 @@ public sealed class JobValues
     {
         var copy = (JobValues)MemberwiseClone();
         copy._hasRelease2Schema = true;
+        return copy;
+    }
+
+    /// <summary>The same settings, reading the copies of their files that a run folder holds. <see cref="Texts"/> is unchanged.</summary>
+    internal JobValues WithInputsIn(string folder)
+    {
+        var copy = (JobValues)MemberwiseClone();
+        copy.Schema = (HasSchema ? JobInput.Schema.CopyIn(folder) : null) ?? Schema;
+        copy.Start = (Start != StartModel.Random ? JobInput.Start.CopyIn(folder) : null) ?? Start;
         return copy;
     }
 

@@ -98,6 +98,10 @@ public sealed class JobReferenceTests
                     Assert.False(Accepts(key, t));
                 });
                 break;
+            case var _ when key == "sites":
+                Assert.True(Accepts(key, $"a, {new string('x', 63)}"));
+                Assert.False(Accepts(key, new string('x', 64)) || Accepts(key, ""));
+                break;
             default:
                 int longest = property["maxLength"]!.GetValue<int>();
                 Assert.True(Accepts(key, new string('x', longest)));

@@ -21,6 +21,12 @@ internal static class LocalJob
     internal static JobValues Read(string? path, IReadOnlyList<string> overrides, int cores)
     {
         var job = JobFile.Read(path, overrides);
+        if (job.TextOf(QueueKeys.Sites) is not null)
+        {
+            // Local nodes stand in for the sites.
+            return Read(path, [.. overrides, $"{QueueKeys.Sites}={QueryKey.None}", $"parties={job.Parties}"], cores);
+        }
+
         double share = Math.Clamp((double)job.Parties / (NodesOfACore * cores), 1, Longest);
         if (share == 1 || job.IsLedger)
         {

@@ -1,0 +1,38 @@
+using DemoFl.Storage;
+using DemoFl.Tables;
+
+namespace DemoFl.Coordinator.Storage;
+
+/// <summary>A job key that names a file, of which the run folder keeps a copy.</summary>
+/// <param name="Key">The job key.</param>
+/// <param name="Name">The copy's path in the run folder.</param>
+/// <param name="Absent">The key's value in a job without the file.</param>
+internal sealed record JobInput(string Key, string Name, string Absent)
+{
+    public static readonly JobInput Schema = new("schema", "inputs/schema.json", "none");
+    public static readonly JobInput Start = new("start", "inputs/start.safetensors", "random");
+    public static readonly IReadOnlyList<JobInput> All = [Schema, Start];
+
+    /// <summary>The inputs of a job, with their original paths.</summary>
+    public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings) =>
+        All.Where(i => settings.GetValueOrDefault(i.Key, i.Absent) != i.Absent).Select(i => (i, HomePath.Expand(settings[i.Key])));
+
+    /// <summary>The path of the folder's copy, or null if it has none.</summary>
+    public string? CopyIn(string folder) => Path.Combine(folder, Name) is var path && File.Exists(path) ? path : null;
+
+    /// <summary>Copies a file into the folder, durably. Devices and pipes are skipped, since they may never end.</summary>
+    public void Keep(string original, string folder)
+    {
+        var file = new FileInfo(original);
+        if (!file.Exists || (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is not FileInfo { Exists: true, Length: > 0 })
+        {
+            return;
+        }
+
+        string path = Path.Combine(folder, Name);
+        using var source = new FileStream(original, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        DurableFile.Write(path, source.CopyTo);
+        DurableFile.SyncDirectory(folder);
+    }
+}
