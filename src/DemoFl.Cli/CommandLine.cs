@@ -93,7 +93,7 @@ internal static class CommandLine
     [
         DemoCommand.Create(), RunCommand.Create(), ServerCommand.Create(), NodeCommand.Create(), InstitutionCommand.Create(), StatusCommand.Create(),
         HealthCommand.Create(), JobCommand.Create(), PlotCommand.Create(), PlanCommand.Create(), DataCommand.Create(), StatsCommand.Create(), PrivacyCommand.Create(), ModelCommand.Create(), BackupCommand.Create(), KeysCommand.Create(),
-        AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
+        TokenCommand.Create(), AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
     ];
 
     private static int Fail(string message, int exitCode)

@@ -35,8 +35,8 @@ internal static partial class Log
     [LoggerMessage(22, LogLevel.Warning, "The TLS certificate expires at {NotAfter:u}; replace its files, and the server takes the new one")]
     public static partial void CertificateExpires(ILogger logger, DateTimeOffset notAfter);
 
-    [LoggerMessage(30, LogLevel.Information, "An operator at {Peer}: {What}")]
-    public static partial void Operated(ILogger logger, string peer, string what);
+    [LoggerMessage(30, LogLevel.Information, "User {User}, {Action}: {What}")]
+    public static partial void Operated(ILogger logger, string user, string action, string what);
 
     [LoggerMessage(50, LogLevel.Information, "{Name} coordinates")]
     public static partial void Follows(ILogger logger, string name);

@@ -1,14 +1,18 @@
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Peers;
 using DemoFl.Coordinator.Sessions;
+using DemoFl.V1;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 
 namespace DemoFl.Relay.Access;
 
 /// <summary>Holds every call to the <see cref="AccessTable"/> before a service sees it.</summary>
-internal sealed class AccessGate(CurrentRun current, ServerSettings settings, HostLimits limits)
+internal sealed class AccessGate(CurrentRun current, ServerSettings settings, HostLimits limits, Authenticator users)
 {
+    private const string NoToken = "The access token is missing, wrong, expired or revoked. Pass yours with --token-file; "
+        + "a server has an admin token with --service or --admin-token-file.";
+
     /// <summary>Null when the call may go on, else how it ends.</summary>
     public RpcException? Refusal(HttpContext http, CallOrigin origin)
     {
@@ -24,7 +28,9 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
             Role.Anyone => null,
             Role.Node => RefusalOfNode(run!.Sessions.Find(http.Request.Headers[SessionTable.TokenHeader].ToString()), origin),
             Role.Institution => RefusalOfInstitution(http, origin),
-            Role.Operator => RefusalOfOperator(http, origin),
+            Role.Viewer => RefusalOfUser(http, origin, AccessRole.Viewer),
+            Role.Analyst => RefusalOfUser(http, origin, AccessRole.Analyst),
+            Role.Operator => RefusalOfUser(http, origin, AccessRole.Administrator),
             _ => current.Absence(),
         };
     }
@@ -42,13 +48,25 @@ internal sealed class AccessGate(CurrentRun current, ServerSettings settings, Ho
             : Refused(StatusCode.ResourceExhausted, $"{limits.MaxCallsPerNode} calls of this node are open.");
     }
 
-    private RpcException? RefusalOfOperator(HttpContext http, CallOrigin origin)
+    private RpcException? RefusalOfUser(HttpContext http, CallOrigin origin, AccessRole needed)
     {
-        if (settings.AdminToken?.IsShownBy(http.Request.Headers.Authorization.ToString()) != true)
+        if (users.Identify(http, out bool isOutOfSync) is not { } caller)
         {
-            return Refused(StatusCode.Unauthenticated, "Only an operator may do this. Pass the server's admin token with --token-file; a server has one with --service or --admin-token-file.");
+            return isOutOfSync ? Refused(StatusCode.Unavailable, Authenticator.OutOfSync) : Refused(StatusCode.Unauthenticated, NoToken);
         }
 
+        if (caller.Lacks(needed) is { } refusal)
+        {
+            return Refused(StatusCode.PermissionDenied, refusal);
+        }
+
+        // Administrators may revoke their own token and still get the answer.
+        if (needed != AccessRole.Administrator)
+        {
+            http.Response.RegisterForDispose(caller.Revoked.Register(http.Abort));
+        }
+
+        http.Items[Caller.Key] = caller;
         origin.Admit();
         return null;
     }

@@ -10,7 +10,7 @@ internal readonly record struct AccessRule(Role Idle, Role Running)
     /// <summary>What a caller has to be; never <see cref="Role.Observer"/>, which depends on where the call is from.</summary>
     public Role RoleFor(IPAddress? caller, bool isRunning) => (isRunning ? Running : Idle) switch
     {
-        Role.Observer => caller is not null && IPAddress.IsLoopback(caller) ? Role.Anyone : Role.Operator,
+        Role.Observer => caller is not null && IPAddress.IsLoopback(caller) ? Role.Anyone : Role.Viewer,
         var role => role,
     };
 }

@@ -15,9 +15,15 @@ internal enum Role
     /// <summary>An institution that is listed: its TLS certificate holds its key.</summary>
     Institution,
 
-    /// <summary>Whoever asks from this very machine, and an operator from anywhere.</summary>
+    /// <summary>Whoever asks from this very machine, and a viewer from anywhere.</summary>
     Observer,
 
-    /// <summary>An operator: the call shows the server's admin token.</summary>
+    /// <summary>A user with any valid token.</summary>
+    Viewer,
+
+    /// <summary>A user with an analyst's or administrator's token.</summary>
+    Analyst,
+
+    /// <summary>An operator: the call shows the server's admin token, or an administrator's.</summary>
     Operator,
 }

@@ -37,6 +37,28 @@ internal static class AuditLine
         return line.WrittenSpan.ToArray();
     }
 
+    /// <summary>A user's action.</summary>
+    public static byte[] Of(DateTimeOffset time, AuditedAction action)
+    {
+        var line = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(line))
+        {
+            Begin(json, time, AuditKind.Operated, action.Peer);
+            json.WriteString("user", AuditText.Shortened(action.User));
+            json.WriteString("action", action.Action);
+            if (action.Job is { } job)
+            {
+                json.WriteNumber("job", job);
+            }
+
+            json.WriteString("what", AuditText.Shortened(action.Path));
+            json.WriteString("reason", AuditText.Shortened(action.Description));
+            json.WriteEndObject();
+        }
+
+        return line.WrittenSpan.ToArray();
+    }
+
     /// <summary>How many more of a kind came from a peer than have lines of their own.</summary>
     public static byte[] More(DateTimeOffset time, AuditKind kind, string peer, long count)
     {

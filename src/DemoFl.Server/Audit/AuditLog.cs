@@ -50,15 +50,24 @@ internal sealed class AuditLog : IDisposable
             Write(AuditLine.Of(_clock.GetUtcNow(), happened));
         }
 
-        if (happened.Kind == AuditKind.Operated)
-        {
-            Log.Operated(_logger, happened.Peer, AuditText.Printable(happened.Reason));
-            return;
-        }
-
         // Printable: a peer's text must not forge lines of the log.
         string who = happened.Session?.ToString() ?? "somebody";
         Log.Refused(_logger, AuditText.Printable(happened.What), who, happened.Peer, happened.Kind, AuditText.Printable(happened.Reason));
+    }
+
+    /// <summary>Records a user's action. Not rate-limited: a flood of refusals must not hide it.</summary>
+    public void RecordAction(AuditedAction action)
+    {
+        lock (_gate)
+        {
+            if (!_disposed)
+            {
+                Write(AuditLine.Of(_clock.GetUtcNow(), action));
+            }
+        }
+
+        string description = AuditText.Printable(action.Description);
+        Log.Operated(_logger, action.User, action.Action, description);
     }
 
     /// <summary>Records that a node was let in, at the time of the call. The log says so elsewhere.</summary>

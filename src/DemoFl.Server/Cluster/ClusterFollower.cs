@@ -131,6 +131,10 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
                 _observer.On(new ClusterEvent.RoundAgreed(new Round(commit.Round), (int)commit.Parties));
             }
         }
+        else if (taken.Tokens is not null && HasBegun)
+        {
+            _facts.Take(_shared.Tokens);
+        }
         else if (taken.Fact is { } fact)
         {
             Take(fact);
@@ -221,6 +225,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
 
         if (HasBegun)
         {
+            _facts.Take(_shared.Tokens);
             _begun.TrySetResult();
         }
     }

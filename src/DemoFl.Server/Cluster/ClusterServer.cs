@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Members;
@@ -112,7 +113,7 @@ public sealed class ClusterServer : IAsyncDisposable
             Fold = (content, notes) => ReplicatedRun.Fold(members.Length, content, notes),
         };
         _loop = new ConsensusLoop(rules, progress, _journal, _host.Others, _files, clock);
-        _facts = new ReplicatedFacts(settings.Server, AgreeAsync);
+        _facts = new ReplicatedFacts(settings.Server, AgreeAsync, listener.Tokens);
         _coordinatorHost = new CoordinatorHost(settings.Server, _files, _facts, AgreeAsync, _fatal, listener, clock);
     }
 
@@ -257,7 +258,8 @@ public sealed class ClusterServer : IAsyncDisposable
     private void Resume(IClusterObserver observer)
     {
         _follower = new ClusterFollower(_settings, _work, _journal.Progress, _files, _facts, _coordinatorHost, observer, _logger);
-        _arrival = _follower.HasBegun ? null : new ClusterBootstrap(_settings, _work.Bring());
+        _arrival = _follower.HasBegun ? null : new ClusterBootstrap(_settings, new(_work.Bring()) { Tokens = { _listener.Tokens.All } });
+        _listener.Tokens.Replicator = new TokenReplicator(_settings.Self!.Id, _loop, _follower, _listener);
         _work.Meet(_loop, _host.Others, _follower, _listener.Current);
         var watch = new ClusterWatch(_settings, _loop, _host.Others, _follower, _clock);
         (_host.Others.Agreement, _listener.Current.Servers, _meter) = (

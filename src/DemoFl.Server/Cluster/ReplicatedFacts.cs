@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using DemoFl.Identity;
 using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.V1;
 using DemoFl.Wire;
 
@@ -12,7 +13,8 @@ namespace DemoFl.Relay.Cluster;
 /// </summary>
 /// <param name="settings">The trust policy and join tokens that admissions update.</param>
 /// <param name="agree">Proposes a log entry and completes when it is committed.</param>
-internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote, Task> agree)
+/// <param name="accessTokens">This server's copy of the named tokens.</param>
+internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote, Task> agree, TokenStore accessTokens)
 {
     /// <summary>
     /// Bounded because an attacker can invent names freely, and all admissions must fit in one log snapshot
@@ -74,6 +76,9 @@ internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote,
         IsHeld = false;
         _removed.Clear();
     }
+
+    /// <summary>Applies the committed list of named tokens.</summary>
+    public void Take(IReadOnlyList<AccessToken> tokens) => accessTokens.Replace(tokens);
 
     /// <summary>Applies a committed fact.</summary>
     public void Take(RunFact fact)

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
 using Google.Protobuf;
@@ -41,6 +42,9 @@ internal sealed class ReplicatedRun
     /// <summary>The facts currently in force.</summary>
     public IReadOnlyCollection<RunFact> Facts => _facts.Values;
 
+    /// <summary>The named access tokens.</summary>
+    public IReadOnlyList<AccessToken> Tokens { get; private set; } = [];
+
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _arrivals.Count;
 
@@ -66,6 +70,7 @@ internal sealed class ReplicatedRun
             run._jobs[job.Job.Number] = job;
         }
 
+        run.Tokens = state.Tokens;
         run.HasBegun = state.HasBegun;
         run.Begin(state.Run, state.Of);
         return run;
@@ -105,6 +110,9 @@ internal sealed class ReplicatedRun
                         ? [_records[0], JournalSnapshot.Of(Progress)]
                         : [.. _records, note.Record];
                 break;
+            case ClusterNote.NoteOneofCase.Tokens when HasBegun:
+                Tokens = TokenRules.Apply(Tokens, note.Tokens);
+                break;
             case ClusterNote.NoteOneofCase.Fact:
                 _facts[KeyOf(note.Fact)] = note.Fact;
                 break;
@@ -124,6 +132,7 @@ internal sealed class ReplicatedRun
             Arrivals = { _arrivals.Values },
             Run = { _records },
             Facts = { _facts.Values },
+            Tokens = { Tokens },
             HasBegun = HasBegun,
             Of = Job,
             Jobs = { _jobs.Values },
@@ -138,9 +147,9 @@ internal sealed class ReplicatedRun
         }
 
         var first = _arrivals.Values.MaxBy(a =>
-            (a.GoesOn, a.Jobs.Count, a.Run.Count == 0 ? 0 : RunProgress.Replay(a.Run, Source).LastRound.Value)
+            (a.GoesOn, a.Jobs.Count, a.Run.Count == 0 ? 0 : RunProgress.Replay(a.Run, Source).LastRound.Value, a.Tokens.Count)
         )!;
-        HasBegun = true;
+        (HasBegun, Tokens) = (true, first.Tokens);
         foreach (var job in first.Jobs)
         {
             Take(job);

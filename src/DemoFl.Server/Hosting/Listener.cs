@@ -48,6 +48,8 @@ public sealed class Listener : IAsyncDisposable
 
     internal Readiness Readiness { get; }
 
+    internal TokenStore Tokens => _web.Services.GetRequiredService<TokenStore>();
+
     internal AuditLog Audit => _web.Services.GetRequiredService<AuditLog>();
 
     /// <summary>When the TLS certificate expires that new connections are shown; null without TLS.</summary>
@@ -148,6 +150,7 @@ public sealed class Listener : IAsyncDisposable
             .AddSingleton(provider => new AuditLog(new AuditFile(auditPath, AuditFile.DefaultMaxBytes), clock, provider.GetRequiredService<ILogger<AuditLog>>()))
             .AddSingleton(settings).AddSingleton<CertificateWatch>().AddSingleton<ServerHandshake>()
             .AddSingleton<ConnectionGate>().AddSingleton<AccessGate>().AddSingleton<CallWatch>().AddSingleton<CurrentRun>().AddSingleton<HttpPages>()
+            .AddSingleton<TokenStore>().AddSingleton<Authenticator>().AddSingleton<TokenService>()
             .AddSingleton<LiveUpdates>().AddSingleton<Operations>().AddSingleton<MetricsText>().AddSingleton<Readiness>();
 
         // For a service that is not named here, gRPC would load a compiler of expressions to make one for each call.
@@ -174,6 +177,11 @@ public sealed class Listener : IAsyncDisposable
         web.MapGrpcService<CoordinatorCalls>();
         web.MapGrpcService<RelayService>();
         web.MapGrpcService<HealthService>();
+        if (settings.AdminToken is not null)
+        {
+            web.MapGrpcService<TokenService>();
+        }
+
         return web;
     }
 }

@@ -41,6 +41,9 @@ internal sealed class Readiness : IDisposable
 
     public bool IsReady { get; private set; }
 
+    /// <summary>Whether this server reaches a majority of its cluster and has caught up.</summary>
+    public bool IsInSync => Volatile.Read(ref _servers) is null;
+
     /// <summary>Looks now.</summary>
     public void Look()
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Peers;
@@ -10,7 +11,7 @@ namespace DemoFl.Relay.Pages;
 /// What operators can have the server do: POST without a body, the admin token in the Authorization header. There are no cookies, so no other page can have a
 /// browser ask for it. Every request is audited.
 /// </summary>
-internal sealed class Operations(CurrentRun current, ServerSettings settings, AuditLog audit)
+internal sealed class Operations(CurrentRun current, ServerSettings settings, AuditLog audit, Authenticator users)
 {
     private const string Root = "/operate/";
     private const string Removal = Root + "remove/";
@@ -23,7 +24,8 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
     public async Task<(int Status, string Line)> RunAsync(HttpContext http, PeerConnection connection)
     {
         string path = http.Request.Path.Value!;
-        if (Refusal(http) is { } refusal)
+        var caller = users.Identify(http, out _);
+        if (Refusal(http, caller) is { } refusal)
         {
             audit.Record(new AuditEvent(AuditKind.MessageRefused, connection.Peer, null, path, refusal.Line), connection.Address);
             return refusal;
@@ -39,7 +41,7 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
             return (StatusCodes.Status404NotFound, "There is no such node or operation.");
         }
 
-        audit.Record(new AuditEvent(AuditKind.Operated, connection.Peer, null, path, done), connection.Address);
+        caller!.Audit(path[Root.Length..].Split('/')[0], done);
         return (StatusCodes.Status202Accepted, done);
     }
 
@@ -62,16 +64,16 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
     }
 
     /// <summary>The pages have no TLS of their own, and a token is for the server alone.</summary>
-    private (int Status, string Line)? Refusal(HttpContext http)
+    private (int Status, string Line)? Refusal(HttpContext http, Caller? caller)
     {
         if (!settings.Insecure && !IPAddress.IsLoopback(http.Connection.RemoteIpAddress!))
         {
             return (StatusCodes.Status403Forbidden, "Operations are accepted from this machine only: the token would cross the network unencrypted.");
         }
 
-        if (settings.AdminToken!.IsShownBy(http.Request.Headers.Authorization.ToString()))
+        if (caller is not null)
         {
-            return null;
+            return caller.Lacks(V1.AccessRole.Administrator) is { } refusal ? (StatusCodes.Status403Forbidden, refusal) : null;
         }
 
         http.Response.Headers.WWWAuthenticate = "Bearer";

@@ -92,7 +92,7 @@ public sealed class ErrorServerTests : FolderTests
             "{server} runs one job and takes no others. Start it with --service.",
             "job", "list", "--token-file", token, "--server", (await single.EventAsync("listening")).Text("address"));
         await SaysAsync(
-            "Only an operator may do this. Pass the server's admin token with --token-file; a server has one with --service or --admin-token-file.",
+            "The access token is missing, wrong, expired or revoked. Pass yours with --token-file; a server has an admin token with --service or --admin-token-file.",
             "job", "list", "--token-file", token, "--server", address);
 
         static async Task SaysAsync(string row, params string[] line)

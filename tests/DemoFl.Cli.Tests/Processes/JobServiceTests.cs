@@ -50,7 +50,7 @@ public sealed class JobServiceTests : FolderTests
         string wrong = Errors.Bad.Secret(Folder, new string('x', 40));
         (exitCode, _, error) = await Demofl.RunAsync("job list --server", address, "--token-file", wrong);
         Assert.Equal(ExitCode.Refused, exitCode);
-        Assert.Contains("Only an operator may do this", error, StringComparison.Ordinal);
+        Assert.Contains("The access token is missing, wrong", error, StringComparison.Ordinal);
         Assert.Contains("There are no jobs yet", await JobAsync(address, "list"), StringComparison.Ordinal);
     }
 

@@ -17,7 +17,7 @@ namespace DemoFl.Institution.Tests.Servers;
 /// <summary>A real server cluster and its nodes in one process. Disposal fails the test if any error was logged.</summary>
 internal sealed class ServerCluster : IAsyncDisposable
 {
-    private const string OperatorsToken = "a token of the operators, long enough";
+    public const string OperatorsToken = "a token of the operators, long enough";
 
     private readonly TemporaryFolder _folder = new();
     private readonly LogBook _log = new(LogLevel.Information);

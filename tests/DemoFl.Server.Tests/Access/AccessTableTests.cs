@@ -33,10 +33,10 @@ public sealed class AccessTableTests : FolderTests
     [InlineData("127.0.0.1", Role.Anyone)]
     [InlineData("::1", Role.Anyone)]
     [InlineData("::ffff:127.0.0.1", Role.Anyone)]
-    [InlineData("192.0.2.1", Role.Operator)]
-    [InlineData("::ffff:192.0.2.1", Role.Operator)]
-    [InlineData(null, Role.Operator)]
-    internal void RoleFor_Status_IsAnOperatorsBeyondThisMachine(string? caller, Role expected) => Assert.Equal(
+    [InlineData("192.0.2.1", Role.Viewer)]
+    [InlineData("::ffff:192.0.2.1", Role.Viewer)]
+    [InlineData(null, Role.Viewer)]
+    internal void RoleFor_Status_NeedsATokenBeyondThisMachine(string? caller, Role expected) => Assert.Equal(
         expected, AccessTable.Rules["/demofl.v1.Coordinator/GetStatus"].RoleFor(caller is null ? null : IPAddress.Parse(caller), isRunning: true));
 
     [Theory]

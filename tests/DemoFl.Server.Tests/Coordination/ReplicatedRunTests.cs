@@ -1,4 +1,5 @@
 using DemoFl.Identity;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Cluster;
 using Google.Protobuf;
 
@@ -94,6 +95,14 @@ public sealed class ReplicatedRunTests
                 TokenHash = new string('a', 64),
             };
             run.Take(Fact(new RunFact { Admission = admission }));
+        }
+
+        for (int i = 0; i < TokenRules.MaxTokens; i++)
+        {
+            string name = $"{i}".PadLeft(TokenRules.MaxNameLength, 'n');
+            var token = new AccessToken { Name = name, CreatedBy = name, Role = AccessRole.Viewer, Sha256 = TokenRules.HashOf(name) };
+            token.CreatedUnixMs = token.ExpiresUnixMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+            run.Take(new ClusterNote { Tokens = new() { Created = token } });
         }
 
         for (uint i = 1; i <= 1000; i++)

@@ -47,7 +47,7 @@ internal static class KeysToken
         return command;
     }
 
-    private static TimeSpan Validity(ArgumentResult result)
+    public static TimeSpan Validity(ArgumentResult result)
     {
         string text = result.Tokens[0].Value;
         bool isInDays = text.EndsWith('d');

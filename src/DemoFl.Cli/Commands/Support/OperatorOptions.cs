@@ -26,7 +26,7 @@ internal sealed class OperatorOptions
     private readonly TlsOptions _tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
     private readonly Option<FileInfo?> _token = new("--token-file")
     {
-        Description = $"Admin token file, created by the server in its folder. Default for a local server: {OwnToken}.",
+        Description = $"File with your access token or the admin token. Default for a local server: {OwnToken}.",
     };
 
     public void AddTo(Command command)
@@ -45,6 +45,11 @@ internal sealed class OperatorOptions
 
     /// <summary>Whether a status is from the server that coordinates: who is there and who leads, only that one knows.</summary>
     public static bool IsCoordinators(FederationStatus status) => status.Servers.Count == 0 || status.Servers.Any(s => s is { Self: true, Coordinates: true });
+
+    /// <summary>Calls any service of the server that coordinates.</summary>
+    /// <exception cref="CliException">It does not answer, or refuses; the message says why.</exception>
+    public async Task<T> AskServiceAsync<T>(ParseResult parsed, Func<CallInvoker, CallOptions, Task<T>> call, CancellationToken cancellation) =>
+        await CallAsync(parsed, await CoordinatorAsync(parsed, cancellation), call, cancellation);
 
     /// <summary>Asks all servers at once how they stand: the answer of the one that coordinates, or else the first that came.</summary>
     /// <exception cref="CliException">None answers; the message is about the first that was named.</exception>
@@ -113,7 +118,7 @@ internal sealed class OperatorOptions
             throw e.StatusCode switch
             {
                 StatusCode.Unimplemented => new CliException($"{server} runs one job and takes no others. Start it with --service.", ExitCode.Refused, e),
-                StatusCode.Unauthenticated => new CliException(e.Status.Detail, ExitCode.Refused, e),
+                StatusCode.Unauthenticated or StatusCode.PermissionDenied => new CliException(e.Status.Detail, ExitCode.Refused, e),
                 StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.ResourceExhausted => new CliException(e.Status.Detail, ExitCode.Usage, e),
                 _ => ServerContact.Explained(e, server, connection),
             };

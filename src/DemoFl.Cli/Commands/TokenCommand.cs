@@ -1,0 +1,135 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Cli.Commands.Job;
+using DemoFl.Relay.Access;
+using DemoFl.V1;
+using Grpc.Core;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl token</c>: manages a running server's named access tokens.</summary>
+internal static class TokenCommand
+{
+    private static readonly OperatorOptions Server = new();
+    private static readonly Option<bool> Json = new("--json") { Description = "Print one JSON object per token." };
+    private static readonly Argument<string> Name = new("NAME") { Description = "The user's name, as jobs and the audit log show it." };
+    private static readonly Option<string> Role = new Option<string>("--role")
+    {
+        Description = "A viewer reads; an analyst also submits and downloads; an administrator may do everything.",
+        Required = true,
+    }.AcceptOnlyFromAmong("viewer", "analyst", "administrator");
+    private static readonly Option<string?> Out = new("--out")
+    {
+        Description = "File for the new token. Default: NAME.token.",
+        HelpName = "FILE",
+    };
+    private static readonly Option<TimeSpan?> Valid = new("--valid")
+    {
+        Description = "Time until the token expires, such as 12h or 90d. Default: until it is revoked.",
+        HelpName = "TIME",
+        CustomParser = result => KeysToken.Validity(result),
+    };
+
+    public static Command Create() =>
+        new("token", """
+            Manage the access tokens of a running server's users. For nodes' join tokens, see `demofl keys token`.
+
+            Examples:
+              demofl token create alice --role analyst
+              demofl token list
+              demofl token revoke alice
+            """)
+        {
+            With(new("create", "Create a named token in a file. The server stores its hash.") { Name, Role, Out, Valid }, CreateAsync),
+            With(new("list", "List the named tokens and their roles."), ListAsync),
+            With(new("revoke", "Revoke a token on every server and abort its open calls. Its jobs continue.") { Name }, RevokeAsync),
+        };
+
+    private static Command With(Command command, Func<ParseResult, CancellationToken, Task> action)
+    {
+        command.Add(Json);
+        Server.AddTo(command);
+        command.SetAction(action);
+        return command;
+    }
+
+    private static async Task CreateAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        string name = parsed.GetRequiredValue(Name);
+        string path = TokenRules.NameError(name) is { } error ? throw new CliException(error) : parsed.GetValue(Out) ?? $"{name}.token";
+        if (Path.Exists(path) || path.Length == 0 || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
+        {
+            throw new CliException($"Cannot write the token to '{path}'. Give --out a new file in an existing folder.");
+        }
+
+        var request = new AccessToken
+        {
+            Name = name,
+            Role = Enum.Parse<AccessRole>(parsed.GetRequiredValue(Role), ignoreCase: true),
+            Sha256 = TokenRules.Generate(path),
+            ExpiresUnixMs = (DateTimeOffset.UtcNow + parsed.GetValue(Valid))?.ToUnixTimeMilliseconds() ?? 0,
+        };
+        AccessToken token;
+        try
+        {
+            token = await AskAsync(parsed, (tokens, call) => tokens.CreateAsync(request, call), cancellation);
+        }
+        catch
+        {
+            File.Delete(path);
+            throw;
+        }
+
+        Print(parsed, token, $"Created the {token.Role.Name()} token '{name}' in {path}. Its user passes that file with --token-file.");
+    }
+
+    private static async Task RevokeAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        var request = new AccessTokenName { Name = parsed.GetRequiredValue(Name) };
+        var token = await AskAsync(parsed, (tokens, call) => tokens.RevokeAsync(request, call), cancellation);
+        Print(parsed, token, $"Revoked the token '{request.Name}'.");
+    }
+
+    private static async Task ListAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        var list = await AskAsync(parsed, (tokens, call) => tokens.ListAsync(new AccessTokenListRequest(), call), cancellation);
+        var output = parsed.InvocationConfiguration.Output;
+        if (parsed.GetValue(Json))
+        {
+            await output.WriteAsync(string.Concat(list.Tokens.Select(token => JsonOf(token) + Environment.NewLine)));
+        }
+        else if (list.Tokens.Count == 0)
+        {
+            await output.WriteLineAsync("There are no named tokens. Create one with `demofl token create NAME --role analyst`.");
+        }
+        else
+        {
+            var table = new TextTable("name", "role", "created", "by", "expires");
+            foreach (var t in list.Tokens)
+            {
+                table.Add(t.Name, t.Role.Name(), JobText.Time(t.CreatedUnixMs), t.CreatedBy, JobText.Time(t.ExpiresUnixMs));
+            }
+
+            table.Write(output);
+        }
+    }
+
+    private static Task<T> AskAsync<T>(
+        ParseResult parsed,
+        Func<AccessTokens.AccessTokensClient, CallOptions, AsyncUnaryCall<T>> question,
+        CancellationToken cancellation
+    ) => Server.AskServiceAsync(parsed, (server, call) => question(new(server), call).ResponseAsync, cancellation);
+
+    private static void Print(ParseResult parsed, AccessToken token, string text) =>
+        parsed.InvocationConfiguration.Output.WriteLine(parsed.GetValue(Json) ? JsonOf(token) : text);
+
+    private static string JsonOf(AccessToken token) =>
+        new JsonObject
+        {
+            ["name"] = token.Name,
+            ["role"] = token.Role.Name(),
+            ["createdUnixMs"] = token.CreatedUnixMs,
+            ["createdBy"] = token.CreatedBy,
+            ["expiresUnixMs"] = token.ExpiresUnixMs,
+        }.ToJsonString();
+}

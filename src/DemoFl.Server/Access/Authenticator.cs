@@ -1,0 +1,42 @@
+using DemoFl.Relay.Audit;
+using DemoFl.Relay.Peers;
+using DemoFl.V1;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace DemoFl.Relay.Access;
+
+/// <summary>Identifies the user of a request on either port by its bearer token (RFC 6750). Thread-safe.</summary>
+internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, AuditLog audit, TimeProvider clock)
+{
+    public const string OutOfSync =
+        "This server is out of sync with its cluster and cannot check named tokens. Try another server, or the admin token.";
+
+    private const string Scheme = "Bearer ";
+
+    /// <summary>The user, or null if the token is missing, unknown, expired or revoked.</summary>
+    /// <param name="http">The request.</param>
+    /// <param name="isOutOfSync">Whether the token was rejected because this server may have missed a change of the tokens.</param>
+    public Caller? Identify(HttpContext http, out bool isOutOfSync)
+    {
+        isOutOfSync = false;
+        string header = http.Request.Headers.Authorization.ToString();
+        if (settings.AdminToken is null || !header.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase))
+        {
+            return null;
+        }
+
+        var (peer, path) = (http.Features.GetRequiredFeature<PeerConnection>().Peer, http.Request.Path.Value ?? "");
+        if (settings.AdminToken.IsShownBy(header))
+        {
+            return new Caller(Caller.Admin, AccessRole.Administrator, peer, path, audit);
+        }
+
+        isOutOfSync = !tokens.IsCurrent;
+        return !isOutOfSync && tokens.Find(header[Scheme.Length..]) is var (token, revoked) && !HasExpired(token)
+            ? new Caller(token.Name, token.Role, peer, path, audit) { Revoked = revoked }
+            : null;
+    }
+
+    private bool HasExpired(AccessToken token) => token.ExpiresUnixMs > 0 && token.ExpiresUnixMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
+}

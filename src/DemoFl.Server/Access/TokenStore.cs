@@ -1,0 +1,111 @@
+using System.Security.Cryptography;
+using System.Text;
+using DemoFl.Storage;
+using DemoFl.V1;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace DemoFl.Relay.Access;
+
+/// <summary>The hashes of a server's named tokens, stored in its folder. In a cluster, a copy of the committed list. Thread-safe.</summary>
+internal sealed class TokenStore
+{
+    public const string FileName = "access-tokens.json";
+
+    private readonly Lock _gate = new();
+    private readonly string _path;
+    private readonly bool _isReplicated;
+    private volatile Entry[] _entries;
+
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public TokenStore(ServerSettings settings)
+    {
+        (_path, _isReplicated) = (Path.Combine(settings.Folder, FileName), settings.Colleagues.Count > 0);
+        _entries = settings.AdminToken is not null && File.Exists(_path) ? [.. Read(_path).Select(t => new Entry(t, new()))] : [];
+    }
+
+    /// <summary>Set once by a cluster's server.</summary>
+    public TokenReplicator? Replicator { get; set; }
+
+    /// <summary>Oldest first.</summary>
+    public IReadOnlyList<AccessToken> All => [.. _entries.Select(e => e.Token)];
+
+    /// <summary>False while this server may have missed a revocation.</summary>
+    public bool IsCurrent => !_isReplicated || Replicator is { IsCurrent: true };
+
+    /// <summary>The record of a token and the signal of its revocation, or null.</summary>
+    public (AccessToken Token, CancellationToken Revoked)? Find(string token)
+    {
+        var hash = TokenRules.HashOf(token);
+        var found = Array.Find(_entries, e => CryptographicOperations.FixedTimeEquals(e.Token.Sha256.Span, hash.Span));
+        return found is null ? null : (found.Token, found.Revocation.Token);
+    }
+
+    /// <exception cref="RpcException">Unavailable: this is a cluster's server, but not the coordinator.</exception>
+    public void RequireCoordinator()
+    {
+        if (_isReplicated)
+        {
+            (Replicator ?? throw TokenReplicator.Starting()).RequireCoordinator();
+        }
+    }
+
+    /// <summary>Completes when the change is durable and, in a cluster, committed.</summary>
+    public Task ChangeAsync(AccessTokenChange change)
+    {
+        if (_isReplicated)
+        {
+            return Replicator!.CommitAsync(change);
+        }
+
+        lock (_gate)
+        {
+            Replace(TokenRules.Apply(All, change));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Stores a list, and aborts the open calls of tokens that it lacks.</summary>
+    public void Replace(IReadOnlyList<AccessToken> tokens)
+    {
+        lock (_gate)
+        {
+            if (All.SequenceEqual(tokens))
+            {
+                return;
+            }
+
+            var formatter = new JsonFormatter(JsonFormatter.Settings.Default.WithIndentation());
+            byte[] json = Encoding.UTF8.GetBytes(formatter.Format(new AccessTokenList { Tokens = { tokens } }) + "\n");
+            DurableFile.Write(_path, file => file.Write(json), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            var before = _entries;
+            _entries = [.. tokens.Select(t => Array.Find(before, e => e.Token.Equals(t)) ?? new Entry(t, new()))];
+            foreach (var revoked in before.Except(_entries))
+            {
+                // The callbacks run on the thread pool, not under the lock or in the consensus loop.
+                _ = revoked.Revocation.CancelAsync();
+            }
+        }
+    }
+
+    private static List<AccessToken> Read(string path)
+    {
+        try
+        {
+            var tokens = new List<AccessToken>();
+            foreach (var token in AccessTokenList.Parser.ParseJson(File.ReadAllText(path)).Tokens)
+            {
+                tokens.Add(TokenRules.Error(tokens, token) is { } error ? throw new FormatException(error) : token);
+            }
+
+            return tokens;
+        }
+        catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException or FormatException)
+        {
+            throw new InvalidDataException($"{path} is damaged. Remove it, and create the tokens again with `demofl token create`.", e);
+        }
+    }
+
+    private sealed record Entry(AccessToken Token, CancellationTokenSource Revocation);
+}
