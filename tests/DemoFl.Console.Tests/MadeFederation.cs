@@ -96,6 +96,7 @@ internal sealed class MadeFederation
                 ["kMin"] = 3,
                 ["holding"] = false,
                 ["operable"] = false,
+                ["reveals"] = "The server learns each round's summed update.",
             },
             ["load"] = new JsonObject
             {

@@ -43,6 +43,8 @@ public sealed class PrivateRunTests : FolderTests
             ["--folder", Folder["run"], "--set", $"schema={Folder.Write("schema.json", Schema)}"]
         );
         string address = (await server.EventAsync("listening")).Text("address");
+
+        // Each table ends with a row that violates the schema, which must not make its node leave.
         Started[] nodes =
         [
             .. Enumerable
@@ -54,7 +56,7 @@ public sealed class PrivateRunTests : FolderTests
                             "--keys",
                             Folder["keys"],
                             "--data",
-                            $"csv:{Write($"{i}.csv", Rows[(i * 1_000)..((i + 1) * 1_000)])}",
+                            $"csv:{Write($"{i}.csv", Rows[(i * 1_000)..((i + 1) * 1_000)].Append("250,unlisted,"))}",
                             "--policy",
                             Folder.Write("policy.yaml", "max-epsilon: 2.01\n"),
                         ]
