@@ -51,7 +51,7 @@ internal static class PrivacyBook
             throw new CliException(string.Create(CultureInfo.InvariantCulture, $"--delta is {delta}; it must be above 0 and below 1."));
         }
 
-        string book = OwnerTableSource.BookOf(table, parts: 1, part: 0);
+        string book = Path.Exists(table) ? OwnerTableSource.BookOf(table, parts: 1, part: 0) : $"{table}.book";
         double epsilon = File.Exists(book) ? OwnerBook.Open(book).Loss().EpsilonAt(delta) : 0;
         Facts.Write(parsed, Json, new JsonObject { ["epsilon"] = epsilon, ["delta"] = delta }, output =>
             output.WriteLine(
