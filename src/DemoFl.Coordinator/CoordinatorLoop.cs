@@ -45,6 +45,9 @@ public sealed class CoordinatorLoop(
     /// <summary>Status snapshot for operators; replaced after every step.</summary>
     public FederationStatus Status => _status ?? Snapshot();
 
+    /// <summary>Awaited before the nodes hear that the run has succeeded.</summary>
+    internal Func<Task>? BeforeSuccess { get; set; }
+
     /// <summary>Number of queued inputs.</summary>
     public int Waiting => _inbox.Waiting;
 
@@ -123,6 +126,7 @@ public sealed class CoordinatorLoop(
                 Table = job.Table?.Text ?? "",
                 Noise = SubjectOrders.ToWire(job.Rules.Noise),
                 HybridOnly = job.Rules.HybridKeys,
+                Brief = session.ChoosesDataset ? JobBriefs.Of(job, session.WantsSettings) : null,
                 Tensors = { job.Parameters.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
             },
             KeepAlive = session.TakesKeepAlives,
@@ -202,6 +206,11 @@ public sealed class CoordinatorLoop(
                 {
                     // Finish evaluating every round before the nodes exit.
                     await work.FinishAsync();
+                }
+
+                if (m.Message is ServerMessage.RunFinished { Succeeded: true } && BeforeSuccess is { } deliver)
+                {
+                    await deliver();
                 }
 
                 var frame = Frame(m.Message);

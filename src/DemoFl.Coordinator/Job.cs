@@ -39,6 +39,9 @@ public sealed record Job(
     /// <summary>The author's explanation for data owners, or empty.</summary>
     internal string Purpose { get; init; } = "";
 
+    /// <summary>The name of the dataset that each node uses; empty for its unnamed one.</summary>
+    internal string Dataset { get; init; } = "";
+
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     internal IReadOnlyList<string> Sites { get; init; } = [];
 

@@ -8,6 +8,7 @@ namespace DemoFl.Jobs;
 internal static class QueueKeys
 {
     public const string Sites = "sites";
+    public const string Dataset = "dataset";
     public const string Purpose = "purpose";
     public const string GatherDeadline = "gather-deadline";
 
@@ -19,6 +20,12 @@ internal static class QueueKeys
         {
             Shapes = false,
             Apply = (text, _) => SitesIn(text) is { Length: > 0 } names ? string.Join(',', names) : text == QueryKey.None ? text : null,
+        },
+        QueryKey.Text(Dataset, "NAME", "the dataset that each node offers by --dataset NAME=DATA (none: its --data or --trainer)") with
+        {
+            IsInIdentity = true,
+            CameLater = true,
+            Apply = (text, _) => NodeName.IsValid(text) ? text : null,
         },
         QueryKey.Text(Purpose, $"one line of up to {MaxPurposeLength} characters", "the reason for the job, shown to data owners") with
         {
@@ -52,6 +59,7 @@ internal static class QueueKeys
         job with
         {
             Sites = SitesIn(values.TextOf(Sites)),
+            Dataset = values.TextOf(Dataset) ?? "",
             Purpose = values.TextOf(Purpose) ?? "",
             GatherDeadline = DurationText.TryParse(values.Texts[GatherDeadline], out var deadline) ? deadline : default,
         };

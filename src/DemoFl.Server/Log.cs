@@ -50,6 +50,12 @@ internal static partial class Log
     [LoggerMessage(53, LogLevel.Information, "The {Kind} of round {Round} did not come from {Peer}: {Reason}")]
     public static partial void NotSupplied(ILogger logger, LargeFileKind kind, ulong round, NodeId peer, string reason);
 
+    [LoggerMessage(90, LogLevel.Warning, "{Name} did not receive the final model: {Reason}")]
+    public static partial void ModelNotDelivered(ILogger logger, string name, string reason);
+
+    [LoggerMessage(91, LogLevel.Warning, "{Name} has not joined {Job}: {Reason}")]
+    public static partial void JobHeld(ILogger logger, string name, string job, string reason);
+
     [LoggerMessage(54, LogLevel.Information, "Fetching a missing or corrupt file from the other servers: {Reason}")]
     public static partial void Incomplete(ILogger logger, string reason);
 

@@ -18,6 +18,7 @@ public sealed class JobFileTests : FolderTests
             { "data", ["generated:train=5"], ["", new string('x', 1025)] },
             { "schema", ["none"], [""] },
             { "sites", ["none", "alice,bob,carol"], ["", "alice,Bob,carol", "alice,bob,bob", "alice,,bob"] },
+            { "dataset", ["none", "trial-2"], ["", "Trial", "../trial"] },
             { "purpose", ["none", "Risk of stroke"], ["", new string('x', 301)] },
             { "gather-deadline", ["0s", "8760h"], ["", "8761h"] },
             { "loss", ["usual"], ["", "Huber", "mse"] },

@@ -76,6 +76,18 @@ public sealed class Session
     /// <summary>It only wants to see the job, and goes.</summary>
     public bool OnlyLooks { get; init; }
 
+    /// <summary>Like <see cref="OnlyLooks"/>, for every task.</summary>
+    internal bool Previews { get; set; }
+
+    /// <summary>Whether it chooses its dataset by the job's brief.</summary>
+    internal bool ChoosesDataset { get; init; }
+
+    /// <summary>Whether its owner reads the job's settings.</summary>
+    internal bool WantsSettings { get; init; }
+
+    /// <summary>Whether it asks for the final model.</summary>
+    internal bool KeepsModel { get; init; }
+
     /// <summary>How far the run has come by the word of this server that the node has, or null.</summary>
     public Protocol.RunHead? Head { get; set; }
 

@@ -27,6 +27,12 @@ internal static class LocalJob
             return Read(path, [.. overrides, $"{QueueKeys.Sites}={QueryKey.None}", $"parties={job.Parties}"], cores);
         }
 
+        if (job.TextOf(QueueKeys.Dataset) is not null)
+        {
+            // The job's data stands in for their dataset.
+            return Read(path, [.. overrides, $"{QueueKeys.Dataset}={QueryKey.None}"], cores);
+        }
+
         double share = Math.Clamp((double)job.Parties / (NodesOfACore * cores), 1, Longest);
         if (share == 1 || job.IsLedger)
         {

@@ -13,6 +13,7 @@ internal static class AccessTable
     {
         // Admits nodes, and is where they prove who they are.
         ["/demofl.v1.Coordinator/Attend"] = new(Idle: Role.Nobody, Running: Role.Anyone),
+        ["/demofl.v1.Coordinator/StandBy"] = new(Idle: Role.Anyone, Running: Role.Anyone),
         ["/demofl.v1.Coordinator/Heartbeat"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Coordinator/FetchModel"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Coordinator/FetchParties"] = new(Idle: Role.Nobody, Running: Role.Node),

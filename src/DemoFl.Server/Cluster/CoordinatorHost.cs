@@ -46,6 +46,7 @@ internal sealed class CoordinatorHost(
     /// <summary>Starts coordinating, once the work of this server's previous period as coordinator has ended.</summary>
     public void Take(Func<CancellationToken, Task> serve)
     {
+        listener.Current.Admission = facts.AdmitAsync;
         _until = new CancellationTokenSource();
         _last = ServeAsync(_last, serve, _until.Token);
     }
@@ -53,6 +54,7 @@ internal sealed class CoordinatorHost(
     /// <summary>Steps down and cancels all coordinator work.</summary>
     public void Leave()
     {
+        listener.Current.Admission = null;
         _until?.Cancel();
         _until = null;
     }

@@ -1,6 +1,8 @@
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Pages;
+using DemoFl.Relay.Presence;
 using DemoFl.V1;
+using DemoFl.Wire;
 using Google.Rpc;
 using Grpc.Core;
 using Any = Google.Protobuf.WellKnownTypes.Any;
@@ -13,6 +15,9 @@ internal sealed class CurrentRun
     /// <summary>The machine-readable ErrorInfo reason of a rejection. Its metadata names the <c>coordinator</c> if known.</summary>
     public const string NotCoordinator = "NOT_COORDINATOR";
 
+    private readonly ChangeSignal _change = new();
+    private volatile Func<Credentials, string, Task<string?>>? _admission;
+    private ulong _turn;
     private volatile LiveRun? _run;
     private volatile string? _coordinator;
     private volatile ClusterWatch? _servers;
@@ -22,8 +27,36 @@ internal sealed class CurrentRun
     public LiveRun? Run
     {
         get => _run;
-        set => _run = value;
+        set
+        {
+            _run = value;
+            Interlocked.Increment(ref _turn);
+            _change.Raise();
+        }
     }
+
+    /// <summary>Counts the changes of <see cref="Run"/>.</summary>
+    public ulong Turn => Interlocked.Read(ref _turn);
+
+    /// <summary>Completes when <see cref="Run"/> or <see cref="Admission"/> is set.</summary>
+    public Task Change => _change.Next;
+
+    /// <summary>Replicates a node's admission while this server is a cluster's coordinator; otherwise null.</summary>
+    public Func<Credentials, string, Task<string?>>? Admission
+    {
+        get => _admission;
+        set
+        {
+            _admission = value;
+            _change.Raise();
+        }
+    }
+
+    /// <inheritdoc cref="NodePresence"/>
+    public NodePresence Presence { get; } = new();
+
+    /// <inheritdoc cref="OnlineNodes"/>
+    public IReadOnlyList<OnlineNode> Nodes => OnlineNodes.Of(this);
 
     /// <summary>The coordinator's name, or null if unknown. Only a hint: nodes never connect beyond their configured addresses.</summary>
     public string? Coordinator

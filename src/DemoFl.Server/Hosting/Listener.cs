@@ -111,6 +111,8 @@ public sealed class Listener : IAsyncDisposable
     /// <exception cref="OperationCanceledException">Another coordinates.</exception>
     public async Task CoordinateAsync(Job job, IDurableRun durable, RunProgress progress, IRunObserver observer, CancellationToken office)
     {
+        // An institution has one dataset, which its owner names beside the job.
+        job = job with { Dataset = "" };
         using var run = new LiveRun(
             _web.Services.GetRequiredService<ServerSettings>(), job, durable, progress, observer, this, _web.Services.GetRequiredService<TimeProvider>());
         Current.Run = run;
@@ -155,6 +157,7 @@ public sealed class Listener : IAsyncDisposable
 
         // For a service that is not named here, gRPC would load a compiler of expressions to make one for each call.
         builder.Services.AddSingleton<CoordinatorCalls>().AddSingleton<HealthService>().AddTransient(provider => provider.GetRequiredService<CurrentRun>().Require().Relay);
+        builder.Services.AddSingleton<Presence.StandByService>();
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = ShutdownPatience);
         builder.Logging.AddFilter(ExceptionInterceptor.Category, LogLevel.None);
         builder.Services.AddSingleton<ExceptionInterceptor>().AddGrpc(grpc =>

@@ -22,6 +22,7 @@ internal sealed class LiveRun : IDisposable
     private readonly RelayMeter _meter = new(new Meter(RelayMeter.Name));
     private readonly CoordinatedRun _run;
     private readonly RosterWatch? _roster;
+    private readonly FinalModelDelivery _finalModel;
 
     /// <param name="settings">The coordinator's key, trust policy and resource limits.</param>
     /// <param name="job">The job, with the run id set in its rules.</param>
@@ -61,11 +62,14 @@ internal sealed class LiveRun : IDisposable
             clock
         );
         var (loop, sessions, vectors, traffic) = (_run.Loop, _run.Sessions, _run.Vectors, _run.Traffic);
+        Id = durable.Run;
+        _finalModel = new FinalModelDelivery(job, durable.Folder, traffic, clock, loggers.CreateLogger<FinalModelDelivery>());
         Coordinator = new CoordinatorService(
             new JoinHandshake(settings with { Trust = removed }, durable.Run, clock)
             {
                 Needs = NeedsOf(job),
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
+                Dataset = job.Dataset,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,
                 OfEarlierRelease = loop.Report,
@@ -81,6 +85,8 @@ internal sealed class LiveRun : IDisposable
             traffic,
             keepAlives,
             audit,
+            listener.Current.Presence,
+            _finalModel,
             loggers.CreateLogger<CoordinatorService>()
         );
         Relay = new RelayService(sessions, traffic, keepAlives, clock);
@@ -99,6 +105,8 @@ internal sealed class LiveRun : IDisposable
     /// <inheritdoc cref="CoordinatedRun.Sessions"/>
     public SessionTable Sessions => _run.Sessions;
 
+    public RunId Id { get; }
+
     public CoordinatorLoop Loop => _run.Loop;
 
     /// <summary>Committed and planned rounds.</summary>
@@ -115,8 +123,11 @@ internal sealed class LiveRun : IDisposable
     public RunWindow Window { get; }
 
     /// <inheritdoc cref="CoordinatedRun.RunAsync"/>
-    public Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken stop, CancellationToken office = default) =>
-        _run.RunAsync(stop, office);
+    public Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken stop, CancellationToken office = default)
+    {
+        Loop.BeforeSuccess = () => _finalModel.DeliverAsync(stop, office);
+        return _run.RunAsync(stop, office);
+    }
 
     /// <inheritdoc cref="CoordinatedRun.Stop"/>
     public void Stop(TimeSpan patience) => _run.Stop(patience);

@@ -24,6 +24,8 @@ internal sealed class JobsView
     public JobsView(JobStore store, Func<uint, (int Committed, int Wanted)?> rounds, Func<uint, ProgressCount?>? progress = null) =>
         (_store, _rounds, _progress, _rows) = (store, rounds, progress, new Ledger<uint, JobRow>(_changes));
 
+    public JobStore Store => _store;
+
     /// <summary>Sequence number of the latest change to any job.</summary>
     public long LastChange => Since(long.MaxValue).Last;
 

@@ -1,4 +1,5 @@
 using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Presence;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -7,7 +8,7 @@ namespace DemoFl.Relay.Services;
 
 /// <summary>Routes calls to the run coordinated here. A follower still answers status requests.</summary>
 [BindServiceMethod(typeof(CoordinatorCalls), nameof(Bind))]
-internal sealed class CoordinatorCalls(CurrentRun current) : V1.Coordinator.CoordinatorBase
+internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy) : V1.Coordinator.CoordinatorBase
 {
     private CoordinatorService Run => current.Require().Coordinator;
 
@@ -20,6 +21,12 @@ internal sealed class CoordinatorCalls(CurrentRun current) : V1.Coordinator.Coor
         IServerStreamWriter<ServerFrame> responseStream,
         ServerCallContext context
     ) => Run.Attend(requestStream, responseStream, context);
+
+    public override Task StandBy(
+        IAsyncStreamReader<NodeFrame> requestStream,
+        IServerStreamWriter<ServerFrame> responseStream,
+        ServerCallContext context
+    ) => standBy.RunAsync(requestStream, responseStream, context);
 
     public override Task Heartbeat(
         IAsyncStreamReader<BeatAnswered> requestStream,
@@ -43,11 +50,13 @@ internal sealed class CoordinatorCalls(CurrentRun current) : V1.Coordinator.Coor
 
     public override Task<FederationStatus> GetStatus(StatusRequest request, ServerCallContext context)
     {
-        if (current.Servers is null)
+        if (current is { Servers: null, Jobs: null })
         {
             current.Require();
         }
 
-        return Task.FromResult(current.Status);
+        var status = current.Status.Clone();
+        status.Nodes.Add(current.Nodes);
+        return Task.FromResult(status);
     }
 }

@@ -3,6 +3,7 @@ using DemoFl.Protocol;
 using DemoFl.Relay.Audit;
 using DemoFl.Coordinator;
 using DemoFl.Relay.Peers;
+using DemoFl.Relay.Presence;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.V1;
@@ -15,7 +16,8 @@ namespace DemoFl.Relay.Services;
 /// <summary>The coordinator's side of the wire: admits nodes, pumps their control streams, moves vectors.</summary>
 internal sealed class CoordinatorService(
     JoinHandshake handshake, DuplicateKeyCheck copies, SessionTable sessions, CoordinatorLoop loop, HeartbeatPump heartbeats, VectorTransfer transfer, VectorIntake vectors,
-    TrafficMeter traffic, KeepAlives keepAlives, AuditLog audit, ILogger<CoordinatorService> logger) : V1.Coordinator.CoordinatorBase
+    TrafficMeter traffic, KeepAlives keepAlives, AuditLog audit, NodePresence presence, FinalModelDelivery finalModel,
+    ILogger<CoordinatorService> logger) : V1.Coordinator.CoordinatorBase
 {
     /// <summary>For a node to take the last frames and leave: cutting its stream off would throw them away.</summary>
     private static readonly TimeSpan FarewellPatience = TimeSpan.FromSeconds(3);
@@ -31,9 +33,10 @@ internal sealed class CoordinatorService(
 
         var session = await AdmitAsync(requests, responses, context);
         var welcome = new ServerFrame { Accepted = loop.Welcome(session) };
+        (welcome.Accepted.Preview, welcome.Accepted.StandBy) = (session.Previews, session.ChoosesDataset);
 
         // Where nothing is trained, a node has nothing to read first, and stays.
-        if (session.OnlyLooks && welcome.Accepted.Job.Subject.Length == 0)
+        if (session.Previews || (session.OnlyLooks && welcome.Accepted.Job.Subject.Length == 0))
         {
             traffic.Count(Traffic.ControlDown, welcome);
             await Answer.SendingAsync(context, () => responses.WriteAsync(welcome, context.CancellationToken));
@@ -48,6 +51,7 @@ internal sealed class CoordinatorService(
         // Before any broadcast can reach the session.
         session.Send(welcome);
         sessions.Add(session);
+        presence.Joined(session.Node);
         if (loop.LastWord is { } word)
         {
             session.Send(word);
@@ -61,6 +65,7 @@ internal sealed class CoordinatorService(
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));
         var writing = Answer.SendingAsync(context, () => WriteAsync(session, kept, ended.Token));
+        finalModel.Add(session, kept, ended.Token);
         try
         {
             await await Task.WhenAny(reading, writing);
@@ -68,6 +73,7 @@ internal sealed class CoordinatorService(
         finally
         {
             session.Close();
+            finalModel.Remove(session);
             if (sessions.Remove(session))
             {
                 await loop.PostAsync(new CoordinatorInput.NodeDeparted(session.Node, session.Incarnation, session.Number));
@@ -150,6 +156,12 @@ internal sealed class CoordinatorService(
             var frame = requests.Current;
             if (session.TakesKeepAlives && frame.IsKeepAlive())
             {
+                continue;
+            }
+
+            if (session.KeepsModel && frame.ModelReceived is not null)
+            {
+                finalModel.Remove(session);
                 continue;
             }
 

@@ -22,6 +22,7 @@ internal sealed class DuplicateKeyCheck(SessionTable sessions, TimeProvider cloc
     {
         if (
             session.OnlyLooks
+            || session.Previews
             || sessions.Find(session.Node) is not { TakesKeepAlives: true } earlier
             || earlier.Incarnation == session.Incarnation
         )

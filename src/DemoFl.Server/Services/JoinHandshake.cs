@@ -33,6 +33,9 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
     /// <inheritdoc cref="TrainingOptions.NeedsDetails"/>
     public bool NeedsDetails { get; init; }
 
+    /// <inheritdoc cref="Job.Dataset"/>
+    public string Dataset { get; init; } = "";
+
     /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>
     public Func<string?>? SgdOnlyObjection { get; init; }
 
@@ -77,6 +80,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
                     "the proof does not verify: wrong key, or another server's certificate in between; if a proxy ends TLS there, have it pass TLS through");
             }
 
+            session.Previews = proof.Preview;
             proven(session);
             Judge(session, request.Token);
             RequireKnowledge(session, request);
@@ -129,6 +133,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             {
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
                 HearsChanges = request.HearsChanges, IsLegacy = !request.RoundDetails, IsSgdOnly = request.SgdOnly,
+                ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }
             : throw Refused(StatusCode.InvalidArgument, "NAME_INVALID", $"the name is not valid; use {NodeName.Rule}");
@@ -160,6 +165,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
         var (needs, cause) = Needs is not null && !request.Subjects ? (Needs, "SUBJECT_UNKNOWN")
             : HybridKeys == true && !request.Hybrid ? ("shares keys by ML-KEM", "SUITE_UNKNOWN")
             : NeedsDetails && !request.RoundDetails ? ("uses config, metrics or evaluate-every", "DETAILS_UNKNOWN")
+            : Dataset.Length > 0 && !request.Datasets ? ($"chooses the dataset '{Dataset}' by name", "DATASETS_UNKNOWN")
             : default;
         if (needs is not null)
         {
@@ -168,7 +174,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             throw Refused(StatusCode.FailedPrecondition, cause, reason);
         }
 
-        if ((session.IsLegacy || session.IsSgdOnly) && SgdOnlyObjection?.Invoke() is { } objection)
+        if ((session.IsLegacy || session.IsSgdOnly) && !session.Previews && SgdOnlyObjection?.Invoke() is { } objection)
         {
             Name(session.Node, new CoordinatorEvent.TurnedAway(session.Node, name, objection));
             throw Refused(StatusCode.FailedPrecondition, "SOLVER_UNSUPPORTED", objection);

@@ -1,0 +1,110 @@
+using DemoFl.Coordinator.Sessions;
+using DemoFl.Protocol;
+using DemoFl.V1;
+using DemoFl.Wire;
+
+namespace DemoFl.Relay.Presence;
+
+/// <summary>The nodes that stand by at this coordinator, with their listed datasets and the jobs they have not joined. Thread-safe.</summary>
+internal sealed class NodePresence
+{
+    /// <summary>The number of departed nodes whose refusals are remembered.</summary>
+    private const int MaxDeparted = 1024;
+
+    private readonly Lock _gate = new();
+    private readonly ChangeSignal _change = new();
+    private readonly Dictionary<NodeId, (Session Session, OnlineNode Node)> _online = [];
+    private readonly OrderedDictionary<NodeId, OnlineNode> _departed = [];
+    private long _openings;
+
+    /// <summary>Completes at the next change. Take it before reading.</summary>
+    public Task Change => _change.Next;
+
+    /// <summary>Grows when a node comes online or lifts a hold, so that a stalled job may find its parties.</summary>
+    public long Openings => Interlocked.Read(ref _openings);
+
+    /// <summary>The connected nodes, sorted by name.</summary>
+    public IReadOnlyList<OnlineNode> Online => [.. All.Where(node => !node.Left)];
+
+    /// <summary>The connected nodes and those that left after a refusal, sorted by name. The messages are shared: do not change them.</summary>
+    public IReadOnlyList<OnlineNode> All
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _online.Values.Select(entry => entry.Node).Concat(_departed.Values).OrderBy(n => n.Name, StringComparer.Ordinal)];
+            }
+        }
+    }
+
+    /// <summary>The nodes that have seen a job and not joined it, with their reasons.</summary>
+    public IReadOnlyList<(string Name, JobHold Hold)> HoldsOf(uint job) =>
+        [.. All.SelectMany(node => node.Holds.Where(hold => hold.Job == job).Take(1).Select(hold => (node.Name, hold)))];
+
+    /// <summary>Stores a node's report, closes its older session, and returns the holds that are new.</summary>
+    public JobHold[] Report(Session session, NodeReport report)
+    {
+        lock (_gate)
+        {
+            bool isKnown = _online.TryGetValue(session.Node, out var before);
+            if (isKnown && before.Session.Number > session.Number)
+            {
+                session.Close();
+                return [];
+            }
+
+            if (isKnown && before.Session != session)
+            {
+                before.Session.Close();
+            }
+
+            if (!isKnown || before.Node.Holds.ExceptBy(report.Holds.Select(hold => hold.Job), hold => hold.Job).Any())
+            {
+                Interlocked.Increment(ref _openings);
+            }
+
+            var node = new OnlineNode { Name = session.Credentials.Name, Datasets = { report.Datasets }, Holds = { report.Holds } };
+            _online[session.Node] = (session, node);
+            _departed.Remove(session.Node);
+            _change.Raise();
+            return [.. report.Holds.Except(isKnown ? before.Node.Holds : [])];
+        }
+    }
+
+    /// <summary>Ends a session. Its refusals stay, because a node without <c>--stay</c> exits after one.</summary>
+    public void Leave(Session session)
+    {
+        lock (_gate)
+        {
+            if (!_online.TryGetValue(session.Node, out var entry) || entry.Session != session)
+            {
+                return;
+            }
+
+            _online.Remove(session.Node);
+            if (entry.Node.Holds.Where(hold => hold.Kind == HoldKind.Refused).ToArray() is { Length: > 0 } refusals)
+            {
+                _departed[session.Node] = new OnlineNode { Name = entry.Node.Name, Holds = { refusals }, Left = true };
+                if (_departed.Count > MaxDeparted)
+                {
+                    _departed.RemoveAt(0);
+                }
+            }
+
+            _change.Raise();
+        }
+    }
+
+    /// <summary>Forgets the refusals of a node's earlier process, since it has joined a run.</summary>
+    public void Joined(NodeId node)
+    {
+        lock (_gate)
+        {
+            if (_departed.Remove(node))
+            {
+                _change.Raise();
+            }
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
+using DemoFl.V1;
+using DemoFl.Wire;
+
+namespace DemoFl.Relay.Presence;
+
+/// <summary>The operator's list of nodes: those that stand by or have refused an open job, and at a service those in the run.</summary>
+internal static class OnlineNodes
+{
+    private const int MaxBytes = WireLimits.MaxMessageBytes / 2;
+
+    public static List<OnlineNode> Of(CurrentRun current)
+    {
+        var store = current.Jobs?.Store;
+        var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
+        var known = current.Presence.All;
+        var others = store is null ? [] : inRun.Except(known.Select(node => node.Name)).Select(name => new OnlineNode { Name = name });
+        var (nodes, bytes) = (new List<OnlineNode>(), 0);
+        foreach (var node in known.Concat(others).OrderBy(node => node.Name, StringComparer.Ordinal))
+        {
+            var row = new OnlineNode
+            {
+                Name = node.Name,
+                Datasets = { node.Datasets },
+                Holds = { node.Holds.Where(hold => store is null || (store.Find(hold.Job) is { } job && !JobStore.IsOver(job))) },
+                InRun = inRun.Contains(node.Name),
+                Left = node.Left,
+            };
+            if (row is not { Left: true, Holds.Count: 0 } && (bytes += row.CalculateSize()) <= MaxBytes)
+            {
+                nodes.Add(row);
+            }
+        }
+
+        return nodes;
+    }
+}

@@ -1,0 +1,149 @@
+using DemoFl.Coordinator.Sessions;
+using DemoFl.Identity;
+using DemoFl.Relay.Audit;
+using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
+using DemoFl.Relay.Peers;
+using DemoFl.Relay.Services;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Google.Protobuf;
+using Grpc.Core;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Relay.Presence;
+
+/// <summary>Serves the presence streams: admits nodes as a run does, takes their reports and announces each run.</summary>
+internal sealed class StandByService(
+    CurrentRun current,
+    ServerSettings settings,
+    KeepAlives keepAlives,
+    IHostApplicationLifetime lifetime,
+    TimeProvider clock,
+    ILogger<StandByService> logger
+)
+{
+    /// <summary>The time between two checks that a node is still listed and its certificate valid.</summary>
+    private static readonly TimeSpan TrustInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>Limits the log lines that one node can cause.</summary>
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>In a cluster, only the coordinator can replicate an admission.</summary>
+    private bool Coordinates => settings.Colleagues.Count == 0 || current.Admission is not null;
+
+    public async Task RunAsync(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, lifetime.ApplicationStopping);
+        var session = await AdmitAsync(requests, responses, context);
+        await using var kept = new KeptStream<ServerFrame>(session.TakesKeepAlives ? keepAlives : null, responses, _ => { }, ended.Token);
+        var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, ended.Token));
+        var writing = Answer.SendingAsync(context, () => WriteAsync(session, kept, ended.Token));
+        try
+        {
+            await await Task.WhenAny(reading, writing);
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            // The node has left, or the server stops.
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await Task.WhenAll(reading, writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            current.Presence.Leave(session);
+        }
+    }
+
+    private async Task<Session> AdmitAsync(
+        IAsyncStreamReader<NodeFrame> requests,
+        IServerStreamWriter<ServerFrame> responses,
+        ServerCallContext context
+    )
+    {
+        var (origin, handshake) = (CallOrigin.Of(context), new JoinHandshake(settings, run: default, clock) { Keep = current.Admission });
+        if (settings.Colleagues.Count > 0 && handshake.Keep is null)
+        {
+            throw current.Absence();
+        }
+
+        try
+        {
+            // An empty frame invites the node to identify itself.
+            await responses.WriteInTimeAsync(new ServerFrame(), context.CancellationToken);
+            var session = await Answer.ReadingAsync(
+                context,
+                () => handshake.AdmitAsync(requests, responses, origin.Connection.Binding, origin.Prove, context.CancellationToken)
+            );
+            origin.Admit(session);
+            var self = new V1.Credentials { Name = settings.Name, PublicKey = Field.Of(settings.Key.PublicKey) };
+            var accepted = new JoinAccepted { Server = self, KeepAlive = session.TakesKeepAlives };
+            await responses.WriteInTimeAsync(new ServerFrame { Accepted = accepted }, context.CancellationToken);
+            return session;
+        }
+        catch (RpcException e) when (e.StatusCode != StatusCode.Cancelled)
+        {
+            origin.Explain(AuditKind.JoinRefused, e.Status.Detail);
+            throw;
+        }
+    }
+
+    private async Task ReadAsync(Session session, IAsyncStreamReader<NodeFrame> requests, CancellationToken cancellation)
+    {
+        long? logged = null;
+
+        // The first report is due at once: it closes the node's older stream, which bounds the streams per node.
+        for (bool isFirst = true; await (isFirst ? requests.MoveNextInTimeAsync(cancellation) : requests.MoveNext(cancellation)); isFirst = false)
+        {
+            if (!isFirst && requests.Current.IsKeepAlive())
+            {
+                continue;
+            }
+
+            var news = current.Presence.Report(session, NodeReports.Checked(requests.Current.Report));
+            if (
+                Array.FindLast(news, hold => hold.Kind != HoldKind.Loading) is { } held
+                && (logged is null || clock.GetElapsedTime(logged.Value) >= LogInterval)
+            )
+            {
+                logged = clock.GetTimestamp();
+                string job = held.Job == 0 ? "the job" : $"job {held.Job}";
+                Log.JobHeld(logger, session.Credentials.Name, job, held.Reason);
+            }
+        }
+    }
+
+    private async Task WriteAsync(Session session, KeptStream<ServerFrame> responses, CancellationToken cancellation)
+    {
+        var claim = new IdentityClaim(session.Credentials.Name, session.Credentials.PublicKey, session.Credentials.Certificate);
+        for (RunNotice? sent = null; ; )
+        {
+            Task?[] changes = [current.Change, current.Jobs?.Store.Change, session.Outbox.Completion];
+            if (!Coordinates || session.Outbox.Completion.IsCompleted || settings.Trust.Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused)
+            {
+                return;
+            }
+
+            var notice = Notice();
+            if (!notice.Equals(sent))
+            {
+                await responses.WriteInTimeAsync(new ServerFrame { Notice = sent = notice }, cancellation);
+            }
+
+            await ChangeSignal.AnyAsync(changes, TrustInterval, clock, cancellation);
+        }
+    }
+
+    private RunNotice Notice()
+    {
+        var jobs = current.Jobs?.Store.All ?? [];
+        return new RunNotice
+        {
+            Turn = current.Turn,
+            Run = current.Run is { } run ? Field.Of(run.Id) : ByteString.Empty,
+            OpenJobs = { jobs.Where(job => !JobStore.IsOver(job)).Select(job => job.Number) },
+            LastJob = jobs.Select(job => job.Number).DefaultIfEmpty().Max(),
+        };
+    }
+}
