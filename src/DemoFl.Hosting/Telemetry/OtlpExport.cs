@@ -16,8 +16,8 @@ namespace DemoFl.Hosting.Telemetry;
 internal sealed class OtlpExport : IDisposable
 {
     private const string AnyEndpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
-    private const string MetricsEndpoint = "OTEL_EXPORTER_OTLP_METRICS_ENDPOINT";
-    private const string SpansEndpoint = "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT";
+    private const string MetricsSignal = "METRICS";
+    private const string TracesSignal = "TRACES";
 
     private IHost? _host;
 
@@ -25,7 +25,7 @@ internal sealed class OtlpExport : IDisposable
     /// <param name="instance">Which of them.</param>
     public OtlpExport(string service, string instance)
     {
-        if (IsSet(MetricsEndpoint) || IsSet(SpansEndpoint))
+        if (Exports(MetricsSignal) || Exports(TracesSignal))
         {
             Begin(service, instance);
         }
@@ -38,7 +38,15 @@ internal sealed class OtlpExport : IDisposable
         _host = null;
     }
 
-    private static bool IsSet(string own) => new[] { AnyEndpoint, own }.Any(name => !string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name)));
+    /// <summary>Whether a signal has an endpoint, and its list of exporters, which the .NET SDK ignores, is unset or has otlp.</summary>
+    public static bool Exports(string signal, Func<string, string?> variable)
+    {
+        string[] exporters = (variable($"OTEL_{signal}_EXPORTER") ?? "").Split(',', StringSplitOptions.TrimEntries);
+        return !string.IsNullOrEmpty(variable(AnyEndpoint) + variable($"OTEL_EXPORTER_OTLP_{signal}_ENDPOINT"))
+            && (exporters is [""] || exporters.Contains("otlp", StringComparer.OrdinalIgnoreCase));
+    }
+
+    private static bool Exports(string signal) => Exports(signal, Environment.GetEnvironmentVariable);
 
     /// <summary>All that names the library is here, so that it is not loaded where nothing is sent.</summary>
     private void Begin(string service, string instance)
@@ -53,12 +61,12 @@ internal sealed class OtlpExport : IDisposable
         builder.Configuration.AddEnvironmentVariables();
         builder.Services.AddSingleton<IHostLifetime>(new CommandLifetime());
         var telemetry = builder.Services.AddOpenTelemetry();
-        if (IsSet(MetricsEndpoint))
+        if (Exports(MetricsSignal))
         {
             telemetry.WithMetrics(metrics => metrics.SetResourceBuilder(resource).AddMeter([.. MetricsText.Meters]).AddOtlpExporter());
         }
 
-        if (IsSet(SpansEndpoint))
+        if (Exports(TracesSignal))
         {
             telemetry.WithTracing(tracing => tracing.SetResourceBuilder(resource).AddSource([.. MetricsText.Meters]).AddOtlpExporter());
         }

@@ -1,3 +1,5 @@
+using DemoFl.Hosting.Telemetry;
+
 namespace DemoFl.Cli.Tests.Telemetry;
 
 /// <summary>A server and its nodes export to a receiver by OpenTelemetry's own variables: what a team that has a Collector gets.</summary>
@@ -49,6 +51,18 @@ public sealed class OtlpTests : FolderTests
         AssertWhole([.. traces[2]], "committed", ["fetch", "mask", "send", "sum", "train"]);
         Assert.Contains(receiver.Received, m => m.AsSpan().IndexOf("demofl.round.duration"u8) >= 0);
         Assert.Contains(receiver.Received, m => m.AsSpan().IndexOf("demofl.node.step.duration"u8) >= 0);
+    }
+
+    [Theory]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=x OTEL_METRICS_EXPORTER=none", false, true)]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=x OTEL_METRICS_EXPORTER= OTEL_TRACES_EXPORTER=None", true, false)]
+    [InlineData("OTEL_EXPORTER_OTLP_ENDPOINT=x OTEL_METRICS_EXPORTER=prometheus OTEL_TRACES_EXPORTER=console,OTLP", false, true)]
+    [InlineData("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT=x OTEL_TRACES_EXPORTER=otlp", true, false)]
+    public void Exports_ByTheStandardVariables_SelectsSignals(string variables, bool metrics, bool traces)
+    {
+        var set = variables.Split(' ').Select(v => v.Split('=')).ToDictionary(v => v[0], v => v[1]);
+        Assert.Equal(metrics, OtlpExport.Exports("METRICS", name => set.GetValueOrDefault(name)));
+        Assert.Equal(traces, OtlpExport.Exports("TRACES", name => set.GetValueOrDefault(name)));
     }
 
     private static void AssertWhole(OtlpSpan[] trace, string outcome, string[] steps)
