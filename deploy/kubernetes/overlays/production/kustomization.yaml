@@ -10,6 +10,7 @@ images:
   # Where your cluster gets it from.
   - { name: demofl, newName: demofl, newTag: 0.3.0 }
 patches:
+  - path: immutable.yaml
   - path: server.yaml
   - path: node.yaml
   - target: { kind: StatefulSet, name: demofl-server }

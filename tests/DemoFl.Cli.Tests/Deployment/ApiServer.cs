@@ -1,0 +1,101 @@
+using System.Security.Cryptography;
+
+namespace DemoFl.Cli.Tests.Deployment;
+
+/// <summary>A real kube-apiserver with its etcd, on loopback. It validates, defaults and stores objects; nothing runs their pods.</summary>
+internal sealed class ApiServer : IDisposable
+{
+    private static readonly string Installed = Path.Combine(Repository.Root, "artifacts", "kubernetes", "bin");
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly ReservedPorts _ports = new(3);
+    private readonly Started _etcd;
+    private readonly Started _server;
+
+    public ApiServer()
+    {
+        var (clients, peers, token) = ($"http://127.0.0.1:{_ports[0]}", $"http://127.0.0.1:{_ports[1]}", Guid.NewGuid());
+        using var signer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        string key = _folder.Write("accounts.key", signer.ExportECPrivateKeyPem());
+        string users = _folder.Write("users.csv", $"{token},test,test,system:masters\n");
+        _folder.Write("kubeconfig", $$"""
+            apiVersion: v1
+            kind: Config
+            current-context: test
+            contexts: [{ name: test, context: { cluster: test, user: test } }]
+            clusters: [{ name: test, cluster: { server: "https://127.0.0.1:{{_ports[2]}}", certificate-authority: apiserver.crt } }]
+            users: [{ name: test, user: { token: "{{token}}" } }]
+            """);
+        _etcd = new Started(Started.Command(Find("etcd")!,
+        [
+            $"--data-dir={_folder["etcd"]}",
+            $"--listen-client-urls={clients}",
+            $"--advertise-client-urls={clients}",
+            $"--listen-peer-urls={peers}",
+            $"--initial-advertise-peer-urls={peers}",
+            $"--initial-cluster=default={peers}",
+        ]));
+        _server = new Started(Started.Command(Find("kube-apiserver")!,
+        [
+            $"--etcd-servers={clients}",
+            "--bind-address=127.0.0.1",
+            "--advertise-address=127.0.0.1",
+            "--endpoint-reconciler-type=none",
+            $"--secure-port={_ports[2]}",
+            $"--cert-dir={_folder.Path}",
+            $"--token-auth-file={users}",
+            $"--service-account-key-file={key}",
+            $"--service-account-signing-key-file={key}",
+            "--service-account-issuer=https://127.0.0.1",
+            "--service-cluster-ip-range=10.0.0.0/24",
+            "--watch-cache=false",
+        ]));
+    }
+
+    public static bool IsAvailable =>
+        OperatingSystem.IsLinux() && Programs.IsThere("kubectl") && Find("etcd") is not null && Find("kube-apiserver") is not null;
+
+    public async Task ReadyAsync()
+    {
+        await _server.ErrorLineAsync(line => line.Contains("Serving securely", StringComparison.Ordinal));
+        using var late = new CancellationTokenSource(Started.Patience);
+        using var poll = new PeriodicTimer(TimeSpan.FromMilliseconds(300));
+        while (await poll.WaitForNextTickAsync() && (await KubectlAsync("get --raw /readyz")).ExitCode != 0)
+        {
+            Assert.False(late.IsCancellationRequested, _server.Text);
+        }
+    }
+
+    /// <summary>Runs kubectl in the repository against this server only. A warning, such as Pod Security's, is an error.</summary>
+    public Task<(int ExitCode, string Output, string Error)> KubectlAsync(string arguments, string input = "")
+    {
+        var start = Started.Command(
+            "kubectl",
+            [$"--kubeconfig={_folder["kubeconfig"]}", $"--cache-dir={_folder["cache"]}", "--warnings-as-errors", .. arguments.Split(' ')],
+            new Dictionary<string, string> { ["KUBECONFIG"] = _folder["kubeconfig"], ["HOME"] = _folder.Path }
+        );
+        start.WorkingDirectory = Repository.Root;
+        return Started.RunAsync(start, input);
+    }
+
+    public void Dispose()
+    {
+        _server.Dispose();
+        _etcd.Dispose();
+        _ports.Dispose();
+        _folder.Dispose();
+    }
+
+    private static string? Find(string program) =>
+        File.Exists(Path.Combine(Installed, program)) ? Path.Combine(Installed, program)
+        : Programs.IsThere(program) ? program
+        : null;
+}
+
+/// <summary>A test that needs an <see cref="ApiServer"/>.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class ApiServerFactAttribute : FactAttribute
+{
+    public ApiServerFactAttribute() =>
+        Skip = ApiServer.IsAvailable ? null : "Needs kubectl, and kube-apiserver and etcd from `scripts/test-deps --kubernetes`.";
+}

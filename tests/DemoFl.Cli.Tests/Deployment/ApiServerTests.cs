@@ -1,0 +1,52 @@
+namespace DemoFl.Cli.Tests.Deployment;
+
+/// <summary>Checks that schemas cannot make: immutable fields, Pod Security admission and cross-field validation.</summary>
+[Collection(nameof(ProcessCollection))]
+public sealed class ApiServerTests
+{
+    private const string Overlays = "deploy/kubernetes/overlays";
+    private const string Server = "-n demofl get statefulset demofl-server -o jsonpath={.metadata.uid},{.spec.replicas}";
+
+    [ApiServerFact]
+    public async Task Apply_EveryOverlayAndTheStepsBetweenThem_IsAccepted()
+    {
+        using var api = new ApiServer();
+        await api.ReadyAsync();
+        await api.KubectlAsync("create -f -", Definition("ServiceMonitor") + "\n---\n" + Definition("PodMonitor")).SucceededAsync();
+
+        var names = Directory.GetDirectories(Path.Combine(Repository.Root, Overlays)).Select(Path.GetFileName);
+        foreach (string? name in names.Where(name => name is not ("production" or "servers")))
+        {
+            await api.KubectlAsync($"apply -k {Overlays}/{name}").SucceededAsync();
+        }
+
+        await api.KubectlAsync("wait --for=condition=Established crd --all").SucceededAsync();
+
+        // Earlier releases' production overlay had the base's immutable fields. The upgrade guide leads from there.
+        await api.KubectlAsync($"-n demofl apply -f {Overlays}/production/namespace.yaml -f {Overlays}/../base/server.yaml").SucceededAsync();
+        foreach (string line in Guide.Block("delete service,statefulset").Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            await api.KubectlAsync(line["kubectl ".Length..]).SucceededAsync();
+        }
+
+        string[] before = (await api.KubectlAsync(Server).SucceededAsync()).Split(',');
+        await api.KubectlAsync($"apply -k {Overlays}/servers").SucceededAsync();
+        Assert.Equal(("1", $"{before[0]},3"), (before[1], await api.KubectlAsync(Server).SucceededAsync()));
+    }
+
+    /// <summary>Registers a kind of the Prometheus operator. <see cref="ManifestTypeTests"/> checks its fields.</summary>
+    private static string Definition(string kind) => $$"""
+        apiVersion: apiextensions.k8s.io/v1
+        kind: CustomResourceDefinition
+        metadata: { name: {{kind.ToLowerInvariant()}}s.monitoring.coreos.com }
+        spec:
+          group: monitoring.coreos.com
+          scope: Namespaced
+          names: { kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s }
+          versions:
+            - name: v1
+              served: true
+              storage: true
+              schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
+        """;
+}
