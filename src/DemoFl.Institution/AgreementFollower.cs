@@ -58,6 +58,13 @@ internal sealed class AgreementFollower(
 
     public void Counts() => observer.On(new InstitutionEvent.Counts());
 
+    public void RolledBack(ConsensusEffect.RolledBack rollback)
+    {
+        string witness = peers.NameOf(rollback.Witness);
+        RollbackLog.Warn(logger, rollback.Stored, rollback.Acknowledged, witness);
+        observer.On(new InstitutionEvent.RolledBack(witness, rollback.Stored, rollback.Acknowledged));
+    }
+
     public void Follows(NodeId coordinator)
     {
         string name = peers.NameOf(coordinator);

@@ -32,6 +32,12 @@ public abstract record InstitutionEvent
     /// <summary>This institution began with an empty folder, and votes and may coordinate from now on.</summary>
     public sealed record Counts : InstitutionEvent;
 
+    /// <summary>The folder has less than this member once acknowledged. It is no voter until <see cref="Counts"/>.</summary>
+    /// <param name="Witness">The name of the peer that remembers more.</param>
+    /// <param name="Stored">The last log index in the folder.</param>
+    /// <param name="Acknowledged">The last log index that the peer remembers.</param>
+    public sealed record RolledBack(string Witness, long Stored, long Acknowledged) : InstitutionEvent;
+
     /// <summary>Whom this institution reaches has changed; names.</summary>
     public sealed record Reaches(IReadOnlyList<string> Institutions) : InstitutionEvent;
 }

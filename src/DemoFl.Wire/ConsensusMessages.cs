@@ -37,13 +37,24 @@ public static class ConsensusMessages
             _ => throw new ArgumentException($"No frame for {message.GetType().Name}.", nameof(message)),
         };
         (frame.Ballot, frame.Speaker) = (message.Ballot.Value, message.Speaker is { } disk ? new V1.DiskNumber { Value = disk.Value } : null);
+        frame.Watermark = message.Watermark is not { } mark ? null : new V1.Watermark
+        {
+            Highest = Agreements.ToWire(mark.Highest), Disk = mark.Disk.Value, OnDisk = Agreements.ToWire(mark.OnDisk),
+        };
         return frame;
     }
 
     /// <summary>What a frame says.</summary>
     /// <exception cref="WireFormatException">Malformed, or beyond a limit.</exception>
     public static ConsensusMessage FromWire(Frame frame) =>
-        Content(frame, Field.Ballot(frame.Ballot, "ballot")) with { Speaker = frame.Speaker is { } disk ? new DiskId(disk.Value) : null };
+        Content(frame, Field.Ballot(frame.Ballot, "ballot")) with
+        {
+            Speaker = frame.Speaker is { } disk ? new DiskId(disk.Value) : null,
+            Watermark = frame.Watermark is { } mark ? FromWire(mark) : null,
+        };
+
+    private static Watermark FromWire(V1.Watermark mark) => new(
+        Agreements.FromWire(mark.Highest, "watermark.highest"), new DiskId(mark.Disk), Agreements.FromWire(mark.OnDisk, "watermark.on_disk"));
 
     private static ConsensusMessage Content(Frame frame, Ballot ballot)
     {

@@ -23,6 +23,7 @@ public class ConsensusTests
         }
 
         Assert.True(tally.Of("ballots won") > 50);
+        Assert.True(tally.Of($"{ConsensusFaults.RestoredDisks}") > 0);
         Assert.True(tally.Of("gone for good") > 0);
         Assert.True(tally.Of("models fetched") > 50);
     }

@@ -38,6 +38,9 @@ internal sealed class InstitutionEventLines(EventLines lines) : IInstitutionObse
             case InstitutionEvent.WaitsToCount:
                 lines.Write("waitsToCount", []);
                 break;
+            case InstitutionEvent.RolledBack m:
+                lines.Write("rolledBack", new() { ["witness"] = m.Witness, ["stored"] = m.Stored, ["acknowledged"] = m.Acknowledged });
+                break;
             case InstitutionEvent.Counts:
                 lines.Write("counts", []);
                 break;

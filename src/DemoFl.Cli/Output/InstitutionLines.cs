@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Reports;
 using DemoFl.Institution;
+using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 
@@ -10,9 +11,11 @@ internal sealed class InstitutionLines(TextWriter output, int others, NodeNames 
 {
     private readonly RunLines _run = new(output, names);
     private readonly ReachabilityLines _reached = new(others);
+    private bool _wasRolledBack;
 
     public void On(InstitutionEvent happened)
     {
+        _wasRolledBack |= happened is InstitutionEvent.RolledBack;
         string? line = happened switch
         {
             InstitutionEvent.Follows { IsSelf: true } => "this institution coordinates",
@@ -21,6 +24,7 @@ internal sealed class InstitutionLines(TextWriter output, int others, NodeNames 
             InstitutionEvent.RoundAgreed m => $"round {m.Round}: {m.Result.Parties} parties, {Judged(m)}, model {m.Result.Model.ToString()[..8]}",
             InstitutionEvent.Reaches m => _reached.Changed(m.Institutions),
             InstitutionEvent.WaitsToCount => "this folder is new: waiting for all peers to connect, or to admit this one. If nothing was ever committed and some cannot connect, start with --begin-with-majority",
+            InstitutionEvent.Counts when _wasRolledBack => RollbackLog.Readmitted,
             _ => null,
         };
         if (line is not null)

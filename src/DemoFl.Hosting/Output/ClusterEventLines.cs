@@ -24,6 +24,9 @@ internal sealed class ClusterEventLines(EventLines lines) : IClusterObserver
             case ClusterEvent.WaitsToCount:
                 lines.Write("waitsToCount", []);
                 break;
+            case ClusterEvent.RolledBack m:
+                lines.Write("rolledBack", new() { ["witness"] = m.Witness, ["stored"] = m.Stored, ["acknowledged"] = m.Acknowledged });
+                break;
             case ClusterEvent.Counts:
                 lines.Write("counts", []);
                 break;

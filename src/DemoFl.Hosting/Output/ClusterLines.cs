@@ -1,3 +1,4 @@
+using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Cluster;
@@ -9,10 +10,12 @@ internal sealed class ClusterLines(TextWriter output, NodeNames names, int other
 {
     private readonly RunLines _run = new(output, names);
     private readonly ReachabilityLines _reached = new(others);
+    private bool _wasRolledBack;
     private bool _coordinates;
 
     public void On(ClusterEvent happened)
     {
+        _wasRolledBack |= happened is ClusterEvent.RolledBack;
         string? line = happened switch
         {
             ClusterEvent.Follows m => Follow(m),
@@ -20,6 +23,7 @@ internal sealed class ClusterLines(TextWriter output, NodeNames names, int other
             ClusterEvent.Reaches m => _reached.Changed(m.Servers),
             ClusterEvent.WaitsToCount =>
                 "this folder is new: waiting for all other servers to connect, or to admit this one. If no run ever existed and some cannot connect, start with --begin-with-majority",
+            ClusterEvent.Counts when _wasRolledBack => RollbackLog.Readmitted,
             _ => null,
         };
         if (line is not null)

@@ -31,6 +31,7 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
     private readonly CancellationTokenSource _stop = new();
     private readonly PeerPlace _place;
     private readonly PeerHost _host;
+    private readonly ILogger _logger;
     private readonly ConsensusJournal _journal;
     private readonly LogEntryFile _file;
     private readonly ConsensusLoop _loop;
@@ -48,7 +49,7 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
         ILoggerFactory loggers
     )
     {
-        (_place, _take) = (place, take);
+        (_place, _take, _logger) = (place, take, loggers.CreateLogger<AgreedJournal>());
         var run = new RunId(
             BinaryPrimitives.ReadUInt128BigEndian(new CanonicalWriter("journal").Hash(place.Peers.Digest).Text(subject).ToHash().ToArray())
         );
@@ -214,6 +215,9 @@ public sealed class AgreedJournal : IAsyncDisposable, IAgreementListener
     void IAgreementListener.TookOffice(ConsensusSnapshot state) { }
 
     void IAgreementListener.LeftOffice() { }
+
+    void IAgreementListener.RolledBack(ConsensusEffect.RolledBack rollback) =>
+        RollbackLog.Warn(_logger, rollback.Stored, rollback.Acknowledged, _place.Peers.NameOf(rollback.Witness));
 
     void IAgreementListener.Skipped(ConsensusSnapshot to)
     {

@@ -10,7 +10,8 @@ namespace DemoFl.Mesh.Consensus;
 /// One call at a time.
 /// </summary>
 /// <remarks>
-/// Who goes on with an older copy of this file may vote twice in a ballot, and two institutions may win it. Without the file it begins anew, on another disk as far as the others
+/// With an older copy of this file a member may vote twice in a ballot, unless a peer's <see cref="Watermark"/> exposes the copy first.
+/// Without the file it begins anew, on another disk as far as the others
 /// are concerned, and does not count until they have admitted it.
 /// </remarks>
 public sealed class ConsensusJournal : IDisposable
@@ -101,6 +102,13 @@ public sealed class ConsensusJournal : IDisposable
     public void Save(ConsensusSnapshot snapshot, bool keepsLaterEntries)
     {
         _saved.Save(snapshot, keepsLaterEntries);
+        WriteAnew();
+    }
+
+    /// <summary>Replaces the disk id, atomically and durably.</summary>
+    internal void Renumber(DiskId disk)
+    {
+        (_created.RunCreated.Disk, _saved.Disk) = (disk.Value, disk);
         WriteAnew();
     }
 

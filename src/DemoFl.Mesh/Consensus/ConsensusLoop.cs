@@ -184,6 +184,11 @@ public sealed class ConsensusLoop(
             case ConsensusEffect.SaveSnapshot m:
                 journal.Save(m.Snapshot, m.KeepsLaterEntries);
                 break;
+            case ConsensusEffect.RolledBack m:
+                journal.Renumber(m.Disk);
+                (_counted, _hasSaidToWait) = (false, true);
+                _listener.RolledBack(m);
+                break;
             case ConsensusEffect.Send m:
                 others.Tell(m.To, ConsensusMessages.ToWire(m.Message));
                 break;

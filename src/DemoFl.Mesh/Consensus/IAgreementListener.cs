@@ -34,6 +34,11 @@ public interface IAgreementListener
     {
     }
 
+    /// <summary>This member has less than it once acknowledged, and is no voter until <see cref="Counts"/>.</summary>
+    void RolledBack(ConsensusEffect.RolledBack rollback)
+    {
+    }
+
     /// <summary>Another institution coordinates than before, as far as is known.</summary>
     void Follows(NodeId coordinator);
 

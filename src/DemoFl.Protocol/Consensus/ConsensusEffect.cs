@@ -55,6 +55,15 @@ public abstract record ConsensusEffect
     /// </summary>
     public sealed record SaveSnapshot(ConsensusSnapshot Snapshot, bool KeepsLaterEntries) : ConsensusEffect;
 
+    /// <summary>
+    /// This member has less than it once acknowledged. Store its new disk id durably and warn the operator. It is no voter until readmitted.
+    /// </summary>
+    /// <param name="Disk">Replaces <see cref="ConsensusProgress.Disk"/>.</param>
+    /// <param name="Witness">The peer that remembers more.</param>
+    /// <param name="Stored">The last log index on this disk.</param>
+    /// <param name="Acknowledged">The last log index that the peer remembers.</param>
+    public sealed record RolledBack(DiskId Disk, NodeId Witness, long Stored, long Acknowledged) : ConsensusEffect;
+
     /// <summary>Tell one institution. May be lost.</summary>
     public sealed record Send(NodeId To, ConsensusMessage Message) : ConsensusEffect;
 

@@ -14,7 +14,8 @@ public sealed class ConsensusMachine
     private readonly ReplicatedLog _log;
     private readonly List<ConsensusEffect> _outbox = [];
     private HardState _savedState;
-    private readonly DiskRegistration _registration;
+    private readonly RollbackDetector _rollbacks;
+    private DiskRegistration _registration;
     private Replication? _replication;
     private ConsensusSnapshot _applied;
 
@@ -29,6 +30,7 @@ public sealed class ConsensusMachine
         _election = new Election(rules, progress.State, entropy, now);
         _log = new ReplicatedLog(progress);
         _applied = progress.Snapshot;
+        _rollbacks = new RollbackDetector(_election, _log);
         _registration = new DiskRegistration(rules, progress.Disk, _election, _log, new SplitMix64(~entropy).Next());
         if (!Counts)
         {
@@ -88,6 +90,7 @@ public sealed class ConsensusMachine
                 _outbox.Add(new ConsensusEffect.Refused(m.From, reason));
                 break;
             case ConsensusInput.Received m:
+                CheckForRollback(m, now, effects);
                 OnMessage(m.From, m.Message, now);
                 break;
         }
@@ -99,6 +102,21 @@ public sealed class ConsensusMachine
         !_rules.Others.Contains(input.From) ? ConsensusRefusal.NotAMember
             : !MessageShape.IsSound(input.Message, _replication?.Ballot) ? ConsensusRefusal.Malformed
             : null;
+
+    /// <summary>Treats a rolled-back disk like a lost one, except that its log is kept.</summary>
+    private void CheckForRollback(ConsensusInput.Received input, TimeSpan now, List<ConsensusEffect> effects)
+    {
+        _rollbacks.Record(input.From, input.Message);
+        if (_rollbacks.Lost(input.Message, _registration) is { } acknowledged)
+        {
+            _registration = _registration.Renewed(acknowledged);
+            StepDown(now);
+            _election.Withdraw();
+
+            // Ahead of this step's other writes, which would hide the rollback after a crash.
+            effects.Add(new ConsensusEffect.RolledBack(_registration.Disk, input.From, Last.Index, acknowledged));
+        }
+    }
 
     private void OnTick(TimeSpan now)
     {
@@ -293,9 +311,12 @@ public sealed class ConsensusMachine
             _outbox.Add(snapshot);
         }
 
-        effects.AddRange(_outbox.Select(e => e is ConsensusEffect.Send m ? m with { Message = m.Message with { Speaker = _registration.Disk } } : e));
+        effects.AddRange(_outbox.Select(e => e is ConsensusEffect.Send m ? Stamped(m) : e));
         _outbox.Clear();
     }
+
+    private ConsensusEffect.Send Stamped(ConsensusEffect.Send send) =>
+        send with { Message = send.Message with { Speaker = _registration.Disk, Watermark = _rollbacks.WatermarkOf(send.To) } };
 
     /// <summary>To all others; who begins by it stands at once, for nobody else may know yet.</summary>
     private void TellAll(ConsensusMessage word, TimeSpan now)

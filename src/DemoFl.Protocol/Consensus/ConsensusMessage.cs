@@ -12,6 +12,9 @@ public abstract record ConsensusMessage(Ballot Ballot)
     /// <summary>The speaker's disk; null from members of release 1, which say nothing of it.</summary>
     public DiskId? Speaker { get; init; }
 
+    /// <summary>The receiver's progress as the sender remembers it; null if unknown, and before version 0.3.</summary>
+    public Watermark? Watermark { get; init; }
+
     /// <summary>Would you vote for me in this ballot? Binds nobody and changes nothing.</summary>
     /// <param name="Ballot">The speaker's own plus one.</param>
     /// <param name="Last">Where its log ends.</param>

@@ -25,6 +25,14 @@ internal sealed class DiskRegistration(ConsensusRules rules, DiskId disk, Electi
     /// <summary>Becomes a voter, once admitted and caught up.</summary>
     public void Enter(TimeSpan now) => election.Count(MemberDisks.None.With(rules.Self, disk), now);
 
+    /// <summary>A registration under a new disk id, which is not admitted yet.</summary>
+    /// <param name="salt">Keeps ids distinct when a snapshot of a whole machine, entropy included, is restored twice.</param>
+    public DiskRegistration Renewed(long salt)
+    {
+        var random = new SplitMix64(_firstStart.Number ^ (ulong)salt);
+        return new DiskRegistration(rules, new DiskId(random.Next() | 1), election, log, random.Next());
+    }
+
     /// <summary>The reply to a peer's inquiry.</summary>
     public ConsensusMessage.Account Answer(ConsensusMessage.Inquiry m) => new(m.Number, Counts || log.Last.Index > 0, Known);
 

@@ -24,7 +24,10 @@ public sealed class SavedConsensus(ConsensusProgress progress)
     public long Committed { get; private set; } = progress.Committed;
 
     /// <summary>What a machine begins with after a restart.</summary>
-    public ConsensusProgress Progress => new(State, Snapshot, [.. _entries], Committed) { Disk = progress.Disk };
+    public ConsensusProgress Progress => new(State, Snapshot, [.. _entries], Committed) { Disk = Disk };
+
+    /// <summary>The disk's id, which <see cref="ConsensusEffect.RolledBack"/> replaces.</summary>
+    public DiskId Disk { get; set; } = progress.Disk;
 
     /// <summary>Takes the change of a <see cref="ConsensusEffect.Persist"/>.</summary>
     /// <exception cref="ArgumentException">It is not one of this log, and changed nothing.</exception>

@@ -24,6 +24,12 @@ public abstract record ClusterEvent
 
     /// <summary>This server, which started with an empty folder, is now a voter and may coordinate.</summary>
     public sealed record Counts : ClusterEvent;
+
+    /// <summary>The folder has less than this member once acknowledged. It is no voter until <see cref="Counts"/>.</summary>
+    /// <param name="Witness">The name of the peer that remembers more.</param>
+    /// <param name="Stored">The last log index in the folder.</param>
+    /// <param name="Acknowledged">The last log index that the peer remembers.</param>
+    public sealed record RolledBack(string Witness, long Stored, long Acknowledged) : ClusterEvent;
 }
 
 /// <summary>

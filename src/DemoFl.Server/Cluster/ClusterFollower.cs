@@ -171,6 +171,13 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
 
     public void Counts() => _observer.On(new ClusterEvent.Counts());
 
+    public void RolledBack(ConsensusEffect.RolledBack rollback)
+    {
+        string witness = _settings.Servers.NameOf(rollback.Witness);
+        RollbackLog.Warn(_logger, rollback.Stored, rollback.Acknowledged, witness);
+        _observer.On(new ClusterEvent.RolledBack(witness, rollback.Stored, rollback.Acknowledged));
+    }
+
     public void Follows(NodeId coordinator)
     {
         bool isSelf = coordinator == _settings.Self!.Id;

@@ -29,6 +29,8 @@ internal sealed class Alliance
 
     public TimeSpan Now { get; private set; }
 
+    public List<ConsensusEffect.RolledBack> Rollbacks { get; } = [];
+
     /// <summary>Whether the files that log entries refer to are available immediately.</summary>
     public bool HasFiles { get; set; } = true;
 
@@ -63,6 +65,15 @@ internal sealed class Alliance
     public Alliance Emptied(int member)
     {
         _disks[member] = EmptyDisk();
+        return With(member);
+    }
+
+    public ConsensusProgress Backup(int member) => _disks[member].Progress;
+
+    /// <summary>Restarts a member with a copy of a disk.</summary>
+    public Alliance Restored(int member, ConsensusProgress backup)
+    {
+        _disks[member] = new SavedConsensus(backup);
         return With(member);
     }
 
@@ -114,6 +125,10 @@ internal sealed class Alliance
                     break;
                 case ConsensusEffect.SaveSnapshot m:
                     _disks[member].Save(m.Snapshot, m.KeepsLaterEntries);
+                    break;
+                case ConsensusEffect.RolledBack m:
+                    _disks[member].Disk = m.Disk;
+                    Rollbacks.Add(m);
                     break;
                 case ConsensusEffect.Send m:
                     _words.Enqueue((member, m.To, m.Message));

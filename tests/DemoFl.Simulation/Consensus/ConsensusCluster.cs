@@ -44,7 +44,8 @@ internal sealed class ConsensusCluster
     {
         Tally.Count("messages");
         int receiver = Nodes.IndexOf(to);
-        _network.Send(from, receiver, () => _hosts[receiver].Take(new ConsensusInput.Received(Node(from), message)));
+        var seen = _hosts[from].Restores.SeenOf(to);
+        _network.Send(from, receiver, () => _hosts[receiver].Take(new ConsensusInput.Received(Node(from), message), seen));
     }
 
     /// <summary>Nothing comes of it when the other is down, cut off, or has no such model.</summary>

@@ -3,12 +3,12 @@ namespace DemoFl.Simulation;
 /// <summary>
 /// An institution's ballot, vote, log and snapshot on a disk that keeps what was synced, and of the rest, after a crash, only as much as it had come to.
 /// </summary>
-internal sealed class ConsensusDisk(SplitMix64 randomness)
+internal sealed class ConsensusDisk(SplitMix64 randomness, ConsensusProgress? copy = null)
 {
     private readonly List<ConsensusEffect> _unsynced = [];
 
     /// <summary>What a restart would find.</summary>
-    public SavedConsensus Saved { get; } = new(ConsensusProgress.None with { Disk = new DiskId(randomness.Next() | 1) });
+    public SavedConsensus Saved { get; } = new(copy ?? ConsensusProgress.None with { Disk = new DiskId(randomness.Next() | 1) });
 
     /// <summary>The entry at an index, or null if it is in the snapshot or was never written.</summary>
     public LogEntry? At(long index) => index > Saved.Snapshot.Last.Index && index <= Saved.Last ? Saved.Entries[(int)(index - Saved.Snapshot.Last.Index - 1)] : null;
@@ -34,6 +34,9 @@ internal sealed class ConsensusDisk(SplitMix64 randomness)
         {
             case ConsensusEffect.Persist m:
                 Saved.Persist(m.State, m.Log);
+                break;
+            case ConsensusEffect.RolledBack m:
+                Saved.Disk = m.Disk;
                 break;
             case ConsensusEffect.SaveSnapshot m:
                 Saved.Save(m.Snapshot, m.KeepsLaterEntries);

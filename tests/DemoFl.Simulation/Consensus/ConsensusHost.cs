@@ -32,7 +32,9 @@ internal sealed class ConsensusHost : ITroubled
     public ConsensusModels Models { get; private set; } = new();
 
     /// <summary>By what its disk says.</summary>
-    public bool IsWhole => Disk.Saved.State.Disks?.Of(_cluster.Node(Number)) == Disk.Saved.Progress.Disk;
+    public bool IsWhole => Disk.Saved.State.Disks?.Of(_cluster.Node(Number)) == Disk.Saved.Disk && !Restores.IsUndetected(Disk);
+
+    public ConsensusRestores Restores { get; } = new();
 
     public bool IsEmptied => _hasLostDisk && !IsWhole;
 
@@ -64,6 +66,7 @@ internal sealed class ConsensusHost : ITroubled
             _waiting.Clear();
             _alarm.Set(null);
             Disk.Crash();
+            Restores.Crash();
             _cluster.Events.After(_randomness.BetweenMs(20, 1000), Start);
         }
     }
@@ -73,6 +76,27 @@ internal sealed class ConsensusHost : ITroubled
         Crash();
         _cluster.Trace.Note(_cluster.Events.Now, $"{Number}", "has lost its disk");
         (Disk, Models, _hasLostDisk) = (new ConsensusDisk(_randomness), new ConsensusModels(), true);
+    }
+
+    public void RestoreDisk()
+    {
+        if (!Restores.HasBackup)
+        {
+            return;
+        }
+
+        Crash();
+        _cluster.Trace.Note(_cluster.Events.Now, $"{Number}", "is restored from a backup");
+        ((Disk, Models), _hasLostDisk) = (Restores.Restore(_randomness), true);
+        var restored = Disk;
+        _cluster.Events.After(TimeSpan.FromSeconds(2), () =>
+        {
+            // No witness has spoken, so the operator empties the folder.
+            if (Disk == restored && Restores.IsUndetected(Disk))
+            {
+                LoseDisk();
+            }
+        });
     }
 
     public void Vanish()
@@ -112,8 +136,16 @@ internal sealed class ConsensusHost : ITroubled
         }
     }
 
-    public void Take(ConsensusInput input) => WhenAwake(() =>
+    /// <param name="input">For the machine.</param>
+    /// <param name="seen">This member's progress as the sender of a message has seen it.</param>
+    public void Take(ConsensusInput input, LogPosition seen = default) => WhenAwake(() =>
     {
+        if (input is ConsensusInput.Received && Restores.IsUndetected(Disk)
+            && new LogPosition(Disk.Saved.Last, Disk.Saved.State.Ballot).IsUpToDateWith(seen))
+        {
+            return;
+        }
+
         if (input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } m
             && Machine!.Unproven(request).Select(e => e.Agreement).OfType<Agreement.RoundCommitted>().FirstOrDefault(r => !Models.Has(r)) is { } missing)
         {
@@ -166,6 +198,7 @@ internal sealed class ConsensusHost : ITroubled
         _cluster.Trace.Note(_cluster.Events.Now, $"{Number}", input);
         var effects = new List<ConsensusEffect>();
         Machine!.Step(input, _clock.Now, effects);
+        WatchRollbacks(input, effects);
         bool dies = _cluster.MayCrash && effects.Count > 0 && _randomness.OneIn(_cluster.Scenario.DeathOdds);
         int done = dies ? _randomness.Below(effects.Count) : effects.Count;
         foreach (var effect in effects.Take(done))
@@ -188,6 +221,29 @@ internal sealed class ConsensusHost : ITroubled
         _cluster.Promises.AfterStep();
     }
 
+    private void WatchRollbacks(ConsensusInput input, List<ConsensusEffect> effects)
+    {
+        if (input is not ConsensusInput.Received received)
+        {
+            return;
+        }
+
+        Restores.See(received);
+        bool reports = effects.Exists(e => e is ConsensusEffect.RolledBack);
+        if (Restores.IsUndetected(Disk))
+        {
+            _cluster.Tally.Count(ConsensusFaults.RestoredDisks);
+            Promise.Require(reports && !Machine!.Counts, $"R9: {Number} has less than it acknowledged to {received.From}, and counts");
+            return;
+        }
+
+        Promise.Require(!reports, $"R9: {Number} reports a rollback that did not happen");
+        if (_cluster.Scenario.Has(ConsensusFaults.RestoredDisks) && IsWhole && _randomness.OneIn(16))
+        {
+            Restores.BackUp(Disk, Models);
+        }
+    }
+
     /// <summary>After a restart this institution may have to show the model of every round that its disk does not say to be committed.</summary>
     private void ForgetModels()
     {
@@ -201,7 +257,7 @@ internal sealed class ConsensusHost : ITroubled
     {
         switch (effect)
         {
-            case ConsensusEffect.Persist or ConsensusEffect.SaveSnapshot:
+            case ConsensusEffect.Persist or ConsensusEffect.SaveSnapshot or ConsensusEffect.RolledBack:
                 Disk.Write(effect);
                 Disk.Sync();
                 _cluster.Promises.OnSaved(this, effect);

@@ -27,6 +27,9 @@ internal enum ConsensusFaults
 
     /// <summary>A process's clock races or crawls: candidates and coordinators are outdated for longer than they could be by their timeouts.</summary>
     WildClocks = 128,
+
+    /// <summary>A process dies and comes back with an older copy of its disk.</summary>
+    RestoredDisks = 256,
 }
 
 /// <summary>One cluster's life, drawn from its seed.</summary>
@@ -52,8 +55,9 @@ internal sealed record ConsensusScenario(
     {
         var draw = Randomness.For(seed, "consensus");
         var limits = new[] { Tight, Tight with { LogEntries = 1000 }, new ConsensusLimits(EntriesPerMessage: 4, LogEntries: 12), ConsensusLimits.Default };
+        var restores = Randomness.For(seed, "restored disks").OneIn(4) ? ConsensusFaults.RestoredDisks : ConsensusFaults.None;
         return new ConsensusScenario(
-            seed, draw.Pick(Sizes), (ConsensusFaults)draw.Below(256), draw.Pick(limits), draw.BetweenMs(30, 400),
+            seed, draw.Pick(Sizes), (ConsensusFaults)draw.Below(256) | restores, draw.Pick(limits), draw.BetweenMs(30, 400),
             draw.BetweenMs(100, 1200), draw.Pick([15, 40, 150]), draw.BetweenMs(3000, 7000))
         {
             LatestWord = TimeSpan.FromSeconds(4),

@@ -131,6 +131,8 @@ internal sealed class ConsensusShuffle
             case ConsensusEffect.Send m:
                 Send(member, Array.FindIndex(_rules, r => r.Self == m.To), m.Message);
                 break;
+            case ConsensusEffect.RolledBack:
+                throw new InvariantException($"R9: {member} reports a rollback that did not happen");
             case ConsensusEffect.BecameCoordinator m:
                 Won(member, m.Ballot);
                 break;

@@ -29,6 +29,9 @@ internal interface ITroubled
     /// <summary>Comes back with an empty disk.</summary>
     void LoseDisk() => throw new NotSupportedException("This one keeps its disk.");
 
+    /// <summary>Comes back with an older copy of its disk, if there is one.</summary>
+    void RestoreDisk() => throw new NotSupportedException("This one keeps its disk.");
+
     void Pause();
 
     void Resume();
@@ -44,7 +47,12 @@ internal interface ITroubled
 internal sealed class ConsensusTroubles(
     ConsensusScenario scenario, EventQueue events, Tally tally, IReadOnlyList<ITroubled> hosts, ConsensusNetwork network, int mostGone)
 {
-    private static readonly ConsensusFaults[] Kinds = [ConsensusFaults.Cuts, ConsensusFaults.Crashes, ConsensusFaults.Pauses, ConsensusFaults.LostDisks, ConsensusFaults.WildClocks];
+    private static readonly ConsensusFaults[] Kinds =
+    [
+        ConsensusFaults.Cuts, ConsensusFaults.Crashes, ConsensusFaults.Pauses, ConsensusFaults.LostDisks, ConsensusFaults.WildClocks,
+        ConsensusFaults.RestoredDisks,
+    ];
+
     private static readonly double[] Paces = [0.02, 0.1, 1, 1, 5, 20];
 
     private readonly SplitMix64 _randomness = Randomness.For(scenario.Seed, "consensus troubles");
@@ -111,6 +119,13 @@ internal sealed class ConsensusTroubles(
             case ConsensusFaults.LostDisks:
                 LoseDiskOf(Victim());
                 break;
+            case ConsensusFaults.RestoredDisks:
+                if (Victim() is var restored && MayForget(restored))
+                {
+                    restored.RestoreDisk();
+                }
+
+                break;
             case ConsensusFaults.WildClocks:
                 tally.Count(ConsensusFaults.WildClocks);
                 Victim().Run(_randomness.Pick(Paces));
@@ -124,12 +139,14 @@ internal sealed class ConsensusTroubles(
     /// <summary>Unless too many have lost theirs: what was agreed may then be nowhere any more.</summary>
     private void LoseDiskOf(ITroubled loser)
     {
-        if (!Over && hosts.Count(h => h == loser || h.IsEmptied) <= mostGone)
+        if (MayForget(loser))
         {
             tally.Count(ConsensusFaults.LostDisks);
             loser.LoseDisk();
         }
     }
+
+    private bool MayForget(ITroubled loser) => !Over && hosts.Count(h => h == loser || h.IsEmptied) <= mostGone;
 
     /// <summary>Often the one that matters most.</summary>
     private ITroubled Victim() =>

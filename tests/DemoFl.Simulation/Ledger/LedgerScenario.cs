@@ -22,6 +22,7 @@ internal sealed record LedgerScenario(ConsensusScenario Common, int Liars, bool 
         int holders = draw.Pick(Sizes),
             most = MaxByzantine(holders);
         var common = ConsensusScenario.From(seed);
+        common = common with { Faults = common.Faults & ~ConsensusFaults.RestoredDisks };
 
         // Two of the eight fault kinds apply only to institutions.
         common = common with { Members = holders, Faults = (ConsensusFaults)((int)common.Faults / 4), LatestWord = common.LongestDelay };

@@ -33,7 +33,7 @@ internal static class ConsensusSamples
         new ConsensusMessage.InstallSnapshot(new Ballot(4), Snapshot),
         new ConsensusMessage.InstallReply(new Ballot(4), Last.Index),
         new ConsensusMessage.Learned(new Ballot(4), Last.Index) { Speaker = new DiskId(5) },
-        new ConsensusMessage.Inquiry(6),
+        new ConsensusMessage.Inquiry(6) { Watermark = new Watermark(Last, new DiskId(5), Last with { Index = 6 }) },
         new ConsensusMessage.Account(6, true, MemberDisks.None.With(new NodeId(Hash256.Of([1])), new DiskId(5))),
     ];
 }
