@@ -202,10 +202,11 @@ public sealed class CoordinatorLoop(
                 sessions.Find(m.To)?.Send(Frame(m.Message));
                 break;
             case CoordinatorEffect.Broadcast m:
-                if (m.Message is ServerMessage.RunFinished)
+                if (m.Message is ServerMessage.RunFinished finished)
                 {
                     // Finish evaluating every round before the nodes exit.
                     await work.FinishAsync();
+                    await durable.KeepEndAsync(finished.Reason);
                 }
 
                 if (m.Message is ServerMessage.RunFinished { Succeeded: true } && BeforeSuccess is { } deliver)

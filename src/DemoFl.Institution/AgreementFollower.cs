@@ -9,19 +9,13 @@ namespace DemoFl.Institution;
 /// <summary>What follows for this institution from what all agree on: where its node goes, which models it keeps, when it coordinates, and when the run is over.</summary>
 internal sealed class AgreementFollower(
     PeerList peers, NodeId self, CoordinatorRules rules, ModelShelf models, ModelSupply supply, ModelEvaluation evaluation, CurrentCoordinator currentCoordinator, ElectedCoordinator elected,
-    IInstitutionObserver observer, ILogger logger, TimeProvider clock) : IAgreementListener
+    RunCompletion completion, IInstitutionObserver observer, ILogger logger, TimeProvider clock) : IAgreementListener
 {
     private static readonly TimeSpan BetweenTries = TimeSpan.FromMilliseconds(500);
 
-    private readonly TaskCompletionSource<(bool Succeeded, string Reason)> _outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile TaskCompletionSource _trained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Lock _settling = new();
     private volatile Agreement.RoundCommitted? _last;
-
-    /// <summary>How the run ended, by the number of its rounds or by how good its model is.</summary>
-    public Task<(bool Succeeded, string Reason)> Outcome => _outcome.Task;
-
-    /// <summary>Completes when this institution has the final model and only its evaluation is outstanding.</summary>
-    public Task Trained => _trained.Task;
+    private Round? _settled;
 
     public void Recall(ConsensusSnapshot state)
     {
@@ -47,12 +41,14 @@ internal sealed class AgreementFollower(
             }
         }
 
-        if (now.Round is { } last && last != before.Round && !supply.Has(last))
+        if (now.Round is { } last && last != before.Round && last != _last)
         {
             // It was committed without this institution.
             _ = CatchUpAsync(last, now.CommittedRounds, isNews: true);
         }
     }
+
+    public void Ended(Agreement.RunEnded ended, ConsensusSnapshot state) => completion.Ended(ended, state);
 
     public void WaitsToCount() => observer.On(new InstitutionEvent.WaitsToCount());
 
@@ -95,25 +91,20 @@ internal sealed class AgreementFollower(
 
     private void Settle(Agreement.RoundCommitted round, int committed, bool isNews)
     {
+        using var settling = _settling.EnterScope();
+        if (round.Round <= _settled)
+        {
+            // A slow fetch finished after a later round's.
+            return;
+        }
+
+        _settled = round.Round;
         models.Agreed(round.Round);
         if (isNews)
         {
             evaluation.Judge(round, isTrained: committed > rules.StatisticsRounds);
         }
 
-        var (result, judged) = (round.Result, round.Result.Judged ?? Judgement.OfParties(round.Result.Totals));
-        switch (TrainingSchedule.After(rules, committed, result.Model, result.NextClip, judged, result.History))
-        {
-            case NextStep.End end:
-                _outcome.TrySetResult((end.Succeeded, end.Reason));
-                break;
-            case NextStep.Ask { Question: TrainingQuestion { IfSkipped: NextStep.End } }:
-                _trained.TrySetResult();
-                break;
-            case NextStep.Ask when _trained.Task.IsCompleted:
-                // The evaluation found an improvement, so the run does not stop early after all.
-                _trained = new(TaskCreationOptions.RunContinuationsAsynchronously);
-                break;
-        }
+        completion.Stored(round, committed);
     }
 }

@@ -1,10 +1,6 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Learning;
 using DemoFl.Mesh.Models;
 using DemoFl.Relay.Hosting;
-using DemoFl.Sharing;
-using DemoFl.V1;
-using DemoFl.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Institution;
@@ -14,15 +10,14 @@ namespace DemoFl.Institution;
 /// </summary>
 /// <param name="job">The run's.</param>
 /// <param name="durable">What all agree on.</param>
-/// <param name="start">What the run begins with.</param>
-/// <param name="models">Where the last model is.</param>
-/// <param name="supply">Where it is fetched from if it is not.</param>
+/// <param name="progress">The state to resume from.</param>
+/// <param name="supply">Fetches the last model if it is missing.</param>
 /// <param name="fatal">Told what makes it impossible to go on.</param>
 /// <param name="observer">Told what happens in the run.</param>
 /// <param name="listener">Where calls for the run come in.</param>
 /// <param name="clock">For waits.</param>
 internal sealed class ElectedCoordinator(
-    Job job, IDurableRun durable, ModelSnapshot start, ModelShelf models, ModelSupply supply,
+    Job job, IDurableRun durable, CommittedProgress progress, ModelSupply supply,
     TaskCompletionSource<Exception> fatal, IInstitutionObserver observer, Listener listener, TimeProvider clock) : IDisposable
 {
     private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
@@ -58,7 +53,7 @@ internal sealed class ElectedCoordinator(
 
             // Every institution judges for itself, but where a round is judged before it is committed.
             var coordinated = job.Rules.StopsEarly ? job : job with { HeldOut = null };
-            await listener.CoordinateAsync(coordinated, durable, ProgressOf(state), observer, whileElected);
+            await listener.CoordinateAsync(coordinated, durable, progress.Of(state), observer, whileElected);
         }
         catch (OperationCanceledException) when (whileElected.IsCancellationRequested)
         {
@@ -77,28 +72,5 @@ internal sealed class ElectedCoordinator(
         {
             await Task.Delay(LookAround, clock, whileElected);
         }
-    }
-
-    private RunProgress ProgressOf(ConsensusSnapshot state)
-    {
-        if (state.Round is not { Result: var result } last)
-        {
-            return new RunProgress(durable.Run, state.LastTerm, state.LastRound, 0, start.Hash, new ClipState(job.Rules.Encoding.Clip, 0), null, start)
-            {
-                Moments = Moments.Begin(job.Rules.Training.Server, job.Parameters),
-            };
-        }
-
-        var moments = Moments.Begin(job.Rules.Training.Server, job.Parameters) is { } first ? new Moments(first.Layout, models.Find(result.Moments!.Value)!.Parameters.ToArray()) : null;
-        return new RunProgress(
-            durable.Run, state.LastTerm, state.LastRound, state.CommittedRounds, result.Model, new ClipState(result.NextClip, result.QuietRounds), null, models.Find(result.Model))
-        {
-            Moments = moments,
-            LastCommit = new RoundCommittedRecord
-            {
-                Round = last.Round.Value, Totals = Records.ToWire(result.Totals), History = TrainingRecords.ToWire(result.History),
-                Judged = result.Judged is { } judged ? new Judged { Loss = judged.Loss, Accuracy = judged.Accuracy } : null,
-            },
-        };
     }
 }

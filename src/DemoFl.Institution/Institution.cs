@@ -10,6 +10,7 @@ namespace DemoFl.Institution;
 public sealed class Institution : IAsyncDisposable
 {
     private static readonly TimeSpan LastCommitPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _stop = new();
@@ -54,7 +55,6 @@ public sealed class Institution : IAsyncDisposable
         string[] errors =
         [
             .. settings.Errors(), .. job.Rules.Delivery.ToLeaders ? Array.Empty<string>() : ["Institutions without a server train with layout=rotating."],
-            .. job.Rules.Groups == 0 ? Array.Empty<string>() : ["Only a server keeps parties in groups; train without rule=group-median."],
         ];
         return errors.Length == 0
             ? new Institution(await InstitutionParts.OpenAsync(settings, job, observer, logging, clock ?? TimeProvider.System))
@@ -73,13 +73,14 @@ public sealed class Institution : IAsyncDisposable
     private async Task<(bool Succeeded, string Reason)> RunAsync()
     {
         var (loop, follower, elected, node) = (_parts.Loop, _parts.AgreementFollower, _parts.ElectedCoordinator, _parts.Node);
+        var completion = _parts.Completion;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
         var agreeing = loop.RunAsync(follower, ending.Token);
         var travelling = node.RunAsync(ending.Token);
         _parts.Others.Start();
         try
         {
-            var first = await Task.WhenAny(agreeing, _parts.Fatal, follower.Outcome, travelling);
+            var first = await Task.WhenAny(agreeing, _parts.Fatal, completion.Outcome, travelling);
             await first;
             if (first == _parts.Fatal)
             {
@@ -87,7 +88,13 @@ public sealed class Institution : IAsyncDisposable
             }
 
             // A coordinator's word that the run went well comes before the last round is agreed on here.
-            var outcome = await (first == travelling ? ConfirmAsync(await travelling, ending.Token) : follower.Outcome.WaitAsync(ending.Token));
+            var outcome = await (first == travelling ? ConfirmAsync(await travelling, ending.Token) : completion.Outcome);
+            if (completion.Outcome.IsCompleted)
+            {
+                // The end needs a majority to commit, and the node has yet to record the last round.
+                await Task.WhenAny(Task.WhenAll(completion.Logged, travelling), Task.Delay(EndPatience, _parts.Clock, ending.Token));
+            }
+
             await FarewellAsync();
             return outcome;
         }
@@ -100,18 +107,19 @@ public sealed class Institution : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for the commit behind an announced success. There is none if the parties did not evaluate the final model.</summary>
+    /// <summary>Waits for the commit behind an announced success. An older coordinator logs none for a skipped evaluation.</summary>
     private async Task<(bool Succeeded, string Reason)> ConfirmAsync((bool Succeeded, string Reason) announced, CancellationToken ending)
     {
-        var follower = _parts.AgreementFollower;
+        var completion = _parts.Completion;
         if (!announced.Succeeded)
         {
             return announced;
         }
 
-        await Task.WhenAny(follower.Outcome, follower.Trained).WaitAsync(ending);
-        await Task.WhenAny(follower.Outcome, Task.Delay(LastCommitPatience, _parts.Clock, ending));
-        return follower.Outcome.IsCompleted ? await follower.Outcome : announced;
+        completion.Announced(announced.Reason);
+        await Task.WhenAny(completion.Outcome, completion.Trained).WaitAsync(ending);
+        await Task.WhenAny(completion.Outcome, Task.Delay(LastCommitPatience, _parts.Clock, ending));
+        return completion.Outcome.IsCompleted ? await completion.Outcome : announced;
     }
 
     /// <summary>Stays for those that have not finished: they may need this institution for a majority, or its model.</summary>

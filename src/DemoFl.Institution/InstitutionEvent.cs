@@ -21,7 +21,11 @@ public abstract record InstitutionEvent
     /// A round is committed, here as everywhere. Loss and accuracy are this institution's own judgement on its held-out examples, NaN without any, and
     /// where the model was superseded before it could be judged.
     /// </summary>
-    public sealed record RoundAgreed(Round Round, RoundResult Result, double Loss, double Accuracy) : InstitutionEvent;
+    public sealed record RoundAgreed(Round Round, RoundResult Result, double Loss, double Accuracy) : InstitutionEvent
+    {
+        /// <summary>The progress of a task that has its own unit, such as trees.</summary>
+        internal Learning.TaskProgress? Progress { get; init; }
+    }
 
     /// <summary>
     /// This institution began with an empty folder, and waits: for all others, if nothing was ever agreed on, or else to be admitted by a majority of them. Until then it neither

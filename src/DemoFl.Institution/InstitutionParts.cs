@@ -37,7 +37,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
 
     private InstitutionParts(InstitutionSettings settings, Job job, IInstitutionObserver observer, ILoggerFactory loggers, TimeProvider clock)
     {
-        (Settings, Clock, _observer, _loggers, _self, _start) = (settings, clock, observer, loggers, settings.Self!, new ModelSnapshot(job.Start.Span));
+        (Settings, Clock, _observer, _loggers, _self, _start) = (settings, clock, observer, loggers, settings.Self!, ModelSnapshot.StartOf(job));
         _certificate = new OwnCertificate(settings.Key.CertifySelf(_self.Name, clock.GetUtcNow()));
         Run = RunOf(settings.Peers, job, _start);
         _job = job with
@@ -48,7 +48,12 @@ internal sealed class InstitutionParts : IAsyncDisposable
             IsJudgedByOwners = false,
             Rules = job.Rules with
             {
-                Run = Run, Election = ElectionMode.Voted, MinimumNodes = settings.Peers.Members.Length, GatheringPatience = settings.GatheringPatience,
+                Run = Run, Election = ElectionMode.Voted, MinimumNodes = settings.Peers.Members.Length,
+
+                // Only plain training takes in latecomers; other tasks would leave their rows out for good.
+                GatheringPatience = job is { Subject: null, Rules.Groups: 0 } || settings.BeginsWithMajority
+                    ? settings.GatheringPatience
+                    : null,
             },
         };
         (_journal, var progress) = OpenJournal();
@@ -58,7 +63,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         Models = new ModelShelf(settings.Folder, _job, _start, settings.OlderCheckpoints);
         Models.Load([.. new[] { progress.Snapshot.Round }.OfType<Agreement.RoundCommitted>(), .. progress.Entries.Select(e => e.Agreement).OfType<Agreement.RoundCommitted>()]);
         Supply = new ModelSupply(Models, Others, _fatal, loggers.CreateLogger<ModelSupply>(), _closed.Token);
-        ModelEvaluation = new ModelEvaluation(_job, Models, BestModel.Open(settings.Folder, Run), observer);
+        ModelEvaluation = new ModelEvaluation(_job, _start, Models, BestModel.Open(settings.Folder, Run), observer);
         var rules = new ConsensusRules(_self.Id, [.. settings.Peers.Members.Select(m => m.Id)], care.Heartbeat * care.MissedBeats, care.Heartbeat)
         {
             BeginsWithMajority = settings.BeginsWithMajority,
@@ -90,6 +95,8 @@ internal sealed class InstitutionParts : IAsyncDisposable
     public ElectedCoordinator ElectedCoordinator { get; private set; } = null!;
 
     public AgreementFollower AgreementFollower { get; private set; } = null!;
+
+    public RunCompletion Completion { get; private set; } = null!;
 
     public InstitutionNode Node { get; private set; } = null!;
 
@@ -147,9 +154,12 @@ internal sealed class InstitutionParts : IAsyncDisposable
         // A node that was cut off in silence keeps nobody waiting until its connections are found to be dead.
         Others.Silent += Listener.Disconnect;
         var durable = new AgreedRun(Run, Settings.Folder, Models, Loop.AgreeAsync);
-        ElectedCoordinator = new ElectedCoordinator(_job, durable, _start, Models, Supply, _fatal, _observer, Listener, Clock);
+        var progress = new CommittedProgress(_job, _start, Models);
+        Completion = new RunCompletion(_job, progress);
+        ElectedCoordinator = new ElectedCoordinator(_job, durable, progress, Supply, _fatal, _observer, Listener, Clock);
         AgreementFollower = new AgreementFollower(
-            Settings.Peers, _self.Id, _job.Rules, Models, Supply, ModelEvaluation, _currentCoordinator, ElectedCoordinator, _observer, _loggers.CreateLogger<AgreementFollower>(), Clock);
+            Settings.Peers, _self.Id, _job.Rules, Models, Supply, ModelEvaluation, _currentCoordinator, ElectedCoordinator, Completion,
+            _observer, _loggers.CreateLogger<AgreementFollower>(), Clock);
         var own = new UriBuilder(Listener.Address) { Host = IsAny(Settings.Address) ? "127.0.0.1" : Settings.Address.ToString() }.Uri;
         _own = new ServerConnection(own, _self.PublicKey, _certificate.Certificate) { Proxy = ServerProxy.None };
         Node = new InstitutionNode(OptionsOf(own, trust), _self.Id, (own, _own), Others, _currentCoordinator, _observer, _loggers, Clock);
@@ -162,7 +172,8 @@ internal sealed class InstitutionParts : IAsyncDisposable
         Server = server, Name = _self.Name, Key = Settings.Key, Trust = trust, Trainer = Settings.Trainer, Policy = Settings.Policy, Owner = Settings.Owner,
         Record = Settings.Record, Incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))),
         Peers = [.. Settings.Peers.Members.Where(m => m != _self).Select(m => m.Id)], OpenCourier = () => new DirectCourier(_self.Id, Others, _post.Open()),
-        KnownModel = Models.ValuesOf,
+        KnownModel = _job.Subject is null ? Models.ValuesOf : null,
+        Subjects = Settings.Subjects, AllowedByName = Settings.AllowedByName, Books = Settings.Books,
     };
 
     private PeerLink Link(Peer peer, Func<Standing> standing, Action<PeerLink> changed) => new(

@@ -1,5 +1,6 @@
 using System.Net;
 using DemoFl.Identity;
+using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
@@ -38,6 +39,15 @@ public sealed record InstitutionSettings
     /// <summary>The training of this institution's updates; owned by the caller.</summary>
     public required ITrainer Trainer { get; init; }
 
+    /// <summary>The party's handlers for tasks other than training, by the name in round requests. Other tasks are refused.</summary>
+    public IReadOnlyDictionary<string, IPartySubject> Subjects { get; init; } = new Dictionary<string, IPartySubject>();
+
+    /// <summary>The heads of other owners' disclosure logs, which a leader keeps; in memory by default. Owned by the caller.</summary>
+    public OtherBooks Books { get; init; } = new();
+
+    /// <inheritdoc cref="NodeOptions.AllowedByName"/>
+    internal IReadOnlyCollection<string> AllowedByName { get; init; } = [];
+
     /// <summary>What the owner accepts, whoever coordinates.</summary>
     public NodePolicy Policy { get; init; } = new();
 
@@ -51,6 +61,7 @@ public sealed record InstitutionSettings
     public TimeSpan Farewell { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long the first coordinator waits for institutions that are not there yet, once a majority is, 10 s by default.</summary>
+    /// <remarks>Tasks with a fixed set of parties wait for all, unless <see cref="BeginsWithMajority"/> is set.</remarks>
     public TimeSpan GatheringPatience { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>This institution as the list has it, or null.</summary>

@@ -6,7 +6,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Institution;
 
 /// <summary>Judges what was agreed on, one model after another and beside everything else, and keeps the best.</summary>
-internal sealed class ModelEvaluation(Job job, ModelShelf models, BestModel best, IInstitutionObserver observer)
+internal sealed class ModelEvaluation(Job job, ModelSnapshot start, ModelShelf models, BestModel best, IInstitutionObserver observer)
 {
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
@@ -37,6 +37,13 @@ internal sealed class ModelEvaluation(Job job, ModelShelf models, BestModel best
     {
         var (result, model) = (agreed.Result, models.Find(agreed.Result.Model));
         var judged = new Judgement(double.NaN, double.NaN);
+        if (job.Subject is { } task)
+        {
+            var progress = model is null ? null : task.ProgressOf(new SubjectState(model.Bytes));
+            observer.On(new InstitutionEvent.RoundAgreed(agreed.Round, result, judged.Loss, judged.Accuracy) { Progress = progress });
+            return;
+        }
+
         if (isTrained && model is not null && result.Counts)
         {
             judged = result.Judged ?? (job is { Model: { } known, HeldOut: { } heldOut } ? Evaluated(known, model, heldOut) : judged);
@@ -65,7 +72,7 @@ internal sealed class ModelEvaluation(Job job, ModelShelf models, BestModel best
         // A coordinator before version 0.3 stores no history.
         var round = result.History?.MeasuredRound ?? (job.Model is null ? _previous.Round : current.Round);
         var model = round == current.Round ? current.Model
-            : round == default && result.History is not null ? ModelSnapshot.StartOf(job)
+            : round == default && result.History is not null ? start
             : round == _previous.Round ? _previous.Model
             : null;
         return (round, model, result.History is { } history ? history.Measured : Judgement.OfParties(result.Totals));

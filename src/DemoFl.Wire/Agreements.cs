@@ -7,6 +7,9 @@ namespace DemoFl.Wire;
 /// <summary>What institutions agree on, to and from its messages: in what they say to each other, and on their disks.</summary>
 public static class Agreements
 {
+    /// <summary>Room for a strategy's 64 KiB and its weights, or for the groups, of 31 institutions.</summary>
+    private const int MaxBesideBytes = 128 * 1024;
+
     /// <summary>A place in the log.</summary>
     public static V1.LogPosition ToWire(LogPosition value) => new() { Index = (ulong)value.Index, Ballot = value.Ballot.Value };
 
@@ -24,6 +27,7 @@ public static class Agreements
         Agreement = value.Agreement switch
         {
             Agreement.BallotOpened => new V1.Agreement { BallotOpened = new V1.BallotOpened() },
+            Agreement.RunEnded m => new V1.Agreement { BallotOpened = new V1.BallotOpened { RunEnded = Field.Of(m.Reason) } },
             Agreement.TermOpened m => new V1.Agreement { TermOpened = m.Term.Value },
             Agreement.RoundOpened m => new V1.Agreement { RoundOpened = m.Round.Value },
             Agreement.LeadersSeated m => new V1.Agreement { LeadersSeated = Records.ToWire(m.Leaders, default) },
@@ -72,6 +76,8 @@ public static class Agreements
 
     private static Agreement FromWire(V1.Agreement value) => value.AgreementCase switch
     {
+        V1.Agreement.AgreementOneofCase.BallotOpened when value.BallotOpened.RunEnded is { IsEmpty: false } reason =>
+            new Agreement.RunEnded(Field.Hash(reason, "agreement.run_ended")),
         V1.Agreement.AgreementOneofCase.BallotOpened => new Agreement.BallotOpened(),
         V1.Agreement.AgreementOneofCase.TermOpened => new Agreement.TermOpened(Field.Term(value.TermOpened, "agreement.term_opened")),
         V1.Agreement.AgreementOneofCase.RoundOpened => new Agreement.RoundOpened(Field.Round(value.RoundOpened, "agreement.round_opened")),
@@ -97,6 +103,7 @@ public static class Agreements
         Moments = value.Result.Moments is { } moments ? Field.Of(moments) : ByteString.Empty, Parties = (uint)value.Result.Parties,
         Totals = Records.ToWire(value.Result.Totals), NextClip = value.Result.NextClip, QuietRounds = (uint)value.Result.QuietRounds,
         Judged = value.Result.Judged is { } judged ? Records.ToWire(judged) : null, History = TrainingRecords.ToWire(value.Result.History),
+        Beside = ByteString.CopyFrom(value.Result.Beside.ToArray()),
     };
 
     private static Agreement.RoundCommitted FromWire(V1.AgreedRound value) => new(
@@ -107,5 +114,6 @@ public static class Agreements
             Field.Int(value.QuietRounds, "round_committed.quiet_rounds", WireLimits.MaxQuietRounds), value.Judged is { } judged ? Records.FromWire(judged) : null)
         {
             History = TrainingRecords.FromWire(value.History),
+            Beside = new(Field.Bytes(value.Beside, "round_committed.beside", MaxBesideBytes).ToArray()),
         });
 }

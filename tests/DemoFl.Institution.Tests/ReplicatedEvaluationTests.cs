@@ -26,7 +26,7 @@ public sealed class ReplicatedEvaluationTests
     }
 
     [Fact]
-    public async Task Institutions_NobodyCanEvaluateTheFinalModel_AllFinish()
+    public async Task Institutions_NobodyCanEvaluateTheFinalModel_AllFinishAndOneAloneAfterARestart()
     {
         var job = JobOf(Layout.Rotating, 1, Options with { EvaluateEvery = 1 });
         await using var alliance = await Alliance.StartAsync(3, _ => job, _ => new ValidatingTrainer(1, MetricSource.Training, false));
@@ -34,6 +34,11 @@ public sealed class ReplicatedEvaluationTests
         await alliance.CompleteAsync();
 
         Assert.All(alliance.Members, m => Assert.Equal(1, m.Model()[0], 1e-4));
+
+        await Task.WhenAll(alliance.Members.Select(m => m.StopAsync()));
+        await alliance.StartAsync(0);
+        await alliance.CompleteAsync(0);
+        Assert.Contains("did not evaluate", (await alliance.Members[0].Institution.Completion).Reason, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -7,7 +7,7 @@ using DemoFl.Relay;
 namespace DemoFl.Cli.Output;
 
 /// <summary>What happens to an institution, as plain lines: what all agree on, and what went wrong while it coordinated.</summary>
-internal sealed class InstitutionLines(TextWriter output, int others, NodeNames names) : IInstitutionObserver
+internal sealed class InstitutionLines(TextWriter output, int others, NodeNames names, bool trains = true) : IInstitutionObserver
 {
     private readonly RunLines _run = new(output, names);
     private readonly ReachabilityLines _reached = new(others);
@@ -21,6 +21,8 @@ internal sealed class InstitutionLines(TextWriter output, int others, NodeNames 
             InstitutionEvent.Follows { IsSelf: true } => "this institution coordinates",
             InstitutionEvent.Follows m => $"{m.Coordinator} coordinates",
             InstitutionEvent.LeadersAgreed m => $"term {m.Term}: leaders {string.Join(", ", m.Leaders)}, by everybody's votes",
+            InstitutionEvent.RoundAgreed { Progress: { } progress } m => $"round {m.Round}: {m.Result.Parties} parties, {progress}",
+            InstitutionEvent.RoundAgreed m when !trains => $"round {m.Round}: {m.Result.Parties} parties",
             InstitutionEvent.RoundAgreed m => $"round {m.Round}: {m.Result.Parties} parties, {Judged(m)}, model {m.Result.Model.ToString()[..8]}",
             InstitutionEvent.Reaches m => _reached.Changed(m.Institutions),
             InstitutionEvent.WaitsToCount => "this folder is new: waiting for all peers to connect, or to admit this one. If nothing was ever committed and some cannot connect, start with --begin-with-majority",

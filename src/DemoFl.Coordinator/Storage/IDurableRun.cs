@@ -28,6 +28,9 @@ public interface IDurableRun
     /// <summary>Keeps the model of a round and the server optimiser's state, then the commit itself.</summary>
     ValueTask CommitAsync(RoundCommittedRecord record, PartySet intersection, ModelSnapshot model, Moments? moments);
 
+    /// <summary>Records the end of the run before nodes hear of it, for hosts whose peers need it.</summary>
+    ValueTask KeepEndAsync(string reason) => ValueTask.CompletedTask;
+
     /// <summary>Keeps a committed model as the best one, if it is.</summary>
     void Consider(Round round, ModelSnapshot model, Judgement judged);
 

@@ -43,9 +43,11 @@ public sealed class AgreedRun(RunId run, string folder, ModelShelf models, Func<
             model.Hash, moments?.Hash, (int)record.Parties, Records.FromWire(record.Totals), record.NextClip, (int)record.QuietRounds,
             record.Judged is { } judged ? new Judgement(judged.Loss, judged.Accuracy) : null)
         {
-            History = TrainingRecords.FromWire(record.History),
+            History = TrainingRecords.FromWire(record.History), Beside = new(record.Beside),
         }));
     }
+
+    public async ValueTask KeepEndAsync(string reason) => await agree(Agreement.RunEnded.For(reason));
 
     /// <summary>Every institution judges for itself what was agreed on.</summary>
     public void Consider(Round round, ModelSnapshot model, Judgement judged)

@@ -105,6 +105,15 @@ public sealed class ConsensusJournal : IDisposable
         WriteAnew();
     }
 
+    /// <summary>Stores the commit index, which otherwise waits for the next change of the log.</summary>
+    internal void Commit(long index)
+    {
+        if (index > _saved.Committed)
+        {
+            Persist(_saved.State, new LogChange(_saved.Last, [], index));
+        }
+    }
+
     /// <summary>Replaces the disk id, atomically and durably.</summary>
     internal void Renumber(DiskId disk)
     {

@@ -227,6 +227,13 @@ public sealed class ConsensusLoop(
             _listener.Noted(entry.Index, noted.Content);
         }
 
+        if (entry.Agreement is Agreement.RunEnded end)
+        {
+            // After a restart there may be no majority left to learn it from.
+            journal.Commit(entry.Index);
+            _listener.Ended(end, _agreed);
+        }
+
         if (_waiting.Remove(entry.Position, out var proposal))
         {
             proposal.Settled.TrySetResult();

@@ -19,6 +19,11 @@ public interface IAgreementListener
     {
     }
 
+    /// <summary>The run ended in this state, now or before this process began.</summary>
+    void Ended(Agreement.RunEnded ended, ConsensusSnapshot state)
+    {
+    }
+
     /// <summary>What was agreed on up to here is known by what it comes to alone: notes in between are not told any more.</summary>
     void Skipped(ConsensusSnapshot to)
     {

@@ -1,13 +1,15 @@
 using System.Runtime.InteropServices;
 using DemoFl.Learning;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Storage;
+using DemoFl.Wire;
 
 namespace DemoFl.Mesh.Models;
 
 /// <summary>
 /// The models that this institution has safe, in <c>checkpoints/round-N.safetensors</c>, and the server optimiser's states that go with them, in
 /// <c>moments/round-N.safetensors</c>. A model is here before its round is agreed on, which may never be. In memory are only those that somebody can still ask for: the
-/// last two that were agreed on, and what came after them. Thread-safe.
+/// last two that were agreed on, and what came after them. Other tasks than training keep <c>round-N.state</c>. Thread-safe.
 /// </summary>
 public sealed class ModelShelf
 {
@@ -30,7 +32,7 @@ public sealed class ModelShelf
     public ModelShelf(string folder, Job job, ModelSnapshot start, int? older)
     {
         (_job, _kept) = (job, 1 + (older ?? int.MaxValue - 1));
-        _checkpoints = new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints));
+        _checkpoints = new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints), Extension);
         _moments = new CheckpointSeries(Path.Combine(folder, RunFiles.Moments));
         _checkpoints.Prepare();
         _checkpoints.Tidy();
@@ -79,7 +81,15 @@ public sealed class ModelShelf
             CheckpointFile.Write(_moments.PathOf(name), MomentsLayout, () => moments.Parameters, metadata);
         }
 
-        CheckpointFile.Write(_checkpoints.PathOf(name), _job.Parameters, () => model.Parameters, metadata);
+        if (_job.Subject is null)
+        {
+            CheckpointFile.Write(PathOf(round), _job.Parameters, () => model.Parameters, metadata);
+        }
+        else
+        {
+            DurableFile.Write(PathOf(round), stream => stream.Write(model.Bytes.Span));
+        }
+
         Keep(round, model, moments);
     }
 
@@ -101,7 +111,7 @@ public sealed class ModelShelf
             }
 
             _last = round;
-            NewestCheckpoint = _checkpoints.PathOf(CheckpointSeries.NameOf(round.Value));
+            NewestCheckpoint = PathOf(round);
         }
     }
 
@@ -117,7 +127,8 @@ public sealed class ModelShelf
     private void Load(Agreement.RoundCommitted round)
     {
         string name = CheckpointSeries.NameOf(round.Round.Value);
-        var model = Read(_checkpoints.PathOf(name), round.Result.Model);
+        string path = PathOf(round.Round);
+        var model = _job.Subject is null ? Read(path, round.Result.Model) : ReadState(path, round.Result.Model);
         var moments = round.Result.Moments is { } hash ? Read(_moments.PathOf(name), hash) : null;
         if (model is null || (moments is null && round.Result.Moments is not null))
         {
@@ -141,6 +152,16 @@ public sealed class ModelShelf
 
     /// <summary>So many values belong to what a hash of this kind names.</summary>
     public int LengthOf(bool moments) => moments ? MomentsLayout.Length : _job.Parameters.Length;
+
+    /// <summary>The size limit for a fetched model, task state or optimiser state.</summary>
+    internal int MaxBytesOf(bool moments) => _job.Subject is null ? LengthOf(moments) * sizeof(float) : WireLimits.MaxContentBytes;
+
+    private string Extension => _job.Subject is null ? CheckpointSeries.Tensors : CheckpointSeries.States;
+
+    private string PathOf(Round round) => _checkpoints.PathOf(CheckpointSeries.NameOf(round.Value, Extension));
+
+    private static ModelSnapshot? ReadState(string path, Hash256 expected) =>
+        File.Exists(path) && new SubjectState(File.ReadAllBytes(path)) is var state && state.Hash == expected ? new(state) : null;
 
     private ParameterLayout MomentsLayout => Moments.OptimizerOf(_job.Rules.Training.Server)!.StateLayout(_job.Parameters);
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
+using DemoFl.Learning;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
 using DemoFl.Node.Connections;
@@ -80,8 +80,8 @@ public sealed class ModelSupply(ModelShelf shelf, PeerNetwork others, TaskComple
         {
             try
             {
-                var model = await FetchAsync(peer, round.Result.Model, shelf.LengthOf(moments: false));
-                var moments = round.Result.Moments is { } hash ? await FetchAsync(peer, hash, shelf.LengthOf(moments: true)) : null;
+                var model = await FetchAsync(peer, round.Result.Model, shelf.MaxBytesOf(moments: false));
+                var moments = round.Result.Moments is { } hash ? await FetchAsync(peer, hash, shelf.MaxBytesOf(moments: true)) : null;
                 shelf.Save(round.Round, model, moments);
                 return true;
             }
@@ -101,6 +101,6 @@ public sealed class ModelSupply(ModelShelf shelf, PeerNetwork others, TaskComple
 
     private static ImmutableArray<Agreement.RoundCommitted> RoundsOf(ImmutableArray<LogEntry> entries) => [.. entries.Select(e => e.Agreement).OfType<Agreement.RoundCommitted>()];
 
-    private async Task<ModelSnapshot> FetchAsync(NodeId peer, Hash256 hash, int length) =>
-        shelf.Find(hash) ?? new(MemoryMarshal.Cast<byte, float>(await PeerFetch.FetchAsync(others, peer, hash, length * sizeof(float), stop)));
+    private async Task<ModelSnapshot> FetchAsync(NodeId peer, Hash256 hash, int maxBytes) =>
+        shelf.Find(hash) ?? new(new SubjectState(await PeerFetch.FetchAsync(others, peer, hash, maxBytes, stop)));
 }

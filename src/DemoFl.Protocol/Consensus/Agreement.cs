@@ -19,6 +19,14 @@ public abstract record Agreement
     /// <summary>The round is over: H(B) of its intersection, and what came of it.</summary>
     public sealed record RoundCommitted(Round Round, Hash256 Intersection, RoundResult Result) : Agreement;
 
+    /// <summary>The coordinator ended the run after the last committed round. Rounds may follow if the run is resumed.</summary>
+    /// <param name="Reason">The hash of the reason that it announces.</param>
+    public sealed record RunEnded(Hash256 Reason) : Agreement
+    {
+        /// <summary>The entry for an announced reason.</summary>
+        public static RunEnded For(string reason) => new(Hash256.Of(System.Text.Encoding.UTF8.GetBytes(reason)));
+    }
+
     /// <summary>A note in a journal that institutions keep together, and that is no run's. Snapshots do not have it: whoever reads the journal keeps what it needs.</summary>
     /// <param name="Content">Up to <see cref="MaxBytes"/>.</param>
     public sealed record Noted(ReadOnlyMemory<byte> Content) : Agreement

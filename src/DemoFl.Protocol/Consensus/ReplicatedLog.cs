@@ -141,7 +141,7 @@ internal sealed class ReplicatedLog
     private static int VariableBytes(LogEntry entry) => entry.Agreement switch
     {
         Agreement.Noted noted => noted.Content.Length,
-        Agreement.RoundCommitted { Result.History: { } history } => sizeof(short) * history.Limits.Count,
+        Agreement.RoundCommitted { Result: var result } => (sizeof(short) * (result.History?.Limits.Count ?? 0)) + result.Beside.Count,
         _ => 0,
     };
 }

@@ -14,6 +14,9 @@ public sealed record RoundResult(
     /// <summary>The state of averaging and evaluation; null in commits before version 0.3.</summary>
     public TrainingHistory? History { get; init; }
 
+    /// <summary>The task's state beside the model, such as the groups of group-median or a strategy's memory.</summary>
+    public ValueList<byte> Beside { get; init; }
+
     /// <summary>Whether the round counts towards the job's rounds; an evaluation round does not.</summary>
     public bool Counts => History is not { IsEvaluation: true };
 }

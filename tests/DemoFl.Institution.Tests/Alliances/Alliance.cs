@@ -1,6 +1,7 @@
 using System.Net;
 using DemoFl.Chaos.Network;
 using DemoFl.Identity;
+using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Protocol;
 using DemoFl.Relay;
@@ -89,5 +90,7 @@ internal sealed class Alliance : IAsyncDisposable
         Peers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"m{i}", Streets.AddressOf(member, i), key.PublicKey))]),
         Key = _keys[member], Address = IPAddress.Loopback, Folder = _folder[$"m{member}"], Trainer = trainer, OlderCheckpoints = null,
         Farewell = TimeSpan.FromSeconds(5), BeginsWithMajority = _beginsWithMajority,
+        Policy = new NodePolicy(2, Members[member].Job.Rules.KMin),
+        Subjects = new Dictionary<string, IPartySubject> { [RunningTotal.Subject] = new RunningTotal.Party(member + 1) },
     };
 }

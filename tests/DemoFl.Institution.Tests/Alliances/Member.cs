@@ -15,6 +15,8 @@ internal sealed class Member(Func<InstitutionSettings> settings, Job job, LogBoo
 
     public EventLog<NodeEvent> NodeEvents { get; } = new();
 
+    public Job Job => job;
+
     public Institution Institution => _institution!;
 
     /// <summary>Called before the coordinator's loop goes on.</summary>

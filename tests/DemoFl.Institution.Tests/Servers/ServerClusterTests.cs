@@ -105,6 +105,41 @@ public sealed class ServerClusterTests
     }
 
     [Fact]
+    public async Task Server_RestoredFromAnOlderCopy_ReportsItAndCatchesUp()
+    {
+        await using var cluster = await ServerCluster.StartAsync(3, rounds: 100_000);
+        await Task.WhenAll(cluster.Servers.Select(s => s.AgreesOnAsync(2)));
+        int index = (cluster.Coordinator + 1) % 3;
+        var (server, coordinator) = (cluster.Servers[index], cluster.Servers[cluster.Coordinator]);
+        await server.StopAsync();
+        var copy = Directory.GetFiles(server.Folder, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
+        await RejoinAsync();
+        await server.StopAsync();
+        Array.ForEach(Directory.GetFiles(server.Folder, "*", SearchOption.AllDirectories), File.Delete);
+        foreach (var (path, content) in copy)
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            await File.WriteAllBytesAsync(path, content);
+        }
+
+        await RejoinAsync();
+
+        var rollback = Assert.Single(server.Events.All.OfType<ClusterEvent.RolledBack>());
+        Assert.True(rollback.Stored < rollback.Acknowledged);
+        await server.Events.WhenAsync<ClusterEvent.Counts>(_ => server.Events.All.OfType<ClusterEvent.Counts>().Count() == 2);
+
+        // With its new disk id on record, it is a voter after a restart, too.
+        await Task.WhenAll(server.StopAsync(), cluster.Servers[(index + 1) % 3].StopAsync());
+        await RejoinAsync();
+
+        async Task RejoinAsync()
+        {
+            await cluster.StartAsync(index);
+            await server.AgreesOnAsync(coordinator.Events.All.OfType<ClusterEvent.RoundAgreed>().Max(e => e.Round.Value) + 2);
+        }
+    }
+
+    [Fact]
     public async Task All_StoppedAndStartedAgain_ResumeWithWhatTheyHadCommitted()
     {
         await using var cluster = await ServerCluster.StartAsync(3, rounds: 12);

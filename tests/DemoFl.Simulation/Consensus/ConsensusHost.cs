@@ -238,7 +238,7 @@ internal sealed class ConsensusHost : ITroubled
         }
 
         Promise.Require(!reports, $"R9: {Number} reports a rollback that did not happen");
-        if (_cluster.Scenario.Has(ConsensusFaults.RestoredDisks) && IsWhole && _randomness.OneIn(16))
+        if (_cluster.Scenario.Has(ConsensusFaults.RestoredDisks) && IsWhole && _randomness.OneIn(3))
         {
             Restores.BackUp(Disk, Models);
         }

@@ -50,7 +50,9 @@ internal sealed class ConsensusTroubles(
     private static readonly ConsensusFaults[] Kinds =
     [
         ConsensusFaults.Cuts, ConsensusFaults.Crashes, ConsensusFaults.Pauses, ConsensusFaults.LostDisks, ConsensusFaults.WildClocks,
-        ConsensusFaults.RestoredDisks,
+
+        // Thrice, because many restores find no backup or no witness.
+        ConsensusFaults.RestoredDisks, ConsensusFaults.RestoredDisks, ConsensusFaults.RestoredDisks,
     ];
 
     private static readonly double[] Paces = [0.02, 0.1, 1, 1, 5, 20];

@@ -6,7 +6,10 @@ namespace DemoFl.Fuzz;
 internal static class ConsensusSamples
 {
     private static readonly Agreement.RoundCommitted Committed = new(Samples.Round, Samples.PartySet().Digest, new RoundResult(
-        Hash256.Of("next"u8), Hash256.Of("moments"u8), Samples.Parties, Samples.Totals, 0.5, 1, new Judgement(0.5, 0.75)));
+        Hash256.Of("next"u8), Hash256.Of("moments"u8), Samples.Parties, Samples.Totals, 0.5, 1, new Judgement(0.5, 0.75))
+    {
+        Beside = new([1, 2]),
+    });
 
     public static LogPosition Last { get; } = new(7, new Ballot(2));
 
@@ -18,7 +21,7 @@ internal static class ConsensusSamples
         .. new Agreement[]
         {
             new Agreement.BallotOpened(), new Agreement.Noted(new byte[] { 1, 2, 3 }), new Agreement.TermOpened(new Term(5)), new Agreement.LeadersSeated(Samples.LeaderSet(5, replaced: 1)),
-            new Agreement.RoundOpened(Samples.Round.Next), Committed with { Round = Samples.Round.Next },
+            new Agreement.RoundOpened(Samples.Round.Next), Committed with { Round = Samples.Round.Next }, Agreement.RunEnded.For("done"),
         }.Select((agreement, i) => new LogEntry(Last.Index + 1 + i, new Ballot(3), agreement)),
     ];
 

@@ -1,0 +1,101 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Protocol;
+
+namespace DemoFl.Institution;
+
+/// <summary>
+/// Decides from the replicated log when the run is over. A logged end alone is not enough: the job may have been restarted with more
+/// rounds, or after a missing party returned. Thread-safe.
+/// </summary>
+internal sealed class RunCompletion(Job job, CommittedProgress progress)
+{
+    private readonly Lock _gate = new();
+    private readonly TaskCompletionSource<(bool Succeeded, string Reason)> _outcome = new(
+        TaskCreationOptions.RunContinuationsAsynchronously
+    );
+    private readonly TaskCompletionSource _logged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _trained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private (Agreement.RunEnded Entry, ConsensusSnapshot State)? _end;
+    private NextStep.End? _announced;
+    private Round? _stored;
+
+    /// <summary>Completes when the run is over and its last state is stored here.</summary>
+    public Task<(bool Succeeded, string Reason)> Outcome => _outcome.Task;
+
+    /// <summary>Completes when the log has that end, too. A coordinator before version 0.3 logs none.</summary>
+    public Task Logged => _logged.Task;
+
+    /// <summary>Completes when this institution has the final model and only its evaluation is outstanding.</summary>
+    public Task Trained => _trained.Task;
+
+    /// <summary>A committed round's files are stored here.</summary>
+    public void Stored(Agreement.RoundCommitted round, int committedRounds)
+    {
+        lock (_gate)
+        {
+            _stored = round.Round;
+            Decide();
+            if (job is { Subject: null, Rules.Groups: 0 })
+            {
+                FollowSchedule(round.Result, committedRounds);
+            }
+        }
+    }
+
+    /// <summary>An end was committed.</summary>
+    public void Ended(Agreement.RunEnded entry, ConsensusSnapshot state)
+    {
+        lock (_gate)
+        {
+            _end = (entry, state);
+            Decide();
+        }
+    }
+
+    /// <summary>The coordinator told this institution's node that the run succeeded.</summary>
+    public void Announced(string reason)
+    {
+        lock (_gate)
+        {
+            _announced = new NextStep.End(true, reason);
+            Decide();
+        }
+    }
+
+    private void Decide()
+    {
+        if (_end is not var (entry, state) || state.Round?.Round != _stored || Logged.IsCompleted)
+        {
+            return;
+        }
+
+        var next = job.About.Next(CommitRecords.StateOf(progress.Of(state), job));
+        var question = (next as NextStep.Ask)?.Question;
+        NextStep?[] earlyEnds = [(question as TrainingQuestion)?.IfSkipped, question?.Until?.End, _announced];
+        var end = next as NextStep.End ?? earlyEnds.OfType<NextStep.End>().FirstOrDefault(e => Agreement.RunEnded.For(e.Reason) == entry);
+        if (end is not null)
+        {
+            _outcome.TrySetResult((end.Succeeded, end.Reason));
+            _logged.TrySetResult();
+        }
+    }
+
+    /// <summary>Finds the end of plain training without a logged end, because the coordinator may be of an earlier release.</summary>
+    private void FollowSchedule(RoundResult result, int committedRounds)
+    {
+        var judged = result.Judged ?? Judgement.OfParties(result.Totals);
+        switch (TrainingSchedule.After(job.Rules, committedRounds, result.Model, result.NextClip, judged, result.History))
+        {
+            case NextStep.End end:
+                _outcome.TrySetResult((end.Succeeded, end.Reason));
+                break;
+            case NextStep.Ask { Question: TrainingQuestion { IfSkipped: NextStep.End } }:
+                _trained.TrySetResult();
+                break;
+            case NextStep.Ask when _trained.Task.IsCompleted:
+                // The evaluation found an improvement, so the run does not stop early after all.
+                _trained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                break;
+        }
+    }
+}
