@@ -11,8 +11,8 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
-using DemoFl.Trees;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -40,20 +40,29 @@ internal static class InstitutionCommand
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly Option<bool> AllowLedger = new("--allow-ledger") { Description = "Allow ledger jobs, in which all institutions see each other's gradients, protected only by noise." };
+    private static readonly Option<string[]> Allow = AllowedTasks.Option();
+    private static readonly Option<int> MinRows = new("--min-rows")
+    {
+        Description = "Minimum number of rows, over all parties, behind any exact statistic.",
+        DefaultValueFactory = _ => SmallestCount.Usual,
+    };
+
     private static readonly OwnData Data = new();
 
     public static Command Create()
     {
         var command = new Command("institution", """
-            Train with peers without a server. They elect a coordinator and leaders, and commit each round's model by consensus.
-            Training continues while a majority is reachable. Every institution needs the same peers file and the same job.
+            Run a job with peers without a server. They elect a coordinator and leaders, and commit each round by consensus.
+            The job continues while a majority is reachable. Every institution needs the same peers file and the same job.
 
             Examples:
               demofl institution job.yaml --peers peers.yaml --name clinic-a --data patients.csv
+              demofl institution statistics.yaml --peers peers.yaml --name clinic-a --data patients.csv --allow statistics
               demofl institution --peers peers.yaml --name clinic-b --trainer unix:/run/user/1000/b.sock
             """)
         {
             JobPath, Set, Peers, Proxy, Name, Keys, Listen, Port, HttpPort, Folder, MinLeaders, MinKMin, BeginWithMajority, Stay, KeepCheckpoints, Metrics, Json, Level, ExitWithInput, AllowLedger,
+            Allow, MinRows,
         };
         Data.AddTo(command);
         NodeOwner.AddTo(command);
@@ -73,20 +82,23 @@ internal static class InstitutionCommand
         }
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", name));
-        var job = StoredJob.Make(folder, JobAmong(peers, parsed), JobFactory.Make);
+        var values = JobAmong(peers, parsed);
+        using var owner = NodeOwner.Read(parsed, Data.IsExternal(parsed));
+        var handlers = HandlersFor(values, owner, parsed);
+        var job = StoredJob.Make(folder, values, JobFactory.Make);
         Datasets.ReturnMemory();
         string keys = parsed.GetValue(Keys)!.FullName;
         using var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        using var owner = NodeOwner.Read(parsed, Data.IsExternal(parsed));
         using var trainers = await Data.OpenAsync(parsed, [name], owner.Limits, owner.Budget, logging, stop.Token);
-        var (rules, record, _) = owner.Open(name, keys);
+        var (rules, record, books) = owner.Open(name, keys);
         owner.TrackBudget(trainers[0], name, keys);
         var settings = new InstitutionSettings
         {
             Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = trainers[0], Owner = rules, Record = record,
             Folder = folder, OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older,
+            Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
             Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin)), Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
         };
         if (settings.Errors() is { Count: > 0 } errors)
@@ -98,7 +110,7 @@ internal static class InstitutionCommand
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         IInstitutionObserver observer = events is not null
             ? new InstitutionEventLines(events)
-            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster));
+            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.Subject is null);
         using var export = new OtlpExport("demofl-institution", name);
         await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(Metrics), events);
         await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(Level)));
@@ -106,9 +118,24 @@ internal static class InstitutionCommand
         Announce(institution, events);
         var interrupted = new TaskCompletionSource();
         await using var registration = stop.Token.Register(() => interrupted.TrySetResult());
-        return await Task.WhenAny(institution.Completion, interrupted.Task) == interrupted.Task
-            ? ExitCode.Interrupted
-            : Conclude(institution, await institution.Completion, events);
+        if (await Task.WhenAny(institution.Completion, interrupted.Task) == interrupted.Task)
+        {
+            return ExitCode.Interrupted;
+        }
+
+        var (succeeded, reason) = await institution.Completion;
+        return new RunEnd(values.Task, succeeded, reason, institution.NewestCheckpoint) { Best = institution.Best }.Conclude(events);
+    }
+
+    /// <summary>The party's handlers, which must include the job's task.</summary>
+    private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, NodeOwner owner, ParseResult parsed)
+    {
+        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, new PartyDataset(
+            column => Data.ReadColumn(parsed, 0, column, owner.Limits), () => Data.TableOf(parsed, 0, owner.Limits),
+            OwnData.InRange(parsed, MinRows, 1, int.MaxValue), KeepsBook: true));
+        return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
+            ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")
+            : handlers;
     }
 
     /// <summary>The job, where it is a ledger; else null, whatever is wrong with it.</summary>
@@ -164,8 +191,6 @@ internal static class InstitutionCommand
         string? objection = !values.Delivery.ToLeaders ? $"layout is {values.Texts["layout"]}, and without a server it is rotating. Leave it out."
             : values.Parties != members ? $"parties is {values.Parties}, and the peers file has {members} institutions. Leave it out."
             : values is { Election: ElectionMode.Appointed, Sofl: false } ? "election is appointed, and without a server leaders are elected by votes. Leave it out."
-            : values.Model == TreeRun.Subject ? "model is trees, which requires a server. Start demofl server, or leave model out."
-            : values.Rule.Groups > 0 ? $"rule is {values.Texts["rule"]}, which requires a server. Start demofl server, or leave rule out."
             : null;
         return objection is null ? values : throw new CliException(objection);
     }
@@ -192,23 +217,5 @@ internal static class InstitutionCommand
         }
 
         Console.WriteLine($"Listening on {institution.Address}{(institution.Pages is { } pages ? $", pages on {pages}" : "")}, run {institution.Run}.");
-    }
-
-    private static int Conclude(Institution.Institution institution, (bool Succeeded, string Reason) outcome, EventLines? events)
-    {
-        if (events is not null)
-        {
-            events.Write("finished", new JsonObject
-            {
-                ["succeeded"] = outcome.Succeeded, ["reason"] = outcome.Reason, ["checkpoint"] = institution.NewestCheckpoint,
-                ["best"] = institution.Best?.Path, ["bestRound"] = institution.Best?.Round.Value,
-            });
-        }
-        else
-        {
-            (outcome.Succeeded ? Console.Out : Console.Error).WriteLine($"{outcome.Reason}. Model: {institution.NewestCheckpoint ?? "none committed"}");
-        }
-
-        return outcome.Succeeded ? ExitCode.Success : ExitCode.Failed;
     }
 }

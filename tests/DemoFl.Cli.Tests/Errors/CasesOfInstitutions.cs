@@ -40,8 +40,7 @@ internal static class CasesOfInstitutions
         ["garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."] = f => Ledger(f, "--set", "garbage=1"),
         ["parties is {n}, and the peers file has {n} institutions. Leave it out."] = f => Run(f, "--name", "a", "--set", "parties=8"),
         ["election is appointed, and without a server leaders are elected by votes. Leave it out."] = f => Run(f, "--name", "a", "--set", "election=appointed"),
-        ["rule is {rule}, which requires a server. Start demofl server, or leave rule out."] = f => Run(f, "--name", "a", "--set", "rule=group-median:3", "--set", "k-min=1"),
-        ["model is trees, which requires a server. Start demofl server, or leave model out."] = f => Run(f, "--name", "a", "--set", "model=trees", "--set", "schema=schema.json"),
+        ["The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy."] = f => Run(f, "--name", "a", "--set", "model=trees", "--set", "schema=schema.json"),
     };
 
     private static string[] Ledger(TemporaryFolder f, params string[] rest) => Run(f, ["--name", "a", "--allow-ledger", "--set", "layout=ledger", .. rest]);
