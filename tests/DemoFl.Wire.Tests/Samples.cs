@@ -118,9 +118,13 @@ internal static class Samples
         new Agreement.LeadersSeated(Leaders),
         new Agreement.RoundCommitted(new Round(42), Hash("b"), new RoundResult(
             Hash("next"), Hash("moments"), 3, new RoundTotals(600, 1, 0.5, 20, 30), 0.25, 4, new Judgement(double.NaN, 0.75))),
-        new Agreement.RoundCommitted(new Round(43), Hash("b"), new RoundResult(Hash("next"), null, 3, new RoundTotals(600, 1, 0.5, 20, 30), 0.25, 4, null)),
+        new Agreement.RoundCommitted(new Round(43), Hash("b"), new RoundResult(Hash("next"), null, 3, new RoundTotals(600, 1, 0.5, 20, 30), 0.25, 4, null)
+        {
+            Beside = new([1, 2]),
+        }),
         new Agreement.Noted(new byte[] { 1, 2, 3 }),
         new Agreement.DiskAdmitted(Node(1), new DiskId(3)),
+        new Agreement.RunEnded(Hash("done")),
     ];
 
     public static readonly MemberDisks Disks = MemberDisks.None.With(Node(1), new DiskId(3)).With(Node(2), new DiskId(4));
@@ -139,6 +143,7 @@ internal static class Samples
             new LogPosition(70, new Ballot(8)), new Term(8), new Round(43), 40, Leaders, (Agreement.RoundCommitted)Agreed[4])),
         new ConsensusMessage.InstallReply(new Ballot(9), 70),
         new ConsensusMessage.Learned(new Ballot(9), 70) { Speaker = new DiskId(ulong.MaxValue) },
+        new ConsensusMessage.Inquiry(4) { Watermark = new Watermark(new(7, new Ballot(3)), new DiskId(5), new(6, new Ballot(2))) },
         new ConsensusMessage.Inquiry(5) { Speaker = DiskId.Unnumbered },
         new ConsensusMessage.Account(5, true, Disks),
     ];
