@@ -16,6 +16,7 @@ internal static class JobSettings
     public static readonly IReadOnlyList<JobSetting> All =
     [
         TaskRegistry.Setting,
+        LevelKey.Setting,
         JobSetting.Text("model", "mlp:128", "softmax, linear, mlp:UNITS[,UNITS...], cnn, trees, external", "the model to train; softmax and linear are the same model, for classification or regression; trees: gradient-boosted trees on tables; external: a model defined by the nodes' own trainers", (v, t) => v.Model = t) with { InPrivate = "softmax", InLedger = "softmax" },
         JobSetting.Text("start", StartModel.Random, "random, FILE.safetensors", "initial model: random weights from the seed, or a file whose tensors are matched by name", (v, t) => v.Start = HomePath.Expand(t)) with { CameLater = true },
         JobSetting.Text("data", "generated", "FILE[,...], generated[:...], mnist:DIR, cifar10:DIR", "the dataset: a table (csv:FILE means the same), synthetic images or an image dataset", (v, t) => v.Data = t, Datasets.Canonical),

@@ -23,7 +23,7 @@ internal static class JobTopics
 
     public static readonly (string Title, string Page, IEnumerable<JobSetting> Settings)[] All =
     [
-        ("Every task", "guides/jobs.md", Named("task data parties processes")),
+        ("Every task", "guides/jobs.md", Named("task level data parties processes")),
         .. Training,
         ("Boosted trees", "guides/trees.md", TreesModel.Settings),
         .. TaskRegistry.Queries.Select(task => ($"Task {task.Name}", task.Guide, task.Settings.AsEnumerable())),

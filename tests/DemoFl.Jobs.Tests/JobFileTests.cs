@@ -115,6 +115,7 @@ public sealed class JobFileTests : FolderTests
             { "garbage", ["0", "10"], ["-1", "0.5"] },
             { "liars", ["0", "3"], ["-1", "some"] },
             { "task", ["training"], ["", "forest"] },
+            { "level", ["auto"], ["", "open"] },
             { "solver", ["sgd"], ["newton", ""] },
             { "averaging", ["exact", "clipped"], ["plain"] },
             { "metrics", ["none", "dice, f1"], ["", "loss", "a,a"] },

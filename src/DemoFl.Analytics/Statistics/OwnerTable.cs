@@ -13,6 +13,7 @@ internal sealed class OwnerTable
     private readonly Dictionary<int, double[]> _columns = [];
     private readonly Dictionary<int, ulong[]> _levelHashes = [];
     private readonly Dictionary<int, (string Name, ColumnVersion Version)> _versions = [];
+    private readonly Dictionary<int, string> _features = [];
     private readonly ulong _salt;
 
     private OwnerTable(int rows, ulong salt) =>
@@ -20,6 +21,9 @@ internal sealed class OwnerTable
 
     /// <summary>The number of rows.</summary>
     public int Rows { get; }
+
+    /// <summary>The indices of all rows.</summary>
+    public int[] All => field ??= [.. Enumerable.Range(0, Rows)];
 
     /// <summary>A salted hash per row. The sum over a set of rows identifies that set.</summary>
     public ulong[] RowHashes { get; }
@@ -73,6 +77,18 @@ internal sealed class OwnerTable
         return table;
     }
 
+    /// <summary>A table of numeric columns that are already in memory. Fields are numbered in this order.</summary>
+    public static OwnerTable Of(int rows, IEnumerable<(string Name, double[] Values)> columns, ulong salt)
+    {
+        var table = new OwnerTable(rows, salt);
+        foreach (var (index, (name, values)) in columns.Index())
+        {
+            table.Take(index, new SchemaField(name, FieldType.Number), name, values);
+        }
+
+        return table;
+    }
+
     /// <summary>A digest of a row set.</summary>
     public ulong RowHashesOf(IEnumerable<int> rows) => rows.Aggregate(0UL, (digest, row) => digest + RowHashes[row]);
 
@@ -86,7 +102,22 @@ internal sealed class OwnerTable
     public ImmutableSortedDictionary<string, ColumnVersion> VersionOf(IEnumerable<int> fields) =>
         fields
             .DistinctBy(field => _versions[field].Name)
-            .ToImmutableSortedDictionary(field => _versions[field].Name, field => _versions[field].Version, StringComparer.Ordinal);
+            .ToImmutableSortedDictionary(field => _versions[field].Name, field => _versions[field].Version, StringComparer.Ordinal)
+            .SetItems(FeaturesOf(fields, All));
+
+    /// <summary>The log's entry for an exact histogram of a column; without edges, for one of release 2.</summary>
+    public ExactBins BinsOf(int field, IEnumerable<double>? edges) => ExactBins.Of(_versions[field].Name, _versions[field].Version, edges);
+
+    /// <summary>A row set for the question log.</summary>
+    public RowSetSketch SketchOf(IEnumerable<int> fields, int[] rows) =>
+        new(
+            rows.Length,
+            Rows,
+            RowSetSketch.Pack(Sketch(rows, row => (ulong)row)),
+            fields
+                .DistinctBy(f => _versions[f].Name)
+                .ToDictionary(f => _versions[f].Name, f => new RowSetSketch.Column(DigestOf(f), RowSetSketch.Pack(ValuesOf(f, rows))))
+        );
 
     /// <summary>The fingerprints recorded for exact sums and cross products over a subset of rows.</summary>
     /// <param name="fields">The fields.</param>
@@ -97,46 +128,52 @@ internal sealed class OwnerTable
     /// </param>
     public ImmutableSortedDictionary<string, ColumnVersion> VersionOfRows(IEnumerable<int> fields, int[] rows, bool areNearlyAll = false)
     {
-        // These keys cannot collide with a file's column names.
         var versions = ImmutableSortedDictionary.CreateBuilder<string, ColumnVersion>(StringComparer.Ordinal);
-        var chosen = versions[""] = new ColumnVersion(_salt);
-        foreach (int row in rows)
-        {
-            chosen.Add(row, (ulong)row);
-        }
-
-        int[] others = [.. Others(rows)];
+        versions[SketchKeys.Rows] = Sketch(rows, row => (ulong)row);
         foreach (int field in fields)
         {
-            var version = versions[$"\0{_versions[field].Name}"] = new ColumnVersion(_versions[field].Version);
-            ulong[]? levels = _levelHashes.GetValueOrDefault(field);
-            foreach (int row in others)
-            {
-                version.Remove(row, HashOf(_columns[field][row], levels));
-            }
-
+            var (name, values, isNumber) = (_versions[field].Name, _columns[field], !_levelHashes.ContainsKey(field));
+            var version = versions[SketchKeys.Subset(name)] = ValuesOf(field, rows);
+            versions[SketchKeys.Positions(name, DigestOf(field))] =
+                Sketch(rows, row => double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1);
             if (areNearlyAll)
             {
-                versions[_versions[field].Name] = version;
+                versions[name] = version;
             }
         }
 
-        return versions.ToImmutable();
+        return versions.ToImmutable().SetItems(areNearlyAll ? FeaturesOf(fields, rows) : []);
     }
 
-    private IEnumerable<int> Others(int[] rows)
+    private IEnumerable<KeyValuePair<string, ColumnVersion>> FeaturesOf(IEnumerable<int> fields, int[] rows) =>
+        from numeric in fields.Where(_features.ContainsKey)
+        let values = _columns[numeric]
+        select KeyValuePair.Create(_features[numeric], Sketch(rows, row => HashOf((float)values[row], null)));
+
+    private ColumnVersion ValuesOf(int field, int[] rows)
     {
-        bool[] isIn = new bool[Rows];
+        var (values, levels) = (_columns[field], _levelHashes.GetValueOrDefault(field));
+        return rows.Length == Rows ? _versions[field].Version : Sketch(rows, row => HashOf(values[row], levels));
+    }
+
+    private ColumnVersion Sketch(int[] rows, Func<int, ulong> hashOf)
+    {
+        var sketch = new ColumnVersion(_salt);
         foreach (int row in rows)
         {
-            isIn[row] = true;
+            sketch.Add(row, hashOf(row));
         }
 
-        return Enumerable.Range(0, Rows).Where(row => !isIn[row]);
+        return sketch;
     }
 
     private void Take(int field, SchemaField of, string name, double[] values)
     {
+        if (of.Type != FieldType.Category)
+        {
+            _features[field] = SketchKeys.Feature(of.Name);
+        }
+
         ulong[]? levels = of.HasLevels ? _levelHashes[field] = [.. of.Levels.Append("").Select(HashOf)] : null;
         var version = new ColumnVersion(_salt);
         for (int row = 0; row < values.Length; row++)
@@ -147,7 +184,8 @@ internal sealed class OwnerTable
         (_columns[field], _versions[field]) = (values, (name, version));
     }
 
-    private static ulong HashOf(double value, ulong[]? levels) =>
+    /// <summary>A value as sketches hold it. Categories need their hashes.</summary>
+    public static ulong HashOf(double value, ulong[]? levels) =>
         levels is null
             ? BitConverter.DoubleToUInt64Bits(double.IsNaN(value) ? double.NaN : value + 0.0)
             : levels[double.IsNaN(value) ? ^1 : (int)value];

@@ -13,6 +13,12 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>This party's zero-based shard index.</summary>
     public int Part { get; init; }
 
+    /// <summary>The job's author, for the log; empty if unknown.</summary>
+    internal string Author { get; init; } = "";
+
+    /// <summary>False if one user owns all parties' data, so that queries are neither logged nor restricted by earlier ones.</summary>
+    internal bool KeepsBook { get; init; } = true;
+
     /// <summary>The path of the disclosure log for this dataset or shard.</summary>
     public string Book => BookOf(Path, Parts, Part);
 

@@ -8,8 +8,8 @@ namespace DemoFl.Learning;
 /// </summary>
 internal static class RowSuppression
 {
-    /// <summary>At most this multiple of m rows is excluded.</summary>
-    private const int MaxMultiple = 3;
+    /// <summary>The multiples of m that are tried: three, or up to ten while half of the rows remain. Sparse columns need more.</summary>
+    private static int MaxMultiple(int rows, int least) => Math.Clamp(rows / least / 2, 3, 10);
 
     /// <summary>
     /// Returns the rows to use, ascending. If no exclusion suffices, returns all rows, and the disclosure log refuses the answer when it is
@@ -38,7 +38,7 @@ internal static class RowSuppression
         ulong digest = table.RowHashesOf(rows);
         int[] shuffled = [.. rows.OrderBy(row => Mixing.Of(table.RowHashes[row] ^ digest))];
         return Enumerable
-            .Range(1, MaxMultiple)
+            .Range(1, MaxMultiple(all.Length, least))
             .Select(times => shuffled.Skip(times * least).Order().ToArray())
             .FirstOrDefault(fewer => book.RefusalOf(answers(fewer)) is null)
             ?? all;

@@ -56,8 +56,7 @@ internal static class JobFileFacts
     /// <summary>The task's declaration at the job's level, or else the one that new jobs use outside the levels.</summary>
     private static Declaration AtLevel(string task, JobValues job)
     {
-        string level = job.IsPrivate ? ProtectionLevel.Dp.Name() : job.Texts.GetValueOrDefault("level", ProtectionLevel.Strict.Name());
         var all = Declarations.OfTask(task).ToArray();
-        return Array.Find(all, d => d.Level?.Name() == level) ?? Array.Find(all, d => d.Protection == Protection.ByName) ?? all[0];
+        return Array.Find(all, d => d.Level == job.Level()) ?? Array.Find(all, d => d.Protection == Protection.ByName) ?? all[0];
     }
 }

@@ -6,5 +6,12 @@ namespace DemoFl.Jobs;
 /// <param name="Column">Reads a column by name, with NaN for missing values.</param>
 /// <param name="Source">Opens the whole table.</param>
 /// <param name="MinRows">Minimum number of rows, over all parties, behind any exact statistic.</param>
-/// <param name="KeepsBook">Whether the disclosure log records the parties with which trees were trained.</param>
-internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, Func<OwnerTableSource> Source, int MinRows, bool KeepsBook);
+/// <param name="KeepsBook">Whether the disclosure log is kept.</param>
+internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, Func<OwnerTableSource> Source, int MinRows, bool KeepsBook)
+{
+    /// <summary>The job's author; empty if unknown.</summary>
+    public string Author { get; init; } = "";
+
+    /// <summary>The table for a <see cref="QueryLog"/>.</summary>
+    public OwnerTableSource LoggedSource() => Source() with { Author = Author, KeepsBook = KeepsBook };
+}

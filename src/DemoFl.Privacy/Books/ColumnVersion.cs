@@ -11,16 +11,18 @@ public sealed class ColumnVersion
 
     private const int BucketBits = 10;
 
+    private static readonly ulong Empty = BitConverter.DoubleToUInt64Bits(double.NaN);
+
     private readonly ulong _salt;
     private readonly int[] _rows;
 
     /// <param name="salt">The same for all versions that are compared.</param>
     public ColumnVersion(ulong salt)
-        : this(salt, new int[Buckets]) { }
+        : this(salt, new int[Buckets]) => Blanks = (0, 0);
 
     /// <summary>Copies a sketch, typically to <see cref="Remove"/> rows from it.</summary>
     public ColumnVersion(ColumnVersion other)
-        : this(other._salt, [.. other._rows]) => Digest = other.Digest;
+        : this(other._salt, [.. other._rows]) => (Digest, Blanks) = (other.Digest, other.Blanks);
 
     internal ColumnVersion(ulong salt, int[] rows) => (_salt, _rows) = (salt, rows);
 
@@ -29,11 +31,18 @@ public sealed class ColumnVersion
 
     internal ReadOnlySpan<int> Rows => _rows;
 
+    /// <summary>The numbers of zeros and of empty cells; null in a sketch stored by release 2. A missing category hashes to zero.</summary>
+    internal (int Zeros, int Empties)? Blanks { get; set; }
+
+    /// <summary>A digest of the values in any order, without zeros and empty cells.</summary>
+    internal ulong ValueDigest => Values(isCounted: false).Aggregate(_salt, (digest, rows) => Mixing.Of(digest + (ulong)rows));
+
     /// <summary>Adds a row's value, or a hash of it.</summary>
     public void Add(int row, ulong value)
     {
         ulong mixed = Mixing.Of(value ^ _salt);
         _rows[mixed >> (64 - BucketBits)]++;
+        CountBlank(value, 1);
         Digest += Mixing.Of(mixed + (ulong)row);
     }
 
@@ -42,19 +51,47 @@ public sealed class ColumnVersion
     {
         ulong mixed = Mixing.Of(value ^ _salt);
         _rows[mixed >> (64 - BucketBits)]--;
+        CountBlank(value, -1);
         Digest -= Mixing.Of(mixed + (ulong)row);
     }
 
     /// <summary>
     /// A lower bound on the rows added, removed or modified; 0 if nothing changed. Many changes may partly cancel, but ten rarely do.
     /// </summary>
-    public long ChangedRows(ColumnVersion earlier)
+    public long ChangedRows(ColumnVersion earlier) => Distance(_rows, earlier._rows);
+
+    /// <summary>As <see cref="ChangedRows"/>, without zeros and empty cells: they add nothing to a sum, so they hide no value.</summary>
+    internal long ChangedValues(ColumnVersion earlier)
+    {
+        bool isCounted = Blanks is not null && earlier.Blanks is not null;
+        return Distance(Values(isCounted), earlier.Values(isCounted));
+    }
+
+    private void CountBlank(ulong value, int step)
+    {
+        if ((value == 0 || value == Empty) && Blanks is var (zeros, empties))
+        {
+            Blanks = value == 0 ? (zeros + step, empties) : (zeros, empties + step);
+        }
+    }
+
+    /// <summary>The buckets without blanks. If those were not counted, their two buckets are cleared.</summary>
+    private int[] Values(bool isCounted)
+    {
+        int[] rows = [.. _rows];
+        var (zero, empty) = (Mixing.Of(_salt) >> (64 - BucketBits), Mixing.Of(Empty ^ _salt) >> (64 - BucketBits));
+        rows[zero] -= isCounted ? Blanks!.Value.Zeros : rows[zero];
+        rows[empty] -= isCounted ? Blanks!.Value.Empties : rows[empty];
+        return rows;
+    }
+
+    private static long Distance(int[] rows, int[] earlier)
     {
         long more = 0,
             fewer = 0;
         for (int i = 0; i < Buckets; i++)
         {
-            int change = _rows[i] - earlier._rows[i];
+            int change = rows[i] - earlier[i];
             more += Math.Max(0, change);
             fewer += Math.Max(0, -change);
         }

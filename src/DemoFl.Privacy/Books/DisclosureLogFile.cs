@@ -28,6 +28,14 @@ internal sealed record DisclosureLogFile(
     /// <summary>The header once budget is spent. Older releases reject it, so they cannot rewrite the log without the spending.</summary>
     private static ReadOnlySpan<byte> HeadOfSpending => "demofl book 2\n"u8;
 
+    /// <summary>The exact preparations of training on a sample of the rows. They restrict only each other.</summary>
+    public ImmutableArray<ExactAnswers> Samples { get; init; } = [];
+
+    /// <summary>The bin edges of all exact histograms.</summary>
+    public ImmutableArray<ExactBins> Bins { get; init; } = [];
+
+    private IEnumerable<ColumnVersion> Sketches => Answers.Concat(Samples).SelectMany(entry => entry.Columns.WithComparers(StringComparer.Ordinal).Values);
+
     /// <summary>Creates an empty log with fresh keys.</summary>
     public static DisclosureLogFile Create()
     {
@@ -66,7 +74,11 @@ internal sealed record DisclosureLogFile(
         byte[] signer = reader.ReadBytes(reader.Read7BitEncodedInt());
         var (marks, isOutdated, noised) = (ReadNumbers(reader), reader.ReadBoolean(), ReadNumbers(reader));
         ImmutableArray<ExactAnswers> answers = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))];
-        return new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, hasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : []);
+        var spent = hasSpending ? PrivacySpending.FromStored(ReadSpending(reader)) : [];
+        var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent);
+        return reader.BaseStream.Position < reader.BaseStream.Length
+            ? log.ReadTrailer(reader, salt)
+            : log with { Bins = [.. answers.SelectMany(a => a.Columns).Select(c => ExactBins.Of(c.Key, c.Value, edges: null)).Distinct()] };
     }
 
     public void Write(Stream stream)
@@ -81,8 +93,58 @@ internal sealed record DisclosureLogFile(
         writer.Write(IsOutdated);
         WriteNumbers(writer, Noised);
 
-        writer.Write7BitEncodedInt(Answers.Length);
-        foreach (var answers in Answers)
+        WriteAnswers(writer, Answers);
+        if (!Spent.IsEmpty)
+        {
+            var stored = PrivacySpending.ToStored(Spent);
+            writer.Write7BitEncodedInt(stored.Length);
+            foreach (var spending in stored)
+            {
+                writer.Write(spending.IsGaussian);
+                writer.Write(spending.Parameter);
+                writer.Write(spending.Times);
+            }
+        }
+
+        WriteTrailer(writer);
+        writer.Flush();
+        var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
+        stream.Write(bytes);
+        stream.Write(SHA256.HashData(bytes));
+    }
+
+    /// <summary>Release 2 ignores the trailer, and drops it when it writes the log.</summary>
+    private void WriteTrailer(BinaryWriter writer)
+    {
+        WriteAnswers(writer, Samples);
+        WriteNumbers(writer, [.. Bins.SelectMany(bins => new[] { bins.Column, bins.Edges })]);
+        foreach (var (zeros, empties) in Sketches.Select(sketch => sketch.Blanks ?? (-1, -1)))
+        {
+            writer.Write(zeros);
+            writer.Write(empties);
+        }
+    }
+
+    private DisclosureLogFile ReadTrailer(BinaryReader reader, ulong salt)
+    {
+        var log = this with
+        {
+            Samples = [.. Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => ReadAnswers(reader, salt))],
+            Bins = [.. ReadNumbers(reader).Chunk(2).Select(pair => new ExactBins(pair[0], pair[1]))],
+        };
+        foreach (var sketch in log.Sketches)
+        {
+            var (zeros, empties) = (reader.ReadInt32(), reader.ReadInt32());
+            sketch.Blanks = zeros < 0 ? null : (zeros, empties);
+        }
+
+        return log;
+    }
+
+    private static void WriteAnswers(BinaryWriter writer, ImmutableArray<ExactAnswers> entries)
+    {
+        writer.Write7BitEncodedInt(entries.Length);
+        foreach (var answers in entries)
         {
             writer.Write(answers.Group);
             writer.Write7BitEncodedInt(answers.Least);
@@ -96,23 +158,6 @@ internal sealed record DisclosureLogFile(
                 }
             }
         }
-
-        if (!Spent.IsEmpty)
-        {
-            var stored = PrivacySpending.ToStored(Spent);
-            writer.Write7BitEncodedInt(stored.Length);
-            foreach (var spending in stored)
-            {
-                writer.Write(spending.IsGaussian);
-                writer.Write(spending.Parameter);
-                writer.Write(spending.Times);
-            }
-        }
-
-        writer.Flush();
-        var bytes = content.GetBuffer().AsSpan(0, (int)content.Length);
-        stream.Write(bytes);
-        stream.Write(SHA256.HashData(bytes));
     }
 
     private static ImmutableArray<ulong> ReadNumbers(BinaryReader reader) =>

@@ -8,23 +8,36 @@ namespace DemoFl.Privacy;
 /// <param name="Columns">Sketches of the columns read, by name.</param>
 public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictionary<string, ColumnVersion> Columns)
 {
+    private const string OtherLevels = "or ask at level dp or audited";
+
     /// <summary>Returns a refusal if differencing against the earlier entry would expose a few rows or one party; otherwise null.</summary>
     internal string? RefusalAfter(ExactAnswers earlier)
     {
         if (Group != earlier.Group)
         {
-            return "its dataset has answered exact sums together with other parties, and differencing would expose one party's data; query exactly the same parties as before";
+            return "its dataset has answered exact sums together with other parties, and differencing would expose one party's data; "
+                + $"query exactly the same parties as before, {OtherLevels}";
         }
 
-        long[] changes =
-        [
-            .. Columns.Where(c => earlier.Columns.ContainsKey(c.Key)).Select(c => c.Value.ChangedRows(earlier.Columns[c.Key])),
-        ];
-        return changes.Any(c => c > 0 && c < Least)
-                ? $"a column of its dataset differs in fewer than {Least} rows from an earlier exact answer, and differencing would expose them; ask again when more have changed"
-            : changes.Length > 0 && Least != earlier.Least && Array.TrueForAll(changes, c => c == 0)
-                ? $"its dataset has answered exact sums with --min-rows {earlier.Least}, and differencing against {Least} would expose rows; ask with --min-rows {earlier.Least}"
+        string[] shared = [.. Columns.Keys.Where(earlier.Columns.ContainsKey)];
+        var compared = shared.Except(shared.SelectMany(SketchKeys.SupersededBy)).ToList();
+
+        // Features only link a query to the preparation of training, which has no other sketches.
+        bool areQueries = !Columns.Keys.All(SketchKeys.IsFeature) && !earlier.Columns.Keys.All(SketchKeys.IsFeature);
+        compared.RemoveAll(key => areQueries && SketchKeys.IsFeature(key));
+        var changes = compared.ConvertAll(key => Columns[key].ChangedRows(earlier.Columns[key]));
+        if (changes.Exists(IsFew) || compared.Exists(key => key != SketchKeys.Rows && IsFew(Columns[key].ChangedValues(earlier.Columns[key]))))
+        {
+            return $"a column of its dataset differs in fewer than {Least} rows from an earlier exact answer (empty cells and zeros do "
+                + $"not count); use the same rows, ask again when more have changed, {OtherLevels}";
+        }
+
+        return areQueries && changes.Count > 0 && Least != earlier.Least && changes.TrueForAll(rows => rows == 0)
+            ? $"its dataset has answered exact sums with --min-rows {earlier.Least}, and differencing against {Least} would expose rows; "
+                + $"ask with --min-rows {earlier.Least}"
             : null;
+
+        bool IsFew(long rows) => rows > 0 && rows < Least;
     }
 
     /// <summary>Whether the earlier entry already covers this one.</summary>

@@ -9,7 +9,7 @@ namespace DemoFl.Privacy;
 /// A dataset's disclosure log and privacy budget, in one file next to it that all runs and node names share. It prevents differencing
 /// attacks, in which two aggregates are subtracted. Deleting the file resets all protection. Safe across threads and processes.
 /// </summary>
-public sealed class OwnerBook
+public sealed partial class OwnerBook
 {
     /// <summary>
     /// The maximum number of dataset versions or column sets with exact answers. After that, only recorded ones are answered.
@@ -27,10 +27,13 @@ public sealed class OwnerBook
 
     private readonly string _path;
 
+    /// <summary>The contents of a log without a file, which stays empty; otherwise null.</summary>
+    private readonly DisclosureLogFile? _transient;
+
     /// <summary>The entry nonces as of the last head. They cover every head that peers hold, unless it is newer.</summary>
     private ImmutableArray<ulong> _marks = [];
 
-    private OwnerBook(string path, byte[] key) => (_path, Key) = (path, key);
+    private OwnerBook(string path, byte[] key, DisclosureLogFile? transient = null) => (_path, Key, _transient) = (path, key, transient);
 
     /// <summary>The dataset's secret 32-byte key for salts and noise.</summary>
     public byte[] Key { get; }
@@ -60,34 +63,19 @@ public sealed class OwnerBook
 
     /// <summary>Returns the reason why earlier disclosures forbid these answers, or null. Records nothing.</summary>
     /// <inheritdoc cref="Open" path="/exception"/>
-    public string? RefusalOf(ExactAnswers answers) => RefusalOf(answers, DisclosureLogFile.Read(_path));
+    public string? RefusalOf(ExactAnswers answers) => RefusalOf(answers, Load());
 
     /// <summary>Records exact answers before they are sent.</summary>
     /// <exception cref="BookRefusalException">Earlier disclosures forbid the answers.</exception>
     /// <inheritdoc cref="Open" path="/exception"/>
     public void Enter(ExactAnswers answers)
     {
-        using var fileLock = AcquireLock(_path);
+        using var fileLock = Lock();
         var pages = Pages();
-        if (RefusalOf(answers, pages) is { } refusal)
+        if (With(answers, pages.Answers) is { } entries)
         {
-            throw new BookRefusalException($"{refusal} ({Name} is the disclosure log)");
+            WriteNext(pages with { Answers = entries });
         }
-
-        if (pages.Answers.Any(answers.AreIn))
-        {
-            return;
-        }
-
-        var kept = pages.Answers.RemoveAll(earlier => earlier.AreIn(answers));
-        if (kept.Length >= MostAnswers)
-        {
-            throw new BookRefusalException(
-                $"its dataset has answered exact sums of {MostAnswers} versions or column sets, which is the maximum; repeat one of those queries"
-            );
-        }
-
-        WriteNext(pages with { Answers = [.. kept, answers] });
     }
 
     /// <summary>Records a noisy query before it is answered.</summary>
@@ -96,26 +84,20 @@ public sealed class OwnerBook
     /// <inheritdoc cref="Open" path="/exception"/>
     public void EnterNoised(ulong question)
     {
-        using var fileLock = AcquireLock(_path);
+        using var fileLock = Lock();
         var pages = Pages();
         if (pages.Noised.Contains(question))
         {
             return;
         }
 
-        if (pages.Noised.Length >= MostNoised)
-        {
-            throw new BookRefusalException(
-                $"its dataset has answered {MostNoised} distinct noisy queries, and more would average out the noise; repeat one of those queries"
-            );
-        }
-
+        RequireNoisyRoom(pages, question);
         WriteNext(pages with { Noised = pages.Noised.Add(question) });
     }
 
     /// <summary>The dataset's cumulative privacy loss over all versions and jobs.</summary>
     /// <inheritdoc cref="Open" path="/exception"/>
-    public PrivacyLoss Loss() => PrivacyLoss.Of(DisclosureLogFile.Read(_path).Spent);
+    public PrivacyLoss Loss() => PrivacyLoss.Of(Load().Spent);
 
     /// <summary>Charges the privacy budget before an answer is sent. There are no refunds, even if the answer is never used.</summary>
     /// <param name="spending">The answer's cost.</param>
@@ -125,7 +107,7 @@ public sealed class OwnerBook
     /// <inheritdoc cref="Open" path="/exception"/>
     public void Spend(PrivacySpending spending, PrivacyBudget cap, PrivacySpending? ahead = null)
     {
-        using var fileLock = AcquireLock(_path);
+        using var fileLock = Lock();
         var pages = Pages();
         var next = spending.AddedTo(pages.Spent);
         double epsilon = PrivacyLoss.Of(ahead is { } rest ? rest.AddedTo(next) : next).EpsilonAt(cap.Delta);
@@ -146,7 +128,7 @@ public sealed class OwnerBook
     /// <inheritdoc cref="Open" path="/exception"/>
     public BookHead Head()
     {
-        var pages = DisclosureLogFile.Read(_path);
+        var pages = Load();
         _marks = pages.Marks;
         return BookHead.Sign(pages.Signer, pages.Marks.Length, pages.Marks.LastOrDefault());
     }
@@ -164,14 +146,14 @@ public sealed class OwnerBook
             return null;
         }
 
-        using var fileLock = AcquireLock(_path);
-        var pages = DisclosureLogFile.Read(_path);
+        using var fileLock = Lock();
+        var pages = Load();
         if (Has(seen, pages.Marks) || !BookHead.Sign(pages.Signer, 0, 0).Book.Span.SequenceEqual(seen.Book.Span))
         {
             return null;
         }
 
-        Write(_path, pages with { IsOutdated = true });
+        Store(pages with { IsOutdated = true });
         return Outdated;
     }
 
@@ -180,17 +162,29 @@ public sealed class OwnerBook
 
     private DisclosureLogFile Pages()
     {
-        var pages = DisclosureLogFile.Read(_path);
+        var pages = Load();
         return !pages.Key.AsSpan().SequenceEqual(Key) ? throw new IOException($"{_path} was replaced while it was in use; ask again.")
             : pages.IsOutdated ? throw new BookRefusalException(Outdated)
             : pages;
     }
 
     private void WriteNext(DisclosureLogFile pages) =>
-        Write(_path, pages with { Marks = pages.Marks.Add(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))) });
+        Store(pages with { Marks = pages.Marks.Add(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))) });
 
     private static string? RefusalOf(ExactAnswers answers, DisclosureLogFile pages) =>
         pages.Answers.Select(answers.RefusalAfter).FirstOrDefault(r => r is not null);
+
+    private DisclosureLogFile Load() => _transient ?? DisclosureLogFile.Read(_path);
+
+    private FileStream? Lock() => _transient is null ? AcquireLock(_path) : null;
+
+    private void Store(DisclosureLogFile pages)
+    {
+        if (_transient is null)
+        {
+            Write(_path, pages);
+        }
+    }
 
     private static void Write(string path, DisclosureLogFile pages) =>
         DurableFile.Write(path, pages.Write, UnixFileMode.UserRead | UnixFileMode.UserWrite);

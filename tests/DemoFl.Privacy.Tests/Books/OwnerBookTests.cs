@@ -10,7 +10,7 @@ public sealed class OwnerBookTests : FolderTests
     private readonly Dictionary<string, double[]> _table = new()
     {
         ["age"] = [.. Enumerable.Range(0, Rows).Select(i => 20.0 + (i % 61))],
-        ["sex"] = [.. Enumerable.Range(0, Rows).Select(i => (double)(i % 2))],
+        ["sex"] = [.. Enumerable.Range(0, Rows).Select(i => 1.0 + (i % 2))],
     };
 
     private string Path => Folder["patients.csv.book"];
@@ -125,6 +125,26 @@ public sealed class OwnerBookTests : FolderTests
                 .Select(i => Task.Run(() => OwnerBook.Open(Path).Enter(new ExactAnswers("abc", 10, Columns($"c{i}", "age")))))
         );
         Assert.Equal(9, DisclosureLogFile.Read(Path).Answers.Length);
+    }
+
+    [Theory]
+    [InlineData(double.NaN, false)]
+    [InlineData(0.0, false)]
+    [InlineData(double.NaN, true)]
+    [InlineData(0.0, true)]
+    public void Enter_AFewValuesAmongManyBlanks_IsRefused(double blank, bool isOfRelease2)
+    {
+        Enter("abc");
+        if (isOfRelease2)
+        {
+            // The trailer has two empty lists and two counts per column.
+            byte[] content = File.ReadAllBytes(Path)[..^(32 + 2 + (2 * 8))];
+            File.WriteAllBytes(Path, [.. content, .. System.Security.Cryptography.SHA256.HashData(content)]);
+            Assert.Equal([false], OwnerBook.Open(Path).Admit([ExactBins.Of("age", Version("age"), [30, 50])], records: true));
+        }
+
+        _table["age"] = [.. _table["age"], .. Enumerable.Repeat(blank, 30), 101, 102, 103];
+        Assert.Contains("empty cells and zeros do not count", Refusal("abc"), StringComparison.Ordinal);
     }
 
     private void Lengthen(int rows)

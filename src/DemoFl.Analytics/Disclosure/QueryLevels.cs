@@ -1,0 +1,39 @@
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>Protection levels in round requests. A level of null stands for the rounds of release 2.</summary>
+internal static class QueryLevels
+{
+    public static string NameOf(ProtectionLevel? level) => level?.Name() ?? "release-2";
+
+    public static string SubjectOf(string task, ProtectionLevel? level) => level is { } named ? $"{task}-{named.Name()}" : task;
+
+    /// <summary>The level that the node's gate has checked.</summary>
+    public static ProtectionLevel? Of(RoundOrder order) => Declarations.Find(((SubjectOrder)order).Terms.Subject)?.Level;
+
+    public static string[] PartiesOf(RoundOrder order) => [.. order.Participants.Select(party => party.Value.ToString())];
+
+    /// <summary>Asks the named parties, or else all that are present. None may drop out.</summary>
+    public static SubjectQuestion Question(string subject, SubjectState state, int length, string[] parties) =>
+        new(new SubjectTerms(subject, state.Hash, length))
+        {
+            TakesAll = true,
+            Exactly = [.. parties.Select(party => new NodeId(new Hash256(Convert.FromHexString(party))))],
+        };
+
+    /// <summary>Refuses a request that contradicts its query, since the gate has seen only the request.</summary>
+    public static void Require(RoundOrder order, ProtectionLevel? level, int length)
+    {
+        if (Of(order) != level)
+        {
+            throw new NoAnswerException($"the query has level {NameOf(level)}, and the round has level {NameOf(Of(order))}");
+        }
+
+        if (order.Length != length)
+        {
+            throw new NoAnswerException($"the query needs an answer of {length} numbers, and the round asks for {order.Length}");
+        }
+    }
+}

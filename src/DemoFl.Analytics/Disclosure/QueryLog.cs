@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// One job's access to a dataset and its disclosure log. A refusal is a <see cref="NoAnswerException"/> with cause and remedy. Not
+/// thread-safe.
+/// </summary>
+internal sealed class QueryLog(OwnerTableSource source)
+{
+    private (string Group, TableQuery Query)? _recorded;
+
+    public OwnerBook Book { get; } = source.KeepsBook ? OwnerBook.Open(source.Book) : OwnerBook.Transient();
+
+    public CountNoise Noise => new(Book.Key);
+
+    /// <summary>The answer to a dry run. It carries the log's head, so that a rollback is also found before anybody answers.</summary>
+    public BlankAnswer Blank => new() { Book = source.KeepsBook ? Book : null };
+
+    public ExactAnswer Answer(long[] values) => new(values) { Book = source.KeepsBook ? Book : null };
+
+    /// <summary>Takes a snapshot of these fields.</summary>
+    public OwnerTable Read(TableSchema schema, ImmutableArray<int> fields, CancellationToken cancellation)
+    {
+        using var rows = source.Open(schema, fields);
+        return OwnerTable.Read(rows, fields, source.Path, Book.Salt, row => row % source.Parts == source.Part, cancellation);
+    }
+
+    /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
+    public void Check(RoundOrder order, TableQuery query, ulong? noisyQuestion = null) =>
+        ExactGroup.Enter(() => Book.Check(EntryOf(order, query), query.Level == ProtectionLevel.Audited ? null : noisyQuestion));
+
+    /// <summary>Logs an exact answer before it leaves. Repeating the last call costs nothing.</summary>
+    public void Record(RoundOrder order, TableQuery query)
+    {
+        var current = (ExactGroup.Of(order), query);
+        if (_recorded == current || !source.KeepsBook)
+        {
+            return;
+        }
+
+        if (EntryOf(order, query) is { } entry)
+        {
+            ExactGroup.Enter(() => Book.Enter(entry));
+        }
+
+        var question = new LoggedQuestion(
+            order.Run.ToString(),
+            source.Author,
+            query.Text,
+            QueryLevels.NameOf(query.Level),
+            query.MinRows,
+            QueryLevels.PartiesOf(order),
+            [.. query.Subsets.Prepend(query.Rows).Select(rows => query.Table.SketchOf(query.Fields, rows))]
+        );
+        ExactGroup.Enter(() => Book.EnterQuestion(question));
+        _recorded = current;
+    }
+
+    /// <summary>Logs an answer with sticky noise, by a digest of the question and its data.</summary>
+    public void RecordNoisy(ulong question) => ExactGroup.Enter(() => Book.EnterNoised(question));
+
+    private static ExactAnswers? EntryOf(RoundOrder order, TableQuery query) =>
+        query.Level == ProtectionLevel.Audited
+            ? null
+            : new(ExactGroup.Of(order), query.MinRows, query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true));
+}

@@ -1,0 +1,20 @@
+using System.Collections.Immutable;
+using DemoFl.Privacy;
+
+namespace DemoFl.Learning;
+
+/// <summary>The rows and columns of one owner that an exact answer covers.</summary>
+/// <param name="Level">Audited or strict; null for the rounds of release 2, which the log restricts like strict ones.</param>
+/// <param name="Text">The question, for the owner.</param>
+/// <param name="MinRows">The query's minimum row count m.</param>
+/// <param name="Table">The dataset.</param>
+/// <param name="Fields">The columns.</param>
+/// <param name="Rows">The row indices, in any order.</param>
+internal sealed record TableQuery(ProtectionLevel? Level, string Text, int MinRows, OwnerTable Table, ImmutableArray<int> Fields, int[] Rows)
+{
+    /// <summary>Further row sets with sums of their own, such as groups. They are flagged, but never refused.</summary>
+    public IReadOnlyList<int[]> Subsets { get; init; } = [];
+
+    /// <summary>The sketches to compare at level strict; null to compare the rows with every earlier subset and the whole table.</summary>
+    public ImmutableSortedDictionary<string, ColumnVersion>? Sketches { get; init; }
+}

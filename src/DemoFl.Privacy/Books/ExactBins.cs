@@ -1,0 +1,13 @@
+namespace DemoFl.Privacy;
+
+/// <summary>A disclosure-log entry for an exact histogram. A second one with other edges would reveal the counts between edges.</summary>
+/// <param name="Column">A digest of the column's name and values.</param>
+/// <param name="Edges">A digest of the bin edges; 0 for those of release 2, which did not record them.</param>
+internal readonly record struct ExactBins(ulong Column, ulong Edges)
+{
+    public static ExactBins Of(string name, ColumnVersion values, IEnumerable<double>? edges) =>
+        new(
+            name.Aggregate(values.ValueDigest, (digest, letter) => Mixing.Of(digest ^ letter)),
+            edges?.Aggregate(1UL, (digest, edge) => Mixing.Of(digest ^ BitConverter.DoubleToUInt64Bits(edge))) ?? 0
+        );
+}

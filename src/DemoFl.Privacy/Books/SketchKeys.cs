@@ -1,0 +1,25 @@
+namespace DemoFl.Privacy;
+
+/// <summary>
+/// The keys of the sketches in <see cref="ExactAnswers"/>. Only sketches with equal keys are compared. A column's plain name stands for
+/// its values in all rows; control characters keep the other keys apart from names.
+/// </summary>
+internal static class SketchKeys
+{
+    /// <summary>The indices of the rows in a subset.</summary>
+    public const string Rows = "";
+
+    /// <summary>A column's values in a subset.</summary>
+    public static string Subset(string column) => $"\0{column}";
+
+    /// <summary>The indices of a subset's rows that have a value, in the version of the column with this digest.</summary>
+    public static string Positions(string column, ulong digest) => $"\u0001{digest:x16}{column}";
+
+    /// <summary>A schema field's values as training reads them: in single precision.</summary>
+    public static string Feature(string field) => $"\u0002{string.Concat(field.ToUpperInvariant().Where(char.IsLetterOrDigit))}";
+
+    public static bool IsFeature(string key) => key.StartsWith('\u0002');
+
+    /// <summary>The keys that a shared key makes redundant: different rows can have nearly the same values, but not positions.</summary>
+    public static string[] SupersededBy(string key) => key is ['\u0001', ..] and { Length: > 17 } ? [key[17..], Subset(key[17..])] : [];
+}

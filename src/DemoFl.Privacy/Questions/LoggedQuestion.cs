@@ -1,0 +1,34 @@
+namespace DemoFl.Privacy;
+
+/// <summary>An entry of the <see cref="QuestionLog"/>.</summary>
+/// <param name="Run">The run's id.</param>
+/// <param name="Author">The job's author as the server names it; empty if unknown.</param>
+/// <param name="Text">The question, for the owner.</param>
+/// <param name="Level">The name of its protection level.</param>
+/// <param name="MinRows">The minimum row count m.</param>
+/// <param name="Sites">The ids of all parties.</param>
+/// <param name="Subsets">The sets of this owner's rows that the answer sums over, the main one first.</param>
+internal sealed record LoggedQuestion(string Run, string Author, string Text, string Level, int MinRows, string[] Sites, RowSetSketch[] Subsets)
+{
+    /// <summary>Counts from 1. A question that covers further subsets in later rounds has several entries.</summary>
+    public int Number { get; init; }
+
+    public DateTimeOffset Time { get; init; }
+
+    public DifferencingFlag[] Flags { get; init; } = [];
+
+    /// <summary>Flags this question if subtracting the other's answer would expose a few rows or one site; otherwise null.</summary>
+    public DifferencingFlag? Against(LoggedQuestion other)
+    {
+        int sites = Sites.Except(other.Sites).Count() + other.Sites.Except(Sites).Count();
+        int[] close = [.. Subsets.SelectMany(_ => other.Subsets, (a, b) => a.DistanceBelow(MinRows, b)).OfType<int>()];
+        int rows = close.Where(distance => distance > 0).DefaultIfEmpty().Min();
+        return rows > 0 || (sites == 1 && close.Length > 0) ? new DifferencingFlag(other.Number, rows, sites) : null;
+    }
+}
+
+/// <summary>A possible differencing attack.</summary>
+/// <param name="Question">The other question's number; its own if two subsets of one question are close.</param>
+/// <param name="Rows">The number of this owner's rows by which they differ.</param>
+/// <param name="Sites">The number of sites by which they differ.</param>
+internal sealed record DifferencingFlag(int Question, int Rows, int Sites);

@@ -1,0 +1,80 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Privacy;
+
+/// <summary>
+/// The questions that a dataset has answered exactly, as JSON lines beside its disclosure log. It is a file of its own because it grows
+/// without limit, while the disclosure log is read in every round.
+/// </summary>
+internal static class QuestionLog
+{
+    public static string PathOf(string book) => $"{book}.questions";
+
+    /// <summary>The questions, oldest first, each with all its flags.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public static LoggedQuestion[] Read(string book) =>
+        [
+            .. Entries(PathOf(book), out _)
+                .GroupBy(entry => entry.Number)
+                .Select(parts => parts.First() with { Flags = [.. parts.SelectMany(p => p.Flags).DistinctBy(flag => flag.Question)] }),
+        ];
+
+    /// <summary>Numbers, flags and durably appends a question; false if it is already there. The caller holds the log's lock.</summary>
+    public static bool Append(string book, LoggedQuestion question)
+    {
+        var entries = Entries(PathOf(book), out int length);
+        var parts = entries.FindAll(e => (e.Run, e.Text, e.Level) == (question.Run, question.Text, question.Level) && e.Sites.SequenceEqual(question.Sites));
+        var known = parts.SelectMany(part => part.Subsets).ToList();
+        if (parts.Count > 0 && Array.TrueForAll(question.Subsets, set => set.Rows == 0 || known.Exists(k => set.DistanceBelow(1, k) == 0)))
+        {
+            return false;
+        }
+
+        int number = parts.Count > 0 ? parts[0].Number : entries.Select(e => e.Number).DefaultIfEmpty().Max() + 1;
+        question = question with { Number = number, Time = TimeProvider.System.GetUtcNow() };
+        question = question with { Flags = [.. entries.Append(question).Select(question.Against).OfType<DifferencingFlag>()] };
+        var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.Read };
+        if (!OperatingSystem.IsWindows())
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        using var file = new FileStream(PathOf(book), options);
+        file.SetLength(length);
+        file.Position = length;
+        file.Write([.. JsonSerializer.SerializeToUtf8Bytes(question, QuestionLogJson.Default.LoggedQuestion), (byte)'\n']);
+        file.Flush(flushToDisk: true);
+        return true;
+    }
+
+    /// <summary>Ignores a last line that a crash cut short: its answer never left.</summary>
+    private static List<LoggedQuestion> Entries(string path, out int length)
+    {
+        byte[] bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];
+        List<LoggedQuestion> entries = [];
+        length = 0;
+        try
+        {
+            while (bytes.AsSpan(length).IndexOf((byte)'\n') is >= 0 and int line)
+            {
+                entries.Add(JsonSerializer.Deserialize(bytes.AsSpan(length, line), QuestionLogJson.Default.LoggedQuestion) ?? throw new JsonException());
+                length += line + 1;
+            }
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException($"{path} is damaged in line {entries.Count + 1}; restore it from a backup.", e);
+        }
+
+        return entries;
+    }
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(LoggedQuestion))]
+internal sealed partial class QuestionLogJson : JsonSerializerContext;

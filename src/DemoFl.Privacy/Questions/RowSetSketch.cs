@@ -1,0 +1,42 @@
+namespace DemoFl.Privacy;
+
+/// <summary>A set of rows in constant space: the buckets of <see cref="ColumnVersion"/>s, modulo 256.</summary>
+/// <param name="Rows">The size of the set.</param>
+/// <param name="TableRows">The size of the table.</param>
+/// <param name="Indices">The sketch of the row indices.</param>
+/// <param name="Columns">By name, the digest of each whole column and the sketch of its values in the set.</param>
+internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dictionary<string, RowSetSketch.Column> Columns)
+{
+    public static byte[] Pack(ColumnVersion sketch) => Array.ConvertAll(sketch.Rows.ToArray(), rows => unchecked((byte)rows));
+
+    /// <summary>A lower bound on the rows by which two sets differ; null if it reaches the limit or they share no row.</summary>
+    public int? DistanceBelow(int limit, RowSetSketch other)
+    {
+        int distance = Math.Abs(Rows - other.Rows);
+        if (distance >= limit)
+        {
+            return null;
+        }
+
+        // Indices identify rows only within one version of a table. Across versions, the values do.
+        var shared = Columns.Join(other.Columns, c => c.Key, c => c.Key, (a, b) => (Own: a.Value, Other: b.Value)).ToList();
+        distance = TableRows == other.TableRows && shared.TrueForAll(c => c.Own.Digest == c.Other.Digest)
+            ? Distance(Indices, other.Indices)
+            : shared.Select(c => Distance(c.Own.Values, c.Other.Values)).Append(distance).Max();
+        return distance < Math.Min(limit, Math.Max(Rows, other.Rows)) ? distance : null;
+    }
+
+    private static int Distance(byte[] one, byte[] other)
+    {
+        var (more, fewer) = (0, 0);
+        for (int i = 0; i < Math.Min(one.Length, other.Length); i++)
+        {
+            int change = unchecked((sbyte)(one[i] - other[i]));
+            (more, fewer) = (more + Math.Max(0, change), fewer + Math.Max(0, -change));
+        }
+
+        return Math.Max(more, fewer);
+    }
+
+    internal sealed record Column(ulong Digest, byte[] Values);
+}
