@@ -1,5 +1,6 @@
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
 using DemoFl.Node.Telemetry;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -33,7 +34,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     /// <summary>
     /// Why this node is at no server now, as a sentence; null while it is at one, and while its servers are well and have no run for it. For probes, thread-safe.
     /// </summary>
-    public string? Absence => options.Servers is { HasNoRun: true } ? null : _absence;
+    public string? Absence => options.Servers is { HasNoRun: true } || options.Jobs is { IsStandingBy: true } ? null : _absence;
 
     /// <summary>Runs until the server says that the run is over.</summary>
     /// <inheritdoc cref="RunAsync(RunMemories, CancellationToken)" path="/exception"/>
@@ -74,6 +75,11 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         {
             try
             {
+                if (options.Jobs is { } jobs && await jobs.WaitForRunAsync(cancellation))
+                {
+                    (_lastSeen, _attempt, _absence) = (_clock.GetTimestamp(), 1, null);
+                }
+
                 if (await AttendAsync(looks, memories, cancellation) is { } outcome)
                 {
                     _absence = null;
@@ -82,7 +88,12 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
 
                 _lost ??= "it is stopping";
                 (_patience, _absence) = (options.AbsencePatience, $"{options.Name} waits for {_server.Address}: {_lost}.");
-                await Task.Delay(Delay, _clock, cancellation);
+                await PauseAsync(Delay, cancellation);
+            }
+            catch (OperationCanceledException) when (options.Jobs is { Turn.IsCompleted: true } && !cancellation.IsCancellationRequested)
+            {
+                // A notice has ended the search for a coordinator.
+                _attempt = 0;
             }
             catch (UnreadTableException unread)
             {
@@ -139,21 +150,42 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
                     Log.ServerLost(logger, options.Name, _server.Address, reason);
                 }
 
-                await Task.Delay(delay, _clock, cancellation);
+                await PauseAsync(delay, cancellation);
             }
         }
     }
 
     private async Task ReadAsync(UnreadTableException unread)
     {
+        if (unread.Trainer is null)
+        {
+            return;
+        }
+
         try
         {
+            options.Jobs?.BeginLoading();
             await unread.Trainer.ReadAsync(unread.Job);
+            options.Jobs?.EndLoading();
         }
-        catch (Exception e) when (e is InvalidDataException or IOException or FormatException)
+        catch (Exception e) when (e is InvalidDataException or IOException or FormatException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new NodeRefusedException($"{options.Name} does not take part: {e.Message}", e);
+            throw new NodeRefusedException($"{options.Name} does not take part: {e.Message}", e) { Holdup = Holdup.Unreadable };
         }
+    }
+
+    /// <summary>Waits before the next attempt, but not beyond the coordinator's notice of another run.</summary>
+    private Task PauseAsync(TimeSpan delay, CancellationToken cancellation) =>
+        ChangeSignal.AnyAsync([options.Jobs?.Turn], delay, _clock, cancellation);
+
+    /// <summary>Searches for the coordinator. A notice cancels the search, whose probes may be seconds apart by then.</summary>
+    private async Task<ServerConnection> FindAsync(ServerGroup servers, TimeSpan patience, CancellationToken cancellation)
+    {
+        using var search = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var found = servers.FindAsync(patience, search.Token);
+        await Task.WhenAny(found, options.Jobs?.Turn ?? found);
+        await search.CancelAsync();
+        return await found;
     }
 
     /// <summary>What the server does for any node of this process counts: a thousand of them may have to wait for their turn.</summary>
@@ -173,7 +205,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
 
         // A timer takes seven weeks at most, and a server needs a moment to answer.
         double left = Math.Clamp((_patience - _clock.GetElapsedTime(_lastSeen)).TotalSeconds, 2, 86_400);
-        _server = await servers.FindAsync(TimeSpan.FromSeconds(left), cancellation);
+        _server = await FindAsync(servers, TimeSpan.FromSeconds(left), cancellation);
         return await servers.StayAsync(_server, stay => AttendAsync(options with { Server = _server.Address }, looks, memories, stay), cancellation);
     }
 
@@ -189,7 +221,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         }
 
         (_home, _lost, _absence, _attempt, _patience) = (here.Server, null, null, 0, here.Patience);
-        return await StayAsync(here, session, memories, cancellation);
+        return await StayAsync(session.Options, session, memories, cancellation);
     }
 
     /// <summary>

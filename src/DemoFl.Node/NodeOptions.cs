@@ -65,6 +65,9 @@ public sealed record NodeOptions
     /// <summary>The dataset's privacy budget, for every task; null for the trainer's.</summary>
     internal SpendingRule? Spending { get; init; }
 
+    /// <summary>Chooses the dataset for each job; null if every job uses <see cref="Trainer"/> and <see cref="Subjects"/>.</summary>
+    internal Standby.JobAttendance? Jobs { get; init; }
+
     /// <summary>The task names of <c>--allow</c>.</summary>
     internal IReadOnlyCollection<string> AllowedByName { get; init; } = [];
 

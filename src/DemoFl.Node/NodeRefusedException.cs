@@ -20,4 +20,10 @@ public sealed class NodeRefusedException : Exception
 
     /// <summary>Nobody has to change how this node was started: a certificate is out of its time, or a clock is off, and the same start works once that is mended.</summary>
     public bool Passes { get; init; }
+
+    /// <summary>Set if this node refuses the announced job; null if the server rejects the node.</summary>
+    internal Standby.Holdup? Holdup { get; init; }
+
+    /// <summary>The reason for the node log, or null.</summary>
+    internal string? OwnReason { get; init; }
 }

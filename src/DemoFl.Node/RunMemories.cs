@@ -37,6 +37,16 @@ public sealed class RunMemories : IAsyncDisposable
 
     internal void Keep(RunId run, Recollection recollection) => _memories[run] = recollection;
 
+    /// <summary>Forgets a run that has ended, and those in which no term was opened.</summary>
+    internal async Task ForgetAsync(RunId run)
+    {
+        foreach (var (other, left) in _memories.Where(m => m.Key == run || (m.Value.Head is null && m.Value.Memory == default)).ToArray())
+        {
+            _memories.Remove(other);
+            await left.ClearedAsync();
+        }
+    }
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {

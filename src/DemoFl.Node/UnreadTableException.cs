@@ -1,9 +1,9 @@
 namespace DemoFl.Node;
 
-/// <summary>The node was admitted but must first load its dataset for the announced job.</summary>
-internal sealed class UnreadTableException(TableTrainer trainer, JobTerms job) : Exception("The dataset must be loaded first.")
+/// <summary>The node has only previewed the job. It joins again, after loading the dataset if a trainer is given.</summary>
+internal sealed class UnreadTableException(TableTrainer? trainer, JobTerms job) : Exception("The dataset must be loaded first.")
 {
-    public TableTrainer Trainer => trainer;
+    public TableTrainer? Trainer => trainer;
 
     public JobTerms Job => job;
 }

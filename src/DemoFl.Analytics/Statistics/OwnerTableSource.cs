@@ -20,7 +20,10 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     internal bool KeepsBook { get; init; } = true;
 
     /// <summary>The path of the disclosure log for this dataset or shard.</summary>
-    public string Book => BookOf(Path, Parts, Part);
+    public string Book => FindBook?.Invoke() ?? BookOf(Path, Parts, Part);
+
+    /// <summary>Locates a log that may lie elsewhere because the data is read-only.</summary>
+    internal Func<string>? FindBook { get; init; }
 
     /// <summary>The path of the disclosure log for a file or one of its shards.</summary>
     public static string BookOf(string path, int parts, int part) =>

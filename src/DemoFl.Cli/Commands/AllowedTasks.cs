@@ -27,7 +27,11 @@ internal static class AllowedTasks
         IEnumerable<string> named,
         PartyDataset table
     ) =>
+        TaskRegistry.HandlersFor(allowed.Union(Known([.. named])), table);
+
+    /// <exception cref="CliException">A name is not a known task.</exception>
+    public static string[] Known(string[] named) =>
         named.FirstOrDefault(n => n != Declarations.Training && !TaskRegistry.Consents.Contains(n)) is { } unknown
             ? throw new CliException($"--allow {unknown} is not a known task. Choose from {string.Join(", ", TaskRegistry.Consents)}.")
-            : TaskRegistry.HandlersFor(allowed.Union(named), table);
+            : named;
 }

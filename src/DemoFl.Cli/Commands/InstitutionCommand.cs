@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Ledgers;
+using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
@@ -83,7 +84,7 @@ internal static class InstitutionCommand
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
-        using var owner = NodeOwner.Read(parsed, Data.IsExternal(parsed));
+        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
         var job = StoredJob.Make(folder, values, JobFactory.Make);
         Datasets.ReturnMemory();
@@ -91,12 +92,12 @@ internal static class InstitutionCommand
         using var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        using var trainers = await Data.OpenAsync(parsed, [name], owner.Limits, owner.Budget, logging, stop.Token);
-        var (rules, record, books) = owner.Open(name, keys);
-        owner.TrackBudget(trainers[0], name, keys);
+        using var datasets = new DatasetCatalog(Data.Read(parsed), owner, [name]);
+        await datasets.OpenAsync(isForOneJob: true, logging, stop.Token);
+        var (rules, record, books) = owner.Open(name);
         var settings = new InstitutionSettings
         {
-            Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = trainers[0], Owner = rules, Record = record,
+            Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = datasets.OnlyTrainer(), Owner = rules, Record = record,
             Folder = folder, OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older,
             Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
             Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin)), Farewell = stay, BeginsWithMajority = parsed.GetValue(BeginWithMajority),
@@ -128,11 +129,10 @@ internal static class InstitutionCommand
     }
 
     /// <summary>The party's handlers, which must include the job's task.</summary>
-    private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, NodeOwner owner, ParseResult parsed)
+    private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
-        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, new PartyDataset(
-            column => Data.ReadColumn(parsed, 0, column, owner.Limits), () => Data.TableOf(parsed, 0, owner.Limits),
-            OwnData.InRange(parsed, MinRows, 1, int.MaxValue), KeepsBook: true));
+        var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
+        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view);
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")
             : handlers;
@@ -154,7 +154,7 @@ internal static class InstitutionCommand
 
     private static async Task<int> RunAsync(JobValues job, PeerList peers, string name, (IPAddress Address, int Port) place, TimeSpan stay, ParseResult parsed)
     {
-        using var owner = NodeOwner.Read(parsed, Data.IsExternal(parsed));
+        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         string? objection = job.Parties != peers.Members.Length ? $"parties is {job.Parties}, and the peers file has {peers.Members.Length} institutions. Leave it out."
             : job.Garbage + job.Liars > 0 ? "garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."
             : !parsed.GetValue(AllowLedger) && !owner.AllowsPlain ? "layout is ledger, where all institutions see this one's gradients, with their noise; give --allow-ledger to accept that."
@@ -166,13 +166,15 @@ internal static class InstitutionCommand
 
         string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", name));
         job = StoredJob.ForLedger(folder, job);
-        var data = Data.ExamplesOf(parsed, job, owner.Limits);
+        var source = Data.Read(parsed).SourceFor(owner)
+            ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");
+        var data = source.LoadForLedger(job);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
         RunPlace.Make(folder, "--folder");
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         Data.WarnIfSynthetic(parsed);
-        var (rules, record, _) = owner.Open(name, parsed.GetValue(Keys)!.FullName);
-        var gate = new DisclosureGate(rules, record, Data.SpendingOf(parsed, 0, owner.Budget));
+        var (rules, record, _) = owner.Open(name);
+        var gate = new DisclosureGate(rules, record, source.SpendingOf(0, owner.Budget));
         return await new LedgerInstitution
         {
             Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(HttpPort)),

@@ -1,17 +1,12 @@
 using System.CommandLine;
 using System.Net;
-using System.Security.Cryptography;
 using DemoFl.Cli.Output;
-using DemoFl.Hosting.Runs;
-using DemoFl.Hosting.Telemetry;
+using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
-using DemoFl.Jobs;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
-using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
-using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -53,8 +48,29 @@ internal static class NodeCommand
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
 
-    /// <summary>Before a node that stays asks whether there is another run.</summary>
-    private static readonly TimeSpan AfterRefusal = TimeSpan.FromSeconds(10);
+    private static readonly Option<string[]> Dataset = new("--dataset")
+    {
+        HelpName = "NAME=DATA",
+        Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS.",
+        DefaultValueFactory = _ => [],
+    };
+
+    private static readonly Option<string[]> ListDataset = new("--list-dataset")
+    {
+        HelpName = "NAME",
+        Description = "Show this dataset's name in the server's status and console (repeatable).",
+        DefaultValueFactory = _ => [],
+    };
+
+    private static readonly Option<bool> RequireApproval = new("--require-approval")
+    {
+        Description = "Join a job only after its approval with `demofl node approve`.",
+    };
+
+    private static readonly Option<bool> KeepModel = new("--keep-model")
+    {
+        Description = "Save each job's final model in the state folder, under models/NAME.",
+    };
 
     public static Command Create()
     {
@@ -67,15 +83,18 @@ internal static class NodeCommand
               demofl node --server https://fl.example:7070 --name bob --trainer unix:/run/user/1000/bob.sock
               demofl node --server https://fl.example:7070 --name carol --data patients.csv --policy policy.yaml
               demofl node --server https://a.example:7070,https://b.example:7070,https://c.example:7070 --name dave --data patients.csv
+              demofl node --server https://fl.example:7070 --name erin --stay --dataset trial=trial.csv --require-approval
               demofl node log --name carol
             """)
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, Insecure, Metrics, Json, Level, ExitWithInput,
+            Dataset, ListDataset, RequireApproval, KeepModel,
         };
         Data.AddTo(command);
         Trust.AddTo(command);
         NodeOwner.AddTo(command);
         command.Add(NodePolicyCommand.Create());
+        command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
@@ -85,119 +104,44 @@ internal static class NodeCommand
     {
         int count = OwnData.InRange(parsed, Count, 1, 10_000);
         var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
-        var servers = parsed.GetValue(Servers)!;
-        string[] names = count == 1 ? [parsed.GetValue(Name)!] : [.. Enumerable.Range(1, count).Select(i => $"{parsed.GetValue(Name)}-{i}")];
-        var own = servers.Any(s => s.Scheme == "https") ? CertificateOf(parsed, names[0]) : null;
-        var connections = servers.Select(s => new ServerConnection(s, tlsAuthority: null) { Trust = authority, OwnNow = own, Proxy = parsed.GetValue(Proxy)! }).ToArray();
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
-        var group = connections.Length > 1 ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        var trust = Trust.Read(parsed);
-        var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
+        var (trust, named) = (Trust.Read(parsed), parsed.GetValue(Dataset)!);
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events) : new NodeLines(Console.Out);
-        using var owner = NodeOwner.Read(parsed, external: Data.IsExternal(parsed));
-        using var trainers = await Data.OpenAsync(parsed, names, owner.Limits, parsed.GetValue(NoBook) ? null : owner.Budget, logging, stop.Token);
-        var keys = new List<IdentityKey>();
-        try
+        var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
+        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
+        var outcomes = await new NodeHost(parsed.GetValue(Servers)!, parsed.GetValue(Name)!, owner, data, trust, observer)
         {
-            var nodes = names.Select((name, i) =>
+            Count = count, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
+            Token = parsed.GetValue(Token)!, Allowed = AllowedTasks.Known(parsed.GetValue(Allow)!), KeepsBook = !parsed.GetValue(NoBook),
+            Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
+            MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
+            Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
+            ModelSaved = (name, path) => ShowModel(events, name, path),
+            Started = () =>
             {
-                keys.Add(KeyOf(parsed, name));
-                var options = Options(parsed, name, keys[^1], group, trust, incarnation, i == 0, trainers[i], owner.AllowsPlain);
-                var (rules, record, books) = owner.Open(name, parsed.GetValue(Keys)!.FullName);
-                var subjects = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, new PartyDataset(
-                    column => Data.ReadColumn(parsed, i, column, owner.Limits), () => Data.TableOf(parsed, i, owner.Limits), OwnData.InRange(parsed, MinRows, 1, int.MaxValue), !parsed.GetValue(NoBook)));
-                options = options with { Owner = rules, Record = record, Books = books, Subjects = subjects };
-                string folder = parsed.GetValue(Keys)!.FullName;
-                var latch = parsed.GetValue(Stay) ? EpsilonLatch.In(OwnerFolder.PathOf(folder, name)) : options.EpsilonLatch;
-                options = options with { AllowedByName = parsed.GetValue(Allow)!, EpsilonLatch = latch };
-                if (!parsed.GetValue(NoBook))
+                TrustWarning.Write(trust);
+                if (named.Length == 0)
                 {
-                    owner.TrackBudget(trainers[i], name, folder);
+                    Data.WarnIfSynthetic(parsed);
                 }
-
-                return new Node.Node(options, connections[0], observer, logging.CreateLogger<Node.Node>());
-            }).ToArray();
-            using var export = new OtlpExport("demofl-node", parsed.GetValue(Name)!);
-            await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(Metrics), events, () => nodes.Select(n => n.Absence).FirstOrDefault(a => a is not null));
-            await ServerContact.RequireCommonGroundAsync(connections, stop.Token);
-            TrustWarning.Write(trust);
-            Data.WarnIfSynthetic(parsed);
-            bool stay = parsed.GetValue(Stay);
-            var outcomes = await Task.WhenAll(nodes.Select(n => stay ? StayAsync(n, stop.Token) : n.RunAsync(stop.Token)));
-            if (!parsed.GetValue(Json))
-            {
-                Console.WriteLine($"The run is over: {outcomes[0].Reason}.");
-            }
-
-            return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
-        }
-        catch (RpcException e)
+            },
+        }.RunAsync(logging, stop.Token);
+        if (events is null)
         {
-            throw group is null ? ServerContact.Explained(e, servers[0], connections[0]) : new CliException(e.Status.Detail, ExitCode.Unreachable, e);
+            Console.WriteLine($"The run is over: {outcomes[0].Reason}.");
         }
-        finally
-        {
-            keys.ForEach(k => k.Dispose());
-            Array.ForEach(connections, c => c.Dispose());
-        }
+
+        return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
     }
 
-    /// <summary>Takes part in one run after another, and sits out those that it is not to take part in.</summary>
-    /// <exception cref="OperationCanceledException">Always, when it is stopped.</exception>
-    private static async Task<(bool Succeeded, string Reason)> StayAsync(Node.Node node, CancellationToken stop)
+    private static void ShowModel(EventLines? events, string name, string path)
     {
-        while (true)
+        events?.Write("model", new() { ["node"] = name, ["file"] = path });
+        if (events is null)
         {
-            try
-            {
-                var (_, reason) = await node.RunAsync(stop);
-                await Console.Error.WriteLineAsync($"The run is over: {reason}. Waiting for the next.");
-            }
-            catch (NodeRefusedException e)
-            {
-                await Console.Error.WriteLineAsync(e.Message);
-                await Task.Delay(AfterRefusal, stop);
-            }
+            Console.WriteLine($"{name}: saved the model as {path}");
         }
-    }
-
-    private static NodeOptions Options(
-        ParseResult parsed, string name, IdentityKey key, ServerGroup? group, ITrustPolicy trust, Incarnation incarnation, bool canLead, ITrainer trainer, bool allowsPlain)
-    {
-        var certificate = new NodeCertificate(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.crt"), key, Console.Error.WriteLine);
-        var options = new NodeOptions
-        {
-            Server = parsed.GetValue(Servers)![0], Servers = group, Name = name, Key = key, Trust = trust, Trainer = trainer,
-            Certificate = certificate.Current, CertificateNow = () => certificate.Current,
-            Insecure = parsed.GetValue(Insecure), Token = parsed.GetValue(Token)!, CanLead = canLead, Incarnation = incarnation,
-            Patience = parsed.GetValue(Stay) ? TimeSpan.MaxValue : NodeOptions.DefaultPatience,
-            Policy = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain) || allowsPlain),
-        };
-        return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;
-    }
-
-    /// <summary>What a server that asks for a TLS certificate is shown: one for the process, since its nodes share their connections.</summary>
-    private static Func<OwnCertificate?> CertificateOf(ParseResult parsed, string name)
-    {
-        string path = Path.Combine(parsed.GetValue(Keys)!.FullName, name);
-        var file = new FollowedFile<OwnCertificate?>(
-            $"{path}.crt", Read, Console.Error.WriteLine, certificate => File.Exists(certificate) && File.Exists($"{path}.key") ? Read(certificate) : null);
-        return () => file.Current;
-
-        OwnCertificate Read(string certificate) => PemFiles.LoadOwnCertificate(certificate, $"{path}.key");
-    }
-
-    private static IdentityKey KeyOf(ParseResult parsed, string name)
-    {
-        if (!NodeName.IsValid(name))
-        {
-            throw new CliException($"--name '{name}' is not valid; use {NodeName.Rule}.");
-        }
-
-        string folder = parsed.GetValue(Keys)!.FullName;
-        RunPlace.Make(folder, "--keys");
-        return IdentityKey.LoadOrCreate(Path.Combine(folder, $"{name}.key"));
     }
 }

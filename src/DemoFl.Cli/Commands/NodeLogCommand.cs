@@ -10,7 +10,7 @@ namespace DemoFl.Cli.Commands;
 internal static class NodeLogCommand
 {
     private static readonly Option<string?> Name = new("--name") { Description = "The node's name; required if the folder has several nodes." };
-    private static readonly Option<DirectoryInfo> Keys = new("--keys") { Description = "Folder of NAME.key files.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
+    private static readonly Option<DirectoryInfo> Keys = NodeOwner.StateOption();
     private static readonly Option<bool> Json = new("--json") { Description = "Print the raw JSON lines of the log, including message counts." };
     private static readonly Option<bool> Verify = new("--verify") { Description = "Only verify the log's hash chain." };
     private static readonly Option<(long First, long Last)?> Rounds = new("--rounds")
@@ -24,7 +24,7 @@ internal static class NodeLogCommand
     {
         var command = new Command("log", """
             Show a node's log of outgoing data: joins, keys, announcements, vectors, mask sums and declined rounds. The log is stored
-            next to the keys, in node-log/NAME, unless the node runs with --no-log. It never contains update values or key material.
+            in the state folder, in node-log/NAME, unless the node runs with --no-log. It never contains update values or key material.
 
             Examples:
               demofl node log

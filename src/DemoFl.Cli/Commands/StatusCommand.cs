@@ -58,6 +58,18 @@ internal static class StatusCommand
         }
 
         yield return $"accuracy  {StatusFigures.Accuracy(status)}";
+        for (int i = 0; i < status.Nodes.Count; i++)
+        {
+            var node = status.Nodes[i];
+            string state = node.InRun ? "in the run" : node.Left ? "offline" : "online";
+            string datasets = node.Datasets.Count > 0 ? $"; datasets {string.Join(", ", node.Datasets)}" : "";
+            yield return $"{(i == 0 ? "sites" : "     ")}     {node.Name}: {state}{datasets}";
+            foreach (var hold in node.Holds)
+            {
+                yield return $"            has not joined {(hold.Job == 0 ? "the job" : $"job {hold.Job}")}: {hold.Reason}";
+            }
+        }
+
         for (int i = 0; i < status.Servers.Count; i++)
         {
             yield return $"{(i == 0 ? "servers" : "       ")}   {status.Servers[i].Name}: {status.Servers[i].Words}";

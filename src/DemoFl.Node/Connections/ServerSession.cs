@@ -1,5 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -22,13 +23,22 @@ internal sealed class ServerSession : IDisposable
 
     private ServerSession(
         AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, KeepAlives? keepAlives, ICourier courier, HeartbeatCall? pulse, BoundChannel bound, Metadata headers,
-        RunId run, JobTerms job, ReadOnlyMemory<byte> serverKey, OwnerRecord? record, FetchedParties parties)
+        RunId run, JobTerms job, ReadOnlyMemory<byte> serverKey, NodeOptions options, FetchedParties parties)
     {
+        var record = options.Record;
+        Options = options;
         (_control, _courier, HeartbeatCall, _headers, Run, Job, ServerKey, Record) = (control, courier, pulse, headers, run, job, serverKey, record);
         _words = new KeptStream<NodeFrame>(keepAlives, control.RequestStream, frame => record?.Count(frame), CancellationToken.None);
         Vectors = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Bulk));
         Frames = new PartyListFetchingReader(control.ResponseStream, this, parties);
+        if (options.Jobs is { Owner.KeepsModels: true, Offer: { } offer })
+        {
+            Frames = new FinalModelReader(Frames, offer, options.Jobs.Owner, SendAsync);
+        }
     }
+
+    /// <summary>The node's options, with this job's dataset.</summary>
+    public NodeOptions Options { get; }
 
     public RunId Run { get; }
 
@@ -73,22 +83,34 @@ internal sealed class ServerSession : IDisposable
         var control = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Channel)).Attend(cancellationToken: cancellation);
         try
         {
-            var (run, accepted) = await ProveAsync(options, looks, bound, control, headOf, turn, either.Token);
+            var (run, accepted) = await ProveAsync(options, looks, bound, control, headOf, turn.Answered, either.Token);
             var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
             var server = TrustedServer(options, accepted);
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job"));
             var keyHash = Hash256.Of(server.PublicKey.Span);
             options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash));
-            string? refusal = DisclosureGate.Of(options).AtJoin(server.Name, keyHash, run, job)?.Reason;
-            if (refusal is null && job.Subject is null && options.Trainer is TableTrainer table && (looks || !table.HasRead(job)))
+            options = options.Jobs?.Equip(options, JobOffer.Of(run, job, accepted)) ?? options;
+            if (DisclosureGate.Of(options).AtJoin(server.Name, keyHash, run, job) is { } refusal)
+            {
+                throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
+            }
+
+            options.Jobs?.RequireConsent(options);
+            if (job.Subject is null && options.Trainer is TableTrainer table && !table.HasRead(job))
             {
                 throw new UnreadTableException(table, job);
             }
 
-            if ((refusal ?? (job.Subject is null ? await options.Trainer.ObjectionAsync(job, either.Token) : null)) is { } objection)
+            if (job.Subject is null && await options.Trainer.ObjectionAsync(job, either.Token) is { } objection)
             {
-                options.Record?.Note(RecordNote.Refused(objection));
-                throw new NodeRefusedException($"{options.Name} does not take part: {objection}.");
+                throw Holdup.Unfit.ToException(options.Name, objection);
+            }
+
+            bool isPreview = (accepted.Preview && options.Jobs?.Previews(run) == true) || (looks && job.Subject is null);
+            options.Jobs?.Accept();
+            if (isPreview)
+            {
+                throw new UnreadTableException(null, job);
             }
 
             var headers = new Metadata { { TokenHeader, accepted.Session.ToStringUtf8() } };
@@ -96,18 +118,35 @@ internal sealed class ServerSession : IDisposable
             var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope), either.Token);
             var pulse = options.CanLead ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
             turn.Joined();
-            return new ServerSession(control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options.Record, connection.Parties);
+            return new ServerSession(control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties);
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException && turn.Late.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
             control.Dispose();
             throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"The server did not respond to the join for {JoinTurn.Patience.TotalSeconds:0} s."));
         }
-        catch
+        catch (Exception e)
         {
+            if (e is NodeRefusedException { OwnReason: { } reason })
+            {
+                options.Record?.Note(RecordNote.Refused(reason));
+            }
+
             control.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Proves the node's identity on a presence stream, and returns the server's.</summary>
+    /// <exception cref="NodeRefusedException">One side does not accept the other.</exception>
+    public static async Task<Credentials> IdentifyAsync(
+        NodeOptions options, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> call, CancellationToken cancellation)
+    {
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        late.CancelAfter(TimedStreams.Patience);
+        options.Record?.Require(RecordNote.Join(options.Server, new NodeId(new Hash256(options.Key.Id.Span))));
+        var (_, accepted) = await ProveAsync(options, looks: false, bound, call, _ => null, () => { }, late.Token);
+        return TrustedServer(options, accepted);
     }
 
     /// <summary>Says something to the coordinator.</summary>
@@ -119,9 +158,7 @@ internal sealed class ServerSession : IDisposable
             return;
         }
 
-        var frame = NodeFrames.ToWire(message);
-        Record?.Count(frame);
-        await _words.SayInTimeAsync(frame, CancellationToken.None);
+        await SendAsync(NodeFrames.ToWire(message));
     }
 
     /// <summary>Sends a short envelope to another node.</summary>
@@ -143,6 +180,12 @@ internal sealed class ServerSession : IDisposable
         _control.Dispose();
     }
 
+    private Task SendAsync(NodeFrame frame)
+    {
+        Record?.Count(frame);
+        return _words.SayInTimeAsync(frame, CancellationToken.None);
+    }
+
     private Envelope Counted(Envelope envelope)
     {
         Record?.Count(envelope);
@@ -151,7 +194,7 @@ internal sealed class ServerSession : IDisposable
 
     private static async Task<(RunId Run, JoinAccepted Accepted)> ProveAsync(
         NodeOptions options, bool looks, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, Func<RunId, RunHead?> headOf,
-        JoinTurn turn, CancellationToken cancellation)
+        Action answered, CancellationToken cancellation)
     {
         try
         {
@@ -159,17 +202,18 @@ internal sealed class ServerSession : IDisposable
             options.Record?.Count(join);
             await control.RequestStream.SayInTimeAsync(join, cancellation);
             var challenge = await ExpectAsync(control, f => f.Challenge, cancellation);
-            turn.Answered();
+            answered();
             var run = Field.Run(challenge.Run, "challenge.run");
             var statement = new JoinStatement(
                 JoinStatement.CurrentVersion, run, Field.Hash(challenge.Challenge, "challenge"), bound.Binding,
                 new NodeId(new Hash256(options.Key.Id.Span)), options.Incarnation);
             byte[] signature = options.Key.Sign(JoinStatement.Domain, statement.Statement());
             var proof = new NodeFrame { Proof = new JoinProof { Signature = Field.Of(signature), Head = headOf(run) } };
+            proof.Proof.Preview = options.Jobs?.Previews(run) ?? false;
             options.Record?.Count(proof);
             await control.RequestStream.SayInTimeAsync(proof, cancellation);
             var accepted = await ExpectAsync(control, f => f.Accepted, cancellation);
-            turn.Answered();
+            answered();
             return (run, accepted);
         }
         catch (RpcException e) when (IsFinal(e.StatusCode))
@@ -204,7 +248,10 @@ internal sealed class ServerSession : IDisposable
     {
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.CanLead, Token = options.Token,
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
-        RoundDetails = true, SgdOnly = options.Trainer is not (TableTrainer or EmbeddedTrainer),
+        RoundDetails = true, SgdOnly = (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
+        Datasets = options.Jobs is not null,
+        WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },
+        KeepsModel = options.Jobs?.Owner.KeepsModels ?? false,
         Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true, FetchesPartiesFrom = options.FetchesPartiesFrom,
     };
 

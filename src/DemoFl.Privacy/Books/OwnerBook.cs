@@ -190,7 +190,7 @@ public sealed partial class OwnerBook
         DurableFile.Write(path, pages.Write, UnixFileMode.UserRead | UnixFileMode.UserWrite);
 
     /// <summary>Takes the exclusive file lock, since nodes with different names may share a dataset.</summary>
-    private static FileStream AcquireLock(string path)
+    internal static FileStream AcquireLock(string path)
     {
         for (long begin = Environment.TickCount64; ; Thread.Sleep(Pause))
         {

@@ -9,6 +9,26 @@ internal static class CasesOfNodes
     {
         ["{option} is {n}; it must be {n} to {n}."] =
             f => [.. NodeLine(f), "--count", "0"],
+        ["--dataset {text} is not NAME=DATA. A name is not 'none', and has {rule}."] =
+            f => [.. NodeLine(f), "--dataset", "data/trial.csv,label=y"],
+        ["--dataset {name} is given twice. Give each dataset its own name."] =
+            f => [.. NodeLine(f), "--dataset", "a=generated", "--dataset", "a=generated"],
+        ["--list-dataset {name} names no dataset of this node. Add it with --dataset NAME=DATA."] =
+            f => [.. NodeLine(f), "--list-dataset", "a"],
+        ["--list-dataset is given {n} times. List at most {n} datasets."] =
+            f => [.. NodeLine(f), "--dataset", "a=generated", .. Enumerable.Repeat("--list-dataset=a", 65)],
+        ["The policy sets a level for '{name}', which is no dataset of this node. Correct or remove the name."] =
+            f => [.. NodeLine(f), "--policy", f.Write("p.yaml", "level: [trial=dp]\n")],
+        ["{folder} holds earlier state of this node. Move it to {folder}, or leave --state out."] =
+            f => [.. NodeLine(f), "--keys", With(f, "node-log/alice"), "--state", f["state"]],
+        ["There are no approvals in {folder}. Start the node with --require-approval, and pass its --state or --keys here."] =
+            f => ["node", "approve", "--state", f.Path],
+        ["--deny needs the ID of a request. Run the command without --deny to list them."] =
+            f => ["node", "approve", "--deny"],
+        ["There is no request {id}; its job may have ended or changed. Run the command without an ID to list them."] =
+            f => ["node", "approve", "1", "--state", With(f, "approvals/alice")],
+        ["The disclosure logs {file} and {file} each have entries that the other lacks. Remove one, and lower max-epsilon by its spending."] =
+            f => ["privacy", "book", WithTwoLogs(f), "--state", f.Path],
         ["--index {n} with --count {n} is out of range: --parts is {n}."] =
             f => [.. NodeLine(f), "--index", "1"],
         ["--server {server} is plaintext beyond this machine. Use https://, or say --insecure."] =
@@ -53,4 +73,18 @@ internal static class CasesOfNodes
         "node", "--server", "http://127.0.0.1:1", "--name", "alice", "--keys", f["k"], "--data", $"csv:{f.Write("t.csv", table)}",
         "--policy", f.Write("p.yaml", $"columns: {columns}\n"),
     ];
+
+    private static string With(TemporaryFolder f, string folder)
+    {
+        Directory.CreateDirectory(f[folder]);
+        return f.Path;
+    }
+
+    private static string WithTwoLogs(TemporaryFolder f)
+    {
+        var place = new Hosting.Nodes.DisclosureLogPlace(f["t.csv.book"], f.Path);
+        DemoFl.Privacy.OwnerBook.Open(place.Prepare(isWritable: false));
+        DemoFl.Privacy.OwnerBook.Open(place.Beside);
+        return f.Write("t.csv", "x,y\n1,0\n");
+    }
 }

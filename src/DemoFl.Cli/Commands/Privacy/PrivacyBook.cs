@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -16,6 +17,7 @@ internal static class PrivacyBook
         Description = "The delta at which epsilon is reported.",
         DefaultValueFactory = _ => PrivacyBudget.Usual.Delta,
     };
+    private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
     private static readonly Option<bool> Json = Facts.JsonOption();
 
     public static Command Create()
@@ -23,7 +25,8 @@ internal static class PrivacyBook
         var command = new Command(
             "book",
             """
-            Show the privacy budget (epsilon) that a dataset has spent over all jobs, from the disclosure log stored next to it.
+            Show the privacy budget (epsilon) that a dataset has spent over all jobs, from its disclosure log. The log is next
+            to the data or, if that folder is read-only, in the node's state folder.
 
             Example:
               demofl privacy book patients.csv
@@ -32,6 +35,7 @@ internal static class PrivacyBook
         {
             Table,
             Delta,
+            State,
             Json,
         };
         command.SetAction((parsed, _) => Task.FromResult(Run(parsed)));
@@ -40,7 +44,7 @@ internal static class PrivacyBook
 
     private static int Run(ParseResult parsed)
     {
-        var (table, delta) = (parsed.GetValue(Table)!.FullName, parsed.GetValue(Delta));
+        var (table, delta) = (Path.TrimEndingDirectorySeparator(parsed.GetValue(Table)!.FullName), parsed.GetValue(Delta));
         if (!Path.Exists(table) && !File.Exists($"{table}.book"))
         {
             throw new CliException($"There is no {table}. Give the path of a node's dataset.");
@@ -52,11 +56,13 @@ internal static class PrivacyBook
         }
 
         string book = Path.Exists(table) ? OwnerTableSource.BookOf(table, parts: 1, part: 0) : $"{table}.book";
-        double epsilon = File.Exists(book) ? OwnerBook.Open(book).Loss().EpsilonAt(delta) : 0;
+        string state = parsed.GetValue(State)!.FullName;
+        string? log = new DisclosureLogPlace(book, state).Newest();
+        double epsilon = log is null ? 0 : PrivacyLoss.Of(DisclosureLogFile.Read(log).Spent).EpsilonAt(delta);
         Facts.Write(parsed, Json, new JsonObject { ["epsilon"] = epsilon, ["delta"] = delta }, output =>
             output.WriteLine(
-                epsilon == 0
-                    ? "No privacy budget has been spent."
+                log is null ? $"No privacy budget has been spent. There is no disclosure log next to the data or in {state} (see --state)."
+                : epsilon == 0 ? "No privacy budget has been spent."
                     : string.Create(
                         CultureInfo.InvariantCulture,
                         $"Privacy budget spent per row: epsilon at most {NumberText.Trimmed(epsilon)}, at delta {delta}."

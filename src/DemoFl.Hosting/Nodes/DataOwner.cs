@@ -1,0 +1,112 @@
+using DemoFl.Learning;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>The owner's policy and state folder. The files that it opens belong to this process until it is disposed.</summary>
+/// <param name="policy">Null without a policy file.</param>
+/// <param name="keys">The folder of the keys.</param>
+/// <param name="state">The state folder; null for that of the keys.</param>
+/// <param name="records">Whether nodes keep a node log.</param>
+internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state = null, bool records = true) : IDisposable
+{
+    private readonly Stack<IDisposable> _open = [];
+
+    public string Keys => keys;
+
+    /// <summary>The folder for everything that a node writes, except its key and a disclosure log beside writable data.</summary>
+    public string State => state ?? keys;
+
+    public DatasetLimits Limits => new(policy?.Columns, policy?.DataShare ?? 1);
+
+    /// <summary>The lifetime privacy budget of each dataset.</summary>
+    public PrivacyBudget Budget => policy?.Budget ?? PrivacyBudget.Usual;
+
+    /// <summary>Whether the policy lets the server see updates.</summary>
+    public bool AllowsPlain => policy?.Layouts?.Any(l => !Delivery.Of(l).HasLeaders) ?? false;
+
+    /// <summary>The tasks that the policy allows besides training.</summary>
+    public IReadOnlyList<string> Subjects => policy?.Subjects ?? [];
+
+    public string ModelsOf(string node) => Path.Combine(State, "models", node);
+
+    /// <summary>The disclosure log of a trainer's data. No node name contains '+'.</summary>
+    public string TrainerBookOf(string node, string dataset) =>
+        InState(dataset == DataSettings.Unnamed ? $"{node}.trainer.book" : $"{node}+{dataset}.trainer.book");
+
+    /// <exception cref="CliException">The policy has a limit that could not be enforced on these datasets.</exception>
+    public void RequireFit(DataSettings data)
+    {
+        if (data.HasTrainer && (policy?.Columns is not null || policy?.DataShare is not null))
+        {
+            throw new CliException(
+                $"The policy sets {(policy.Columns is null ? "data-share" : "columns")}, and with --trainer the trainer holds the data. "
+                    + "Leave it out, and have the trainer enforce it."
+            );
+        }
+
+        if (policy?.Levels?.Keys.FirstOrDefault(name => name != DataSettings.Unnamed && !data.Specs.ContainsKey(name)) is { } unknown)
+        {
+            throw new CliException($"The policy sets a level for '{unknown}', which is no dataset of this node. Correct or remove the name.");
+        }
+    }
+
+    /// <summary>Opens a node's count of rounds, its node log, and its record of other owners' disclosure logs.</summary>
+    /// <exception cref="CliException">Another process has the node's folder, or nothing can be written there.</exception>
+    public (OwnerRules? Rules, OwnerRecord? Record, OtherBooks Books) Open(string name)
+    {
+        InState(Path.Combine(OwnerFolder.Root, name));
+        InState(DisclosureLogPlace.FolderName);
+        try
+        {
+            bool counts = policy is { CountsRounds: true };
+            if (!records && !counts)
+            {
+                return (policy is null ? null : new OwnerRules(policy), null, new OtherBooks());
+            }
+
+            var folder = Opened(OwnerFolder.Take(State, name));
+            return (
+                policy is null ? null : new OwnerRules(policy, counts ? new RoundBudget(folder) : null),
+                records ? Opened(OwnerRecord.Open(folder, name)) : null,
+                Opened(OtherBooks.Open(folder))
+            );
+        }
+        catch (RecordException e)
+        {
+            throw new CliException(TextTable.Printable(e.Message), Refusals.CodeOf(e), e);
+        }
+    }
+
+    public void Dispose()
+    {
+        while (_open.TryPop(out var opened))
+        {
+            opened.Dispose();
+        }
+    }
+
+    /// <summary>Resolves a path, and keeps a newly added <c>--state</c> from resetting counts and budgets.</summary>
+    private string InState(string relative)
+    {
+        var (earlier, path) = (Path.Combine(keys, relative), Path.Combine(State, relative));
+        if (state is null)
+        {
+            return path;
+        }
+
+        Runs.RunPlace.Make(state, "--state");
+        return Path.Exists(earlier) && !Path.Exists(path)
+            ? throw new CliException($"{earlier} holds earlier state of this node. Move it to {path}, or leave --state out.")
+            : path;
+    }
+
+    private T Opened<T>(T opened)
+        where T : IDisposable
+    {
+        _open.Push(opened);
+        return opened;
+    }
+}

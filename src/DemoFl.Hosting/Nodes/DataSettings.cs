@@ -1,0 +1,57 @@
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Wire;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>The datasets of a process, as its command line gives them.</summary>
+/// <param name="Specs">Each dataset's <c>--data</c> value or <c>trainer:ADDRESS</c>, by name.</param>
+/// <param name="Partition">Applies to every dataset that the node holds itself.</param>
+/// <param name="Threads">The cores for training.</param>
+internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, DataPartition Partition, int Threads)
+{
+    /// <summary>The name of the dataset for jobs that name none.</summary>
+    public const string Unnamed = "";
+
+    public const string TrainerPrefix = "trainer:";
+
+    /// <summary>The names that the server may know.</summary>
+    public IReadOnlyList<string> Listed { get; private init; } = [];
+
+    public bool HasTrainer => Specs.Values.Any(IsTrainer);
+
+    public static bool IsTrainer(string spec) => spec.StartsWith(TrainerPrefix, StringComparison.Ordinal);
+
+    /// <summary>The unnamed dataset; null if a trainer holds it.</summary>
+    public DataSource? SourceFor(DataOwner owner) =>
+        IsTrainer(Specs[Unnamed]) ? null : new DataSource(Specs[Unnamed], Partition, owner.Limits, owner.State);
+
+    /// <summary>The first party's view of the unnamed dataset.</summary>
+    public PartyDataset ViewFor(DataOwner owner, int minRows) =>
+        SourceFor(owner) is { } source ? LocalDataset.View(source, 0, minRows, keepsBook: true) : TrainerDataset.View(minRows, keepsBook: true);
+
+    /// <summary>Adds datasets given as NAME=DATA.</summary>
+    /// <exception cref="CliException">One is malformed or repeated, or a listed name is unknown.</exception>
+    public DataSettings WithNamed(IReadOnlyList<string> named, IReadOnlyList<string> listed)
+    {
+        var specs = new Dictionary<string, string>(Specs);
+        foreach (string text in named)
+        {
+            if (text.Split('=', 2) is not [not QueryKey.None and var name, not "" and var spec] || !NodeName.IsValid(name))
+            {
+                throw new CliException($"--dataset {text} is not NAME=DATA. A name is not 'none', and has {NodeName.Rule}.");
+            }
+
+            if (!specs.TryAdd(name, spec))
+            {
+                throw new CliException($"--dataset {name} is given twice. Give each dataset its own name.");
+            }
+        }
+
+        return listed.FirstOrDefault(name => name == Unnamed || !specs.ContainsKey(name)) is { } unknown
+                ? throw new CliException($"--list-dataset {unknown} names no dataset of this node. Add it with --dataset NAME=DATA.")
+            : listed.Count > NodeReports.MaxDatasets
+                ? throw new CliException($"--list-dataset is given {listed.Count} times. List at most {NodeReports.MaxDatasets} datasets.")
+            : this with { Specs = specs, Listed = [.. listed.Distinct().Order(StringComparer.Ordinal)] };
+    }
+}

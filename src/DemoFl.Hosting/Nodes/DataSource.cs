@@ -1,0 +1,81 @@
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Privacy;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>Reads data that a node holds itself. Every call reads afresh.</summary>
+/// <param name="Spec">The value of <c>--data</c>.</param>
+/// <param name="Partition">Its division among parties.</param>
+/// <param name="Limits">The columns and the share that the owner allows.</param>
+/// <param name="State">The node's state folder.</param>
+internal sealed record DataSource(string Spec, DataPartition Partition, DatasetLimits Limits, string State)
+{
+    public bool IsTable => Datasets.IsTable(Spec);
+
+    /// <summary>The file or folder; null for synthetic data.</summary>
+    public string? Place => Datasets.PlaceOf(Spec);
+
+    /// <summary>The examples of each party, with the job's columns if it names any.</summary>
+    public TrainTest[] Load(int parties, JobTerms? job)
+    {
+        var parts = Split();
+        Datasets.ReturnMemory();
+        return parts;
+
+        TrainTest[] Split() =>
+            Partition.Split(
+                IsTable && job?.Table is { } table
+                    ? Datasets.Load(Spec, table, Limits with { ForPrivacy = job.Noise is not null })
+                    : Datasets.Load(Spec, Limits),
+                parties
+            );
+    }
+
+    /// <summary>The first party's examples for a ledger, with the columns and classes of the job's schema or data.</summary>
+    /// <exception cref="CliException">They do not fit the job.</exception>
+    public TrainTest LoadForLedger(JobValues job)
+    {
+        if (LedgerJob.TaskOf(job) is { } task)
+        {
+            return Partition.Split(LedgerJob.Prepare(task, Datasets.Load(Spec, task, Limits)), 1)[0];
+        }
+
+        var shape = Datasets.Load(job.Data).Train;
+        var set = IsTable && TableTask.Of(shape) is { } table ? Datasets.Load(Spec, table, Limits) : Datasets.Load(Spec, Limits);
+        return set.Train.Input.Length == shape.Input.Length && set.Train.Classes == shape.Classes
+            ? Partition.Split(set, 1)[0]
+            : throw new CliException(
+                $"--data has {set.Train.Input.Length} columns and {set.Train.Classes} classes, and the job's has {shape.Input.Length} "
+                    + $"and {shape.Classes}. Set schema in the job, or data to a table like those of all institutions."
+            );
+    }
+
+    /// <exception cref="NoAnswerException">There is no such column.</exception>
+    public double[] ReadColumn(int party, string column) => Partition.RowsOf(party, Datasets.LoadColumn(Spec, column, Limits));
+
+    /// <exception cref="NoAnswerException">The data is no table.</exception>
+    public OwnerTableSource TableOf(int party) =>
+        Datasets.TableOf(Spec, Limits) with { Parts = Partition.Parts, Part = Partition.PartOf(party), FindBook = () => BookOf(party) };
+
+    /// <summary>A party's privacy budget; null for synthetic data, or without a cap.</summary>
+    public SpendingRule? SpendingOf(int party, PrivacyBudget? budget) =>
+        budget is { } cap && Place is not null ? new SpendingRule(BookOf(party), cap) : null;
+
+    /// <summary>The time of the last write, through symbolic links; null if there is no such file.</summary>
+    public DateTime? LastWrite()
+    {
+        try
+        {
+            return Place is { } place ? File.GetLastWriteTimeUtc(File.ResolveLinkTarget(place, true)?.FullName ?? place) : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private string BookOf(int party) =>
+        new DisclosureLogPlace(OwnerTableSource.BookOf(Place!, Partition.Parts, Partition.PartOf(party)), State).Prepare();
+}

@@ -1,0 +1,85 @@
+using DemoFl.Node;
+using DemoFl.Node.Trainers;
+using DemoFl.Tables;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>The open datasets of a process, by name. They share the cores for training.</summary>
+internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IReadOnlyList<string> parties) : IDisposable
+{
+    /// <summary>Allows for a trainer that starts at the same moment.</summary>
+    private static readonly TimeSpan TrainerPatience = TimeSpan.FromSeconds(5);
+
+    private readonly SemaphoreSlim _turns = new(settings.Threads);
+    private readonly SortedDictionary<string, NodeDataset> _datasets = new(StringComparer.Ordinal);
+    private readonly List<ExternalTrainer> _trainers = [];
+
+    /// <summary>The unnamed dataset, or else the first by name.</summary>
+    public NodeDataset First => _datasets.Values.First();
+
+    public NodeDataset? Find(string? name) => _datasets.GetValueOrDefault(name ?? DataSettings.Unnamed);
+
+    /// <summary>Validates every dataset and connects to every trainer.</summary>
+    /// <exception cref="CliException">A trainer is not ready, or cannot serve these parties.</exception>
+    public async Task OpenAsync(bool isForOneJob, ILoggerFactory logging, CancellationToken cancellation)
+    {
+        foreach (var (name, spec) in settings.Specs)
+        {
+            _datasets[name] = DataSettings.IsTrainer(spec)
+                ? new TrainerDataset(await ConnectAsync(spec, logging, cancellation), owner.TrainerBookOf(parties[0], name))
+                : new LocalDataset(new DataSource(spec, settings.Partition, owner.Limits, owner.State), parties, _turns, isForOneJob);
+        }
+    }
+
+    /// <summary>The trainer of a process with one party, dataset and job. It carries the privacy budget.</summary>
+    public ITrainer OnlyTrainer()
+    {
+        var spending = First.SpendingOf(0, owner.Budget);
+        if (First is LocalDataset local)
+        {
+            return local.TrainerFor(0, default, spending);
+        }
+
+        _trainers[0].Spending = spending;
+        return _trainers[0];
+    }
+
+    public void Dispose()
+    {
+        _trainers.ForEach(trainer => trainer.Dispose());
+        _turns.Dispose();
+    }
+
+    private async Task<ExternalTrainer> ConnectAsync(string spec, ILoggerFactory logging, CancellationToken cancellation)
+    {
+        if (parties.Count != 1)
+        {
+            throw new CliException($"--trainer trains one party, and --count is {parties.Count}. Start a node for each trainer.");
+        }
+
+        var address = AddressOf(spec[DataSettings.TrainerPrefix.Length..]);
+        _trainers.Add(new ExternalTrainer(parties[0], address, logging.CreateLogger<ExternalTrainer>()));
+        try
+        {
+            await _trainers[^1].RequireReadyAsync(TrainerPatience, cancellation);
+            return _trainers[^1];
+        }
+        catch (TrainerException e)
+        {
+            throw new CliException(e.Message, ExitCode.Unreachable, e);
+        }
+    }
+
+    private static TrainerAddress AddressOf(string text)
+    {
+        try
+        {
+            return TrainerAddress.Parse(text.Split(':', 2) is ["unix", var path] ? $"unix:{HomePath.Expand(path)}" : text);
+        }
+        catch (FormatException e)
+        {
+            throw new CliException($"--trainer {e.Message}", ExitCode.Usage, e);
+        }
+    }
+}

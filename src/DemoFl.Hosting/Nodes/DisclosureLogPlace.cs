@@ -1,0 +1,99 @@
+using System.Security.Cryptography;
+using System.Text;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>
+/// Locates a dataset's disclosure log. It stays beside the data where that folder is writable, so that new keys do not reset a budget.
+/// Otherwise it continues in the node's state folder.
+/// </summary>
+/// <param name="Beside">The log's full path beside the data.</param>
+/// <param name="State">The node's state folder.</param>
+internal sealed record DisclosureLogPlace(string Beside, string State)
+{
+    public const string FolderName = "disclosure-logs";
+
+    /// <summary>The hash keeps equal file names in different folders apart.</summary>
+    public string InState =>
+        Path.Combine(
+            State,
+            FolderName,
+            $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Beside)), 0, 8)}-{Path.GetFileName(Beside)}"
+        );
+
+    /// <summary>The copy that has all entries; null if there is no log yet. Writes nothing.</summary>
+    /// <exception cref="InvalidDataException">A copy is corrupt, or each has entries that the other lacks.</exception>
+    public string? Newest()
+    {
+        if (!File.Exists(Beside) || !File.Exists(InState))
+        {
+            return Array.Find([Beside, InState], File.Exists);
+        }
+
+        var (beside, inState) = (DisclosureLogFile.Read(Beside), DisclosureLogFile.Read(InState));
+        int questions = QuestionBytes(InState).CompareTo(QuestionBytes(Beside));
+        return Continues(inState, beside) && questions >= 0 ? InState
+            : Continues(beside, inState) && questions <= 0 ? Beside
+            : throw new InvalidDataException(
+                $"The disclosure logs {Beside} and {InState} each have entries that the other lacks. "
+                    + "Remove one, and lower max-epsilon by its spending."
+            );
+    }
+
+    /// <summary>Returns the path to write to, after bringing the newest copy there.</summary>
+    /// <inheritdoc cref="Newest" path="/exception"/>
+    public string Prepare() => Prepare(IsWritable(Path.GetDirectoryName(Beside)!));
+
+    /// <inheritdoc cref="Prepare()"/>
+    public string Prepare(bool isWritable)
+    {
+        if (isWritable && !File.Exists(InState))
+        {
+            return Beside;
+        }
+
+        string target = isWritable ? Beside : InState;
+        Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
+        DurableFile.SyncDirectory(State);
+        using var fileLock = OwnerBook.AcquireLock(target);
+        if (Newest() is { } newest && newest != target)
+        {
+            Copy(QuestionLog.PathOf(newest), QuestionLog.PathOf(target));
+            Copy(newest, target);
+        }
+
+        // The other copy stays: a suspended job may still write to it, and would start an empty log in its place.
+        return target;
+    }
+
+    private static void Copy(string from, string to)
+    {
+        if (File.Exists(from))
+        {
+            using var source = File.OpenRead(from);
+            DurableFile.Write(to, source.CopyTo, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+    }
+
+    private static long QuestionBytes(string book) => new FileInfo(QuestionLog.PathOf(book)) is { Exists: true } file ? file.Length : 0;
+
+    private static bool Continues(DisclosureLogFile later, DisclosureLogFile earlier) =>
+        later.Marks.AsSpan().StartsWith(earlier.Marks.AsSpan())
+        && later.Key.AsSpan().SequenceEqual(earlier.Key)
+        && (later.IsOutdated || !earlier.IsOutdated || later.Marks.Length > earlier.Marks.Length);
+
+    private static bool IsWritable(string folder)
+    {
+        try
+        {
+            File.Create(Path.Combine(folder, $".demofl-{Path.GetRandomFileName()}"), 1, FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using System.Text.Json;
+using DemoFl.Jobs;
+using DemoFl.Node.Standby;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>Stores a party's copy of a final model, in a folder named after the run.</summary>
+internal static class KeptModel
+{
+    /// <summary>Returns the model file; null if the checkpoint holds no model, as when the model is sealed for the parties.</summary>
+    public static string? Write(string models, JobOffer offer, ReadOnlyMemory<byte> checkpoint)
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(models, offer.Run.ToString())).FullName;
+        string path = Path.Combine(folder, offer.Terms.Subject is null ? "model.safetensors" : "checkpoint.state");
+        DurableFile.Write(path, file => file.Write(checkpoint.Span));
+        DurableFile.Write(
+            Path.Combine(folder, "job.json"),
+            file => JsonSerializer.Serialize(file, ApprovalRequest.Of(offer), ApprovalJson.Default.ApprovalRequest)
+        );
+        if (offer.Terms.Subject is null)
+        {
+            return path;
+        }
+
+        try
+        {
+            return TaskRegistry.Find(offer.Brief.Task)?.Export(path, folder) is { } model && model != path ? model : null;
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>A table, a set of images or synthetic data. It is read once per job for all parties of the process.</summary>
+internal sealed class LocalDataset : NodeDataset
+{
+    private readonly Lock _gate = new();
+    private readonly DataSource _source;
+    private readonly IReadOnlyList<string> _parties;
+    private readonly SemaphoreSlim _turns;
+    private readonly TrainTest[]? _loaded;
+
+    /// <summary>Weak, so that the rows are freed when the last party has ended the job.</summary>
+    private readonly WeakReference<JobVersion?> _latest = new(null);
+
+    /// <summary>Validates the data, so that a wrong path fails at the start.</summary>
+    /// <param name="source">The data.</param>
+    /// <param name="parties">The parties' names.</param>
+    /// <param name="turns">The cores for training.</param>
+    /// <param name="isForOneJob">Whether images that were read now may be used for the job.</param>
+    public LocalDataset(DataSource source, IReadOnlyList<string> parties, SemaphoreSlim turns, bool isForOneJob)
+    {
+        (_source, _parties, _turns) = (source, parties, turns);
+        Datasets.Check(source.Spec, source.Limits);
+        var loaded = source.IsTable ? null : source.Load(parties.Count, job: null);
+        source.Partition.Require(parties.Count);
+        _loaded = isForOneJob || source.Place is null ? loaded : null;
+    }
+
+    public static PartyDataset View(DataSource source, int party, int minRows, bool keepsBook)
+    {
+        var columns = new ConcurrentDictionary<string, double[]>();
+        return new(name => columns.GetOrAdd(name, n => source.ReadColumn(party, n)), () => source.TableOf(party), minRows, keepsBook);
+    }
+
+    public override ITrainer TrainerFor(int party, RunId run) => TrainerFor(party, run, spending: null);
+
+    /// <summary>Makes a trainer that carries its own privacy budget.</summary>
+    public ITrainer TrainerFor(int party, RunId run, SpendingRule? spending)
+    {
+        if (_loaded is not null)
+        {
+            return new EmbeddedTrainer(_parties[party], _loaded[party].Train, _turns) { Validation = _loaded[party].Test, Spending = spending };
+        }
+
+        lock (_gate)
+        {
+            // A party that asks twice for one run has discarded its version.
+            if (!_latest.TryGetTarget(out var version) || version.Run != run || !version.Readers.Add(party))
+            {
+                _latest.SetTarget(version = new JobVersion(run, _source, _parties.Count) { Readers = { party } });
+            }
+
+            return new TableTrainer(_parties[party], job => version.PartsFor(job)[party], _turns) { Spending = spending };
+        }
+    }
+
+    public override PartyDataset ViewFor(int party, int minRows, bool keepsBook) => View(_source, party, minRows, keepsBook);
+
+    public override SpendingRule? SpendingOf(int party, PrivacyBudget? budget) => _source.SpendingOf(party, budget);
+
+    public override DateTime? LastWrite() => _source.LastWrite();
+
+    private sealed class JobVersion(RunId run, DataSource source, int parties)
+    {
+        private readonly Lock _reading = new();
+        private (Hash256? Table, bool IsExact) _key;
+        private TrainTest[]? _parts;
+
+        public RunId Run => run;
+
+        public HashSet<int> Readers { get; } = [];
+
+        public TrainTest[] PartsFor(JobTerms job)
+        {
+            lock (_reading)
+            {
+                var key = (job.Table?.Hash, job.Noise is null);
+                if (_parts is null || _key != key)
+                {
+                    (_parts, _key) = (source.Load(parties, job), key);
+                }
+
+                return _parts;
+            }
+        }
+    }
+}

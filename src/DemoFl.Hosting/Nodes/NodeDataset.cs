@@ -1,0 +1,41 @@
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node;
+using DemoFl.Node.Trainers;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>A dataset that the parties of one process offer. Each party has its index. Thread-safe.</summary>
+internal abstract class NodeDataset
+{
+    /// <summary>Makes a party's trainer for one run.</summary>
+    public abstract ITrainer TrainerFor(int party, RunId run);
+
+    /// <summary>A party's view of the data for one job's queries.</summary>
+    public abstract PartyDataset ViewFor(int party, int minRows, bool keepsBook);
+
+    /// <inheritdoc cref="DataSource.SpendingOf"/>
+    public abstract SpendingRule? SpendingOf(int party, PrivacyBudget? budget);
+
+    /// <inheritdoc cref="DataSource.LastWrite"/>
+    public virtual DateTime? LastWrite() => null;
+}
+
+/// <summary>Data that the owner's own trainer holds.</summary>
+/// <param name="trainer">Owned by the caller.</param>
+/// <param name="book">The disclosure log, in the state folder because the data has no path here.</param>
+internal sealed class TrainerDataset(ExternalTrainer trainer, string book) : NodeDataset
+{
+    private const string NoTable = "its trainer holds the data";
+
+    public static PartyDataset View(int minRows, bool keepsBook) =>
+        new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook);
+
+    public override ITrainer TrainerFor(int party, RunId run) => trainer;
+
+    public override PartyDataset ViewFor(int party, int minRows, bool keepsBook) => View(minRows, keepsBook);
+
+    public override SpendingRule? SpendingOf(int party, PrivacyBudget? budget) => budget is { } cap ? new SpendingRule(book, cap) : null;
+}

@@ -1,0 +1,171 @@
+using System.Net;
+using System.Security.Cryptography;
+using DemoFl.Hosting.Runs;
+using DemoFl.Hosting.Telemetry;
+using DemoFl.Identity;
+using DemoFl.Node;
+using DemoFl.Node.Connections;
+using DemoFl.Node.Owner;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>Runs the parties of one node process. The properties are the options of <c>demofl node</c>.</summary>
+/// <param name="Servers">One server, or all of a cluster.</param>
+/// <param name="Name">The node's name, or the stem of the names if there are several parties.</param>
+/// <param name="Owner">The policy and folders; owned by the caller.</param>
+/// <param name="Data">The datasets.</param>
+/// <param name="Trust">Authenticates other nodes.</param>
+/// <param name="Observer">Receives the parties' events.</param>
+internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, DataSettings Data, ITrustPolicy Trust, INodeObserver Observer)
+{
+    public int Count { get; init; } = 1;
+    public ServerProxy Proxy { get; init; } = ServerProxy.FromEnvironment;
+    public ServerTrust? TlsAuthority { get; init; }
+    public bool Insecure { get; init; }
+    public string Token { get; init; } = "";
+    public NodePolicy Floors { get; init; } = new();
+    public IReadOnlyList<string> Allowed { get; init; } = [];
+    public int MinRows { get; init; } = SmallestCount.Usual;
+    public bool KeepsBook { get; init; } = true;
+    public bool Stays { get; init; }
+    public bool RequiresApproval { get; init; }
+    public bool KeepsModels { get; init; }
+    public IPEndPoint? Metrics { get; init; }
+    public EventLines? Events { get; init; }
+
+    /// <summary>Receives warnings and refusals.</summary>
+    public TextWriter Messages { get; init; } = Console.Error;
+
+    /// <summary>Called once all input has been validated.</summary>
+    public Action Started { get; init; } = () => { };
+
+    /// <summary>Called with the party's name and the file.</summary>
+    public Action<string, string> ModelSaved { get; init; } = (_, _) => { };
+
+    public string NameOf(int party) => Count == 1 ? Name : $"{Name}-{party + 1}";
+
+    /// <summary>Returns each party's outcome. Parties that stay run until cancelled.</summary>
+    /// <exception cref="CliException">An option is invalid, or no server answers.</exception>
+    /// <exception cref="NodeRefusedException">A party that does not stay is rejected, or refuses the job.</exception>
+    public async Task<(bool Succeeded, string Reason)[]> RunAsync(ILoggerFactory logging, CancellationToken stop)
+    {
+        var own = Servers.Any(s => s.Scheme == "https") ? FollowCertificate() : null;
+        var connections = Array.ConvertAll(Servers, s => new ServerConnection(s, null) { Trust = TlsAuthority, OwnNow = own, Proxy = Proxy });
+        var group = connections.Length > 1 ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
+        var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
+        using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)]);
+        var keys = new List<IdentityKey>();
+        try
+        {
+            await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
+            var parties = new List<(Node.Node Node, JobAttendance Jobs)>();
+            for (int party = 0; party < Count; party++)
+            {
+                keys.Add(KeyOf(NameOf(party)));
+                var options = WithState(OptionsOf(party, keys[party], datasets.First.TrainerFor(party, default), group, incarnation));
+                var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
+                parties.Add((new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>()), jobs));
+            }
+
+            using var export = new OtlpExport("demofl-node", Name);
+            var absences = parties.Select(party => party.Node.Absence).OfType<string>();
+            await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
+            await ServerContact.RequireCommonGroundAsync(connections, stop);
+            Started();
+            return await Task.WhenAll(parties.Select(async party =>
+            {
+                await using var jobs = party.Jobs;
+                return await jobs.RunAsync(party.Node, stop);
+            }));
+        }
+        catch (RpcException e)
+        {
+            throw group is null ? ServerContact.Explained(e, Servers[0], connections[0]) : new CliException(e.Status.Detail, ExitCode.Unreachable, e);
+        }
+        finally
+        {
+            keys.ForEach(key => key.Dispose());
+            Array.ForEach(connections, connection => connection.Dispose());
+        }
+    }
+
+    /// <summary>Omits the join token.</summary>
+    public override string ToString() => Name;
+
+    private NodeOptions OptionsOf(int party, IdentityKey key, ITrainer trainer, ServerGroup? group, Incarnation incarnation)
+    {
+        var certificate = new NodeCertificate(Path.Combine(Owner.Keys, $"{NameOf(party)}.crt"), key, Messages.WriteLine);
+        var options = new NodeOptions
+        {
+            Server = Servers[0],
+            Servers = group,
+            Name = NameOf(party),
+            Key = key,
+            Trust = Trust,
+            Trainer = trainer,
+            Certificate = certificate.Current,
+            CertificateNow = () => certificate.Current,
+            Insecure = Insecure,
+            Token = Token,
+            CanLead = party == 0,
+            Incarnation = incarnation,
+            Patience = Stays ? TimeSpan.MaxValue : NodeOptions.DefaultPatience,
+            Policy = Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain },
+            AllowedByName = Allowed,
+        };
+        return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;
+    }
+
+    private NodeOptions WithState(NodeOptions options)
+    {
+        var (rules, record, books) = Owner.Open(options.Name);
+        if (RequiresApproval)
+        {
+            new ApprovalStore(Owner.State, options.Name).Create();
+        }
+
+        return options with
+        {
+            Owner = rules,
+            Record = record,
+            Books = books,
+            EpsilonLatch = Stays ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
+        };
+    }
+
+    /// <summary>The TLS client certificate is the first party's, since the parties share their connections.</summary>
+    private Func<OwnCertificate?> FollowCertificate()
+    {
+        string path = Path.Combine(Owner.Keys, NameOf(0));
+        var file = new FollowedFile<OwnCertificate?>(
+            $"{path}.crt",
+            Read,
+            Messages.WriteLine,
+            certificate => File.Exists(certificate) && File.Exists($"{path}.key") ? Read(certificate) : null
+        );
+        return () => file.Current;
+
+        OwnCertificate Read(string certificate) => PemFiles.LoadOwnCertificate(certificate, $"{path}.key");
+    }
+
+    private IdentityKey KeyOf(string name)
+    {
+        if (!NodeName.IsValid(name))
+        {
+            throw new CliException($"--name '{name}' is not valid; use {NodeName.Rule}.");
+        }
+
+        string path = Path.Combine(Owner.Keys, $"{name}.key");
+        if (!File.Exists(path))
+        {
+            RunPlace.Make(Owner.Keys, "--keys");
+        }
+
+        return IdentityKey.LoadOrCreate(path);
+    }
+}

@@ -1,0 +1,107 @@
+using DemoFl.Jobs;
+using DemoFl.Node.Standby;
+using DemoFl.Privacy;
+using DemoFl.V1;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>Supplies one party of a <see cref="NodeHost"/> with datasets and approvals, and keeps its models.</summary>
+internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party) : IJobOwner
+{
+    private readonly string _name = host.NameOf(party);
+    private readonly ApprovalStore _approvals = new(host.Owner.State, host.NameOf(party));
+    private bool _hasWarned;
+
+    public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
+
+    public bool HasNamedDatasets => host.Data.Specs.Keys.Any(name => name != DataSettings.Unnamed);
+
+    public bool ApprovesJobs => host.RequiresApproval;
+
+    public bool KeepsModels => host.KeepsModels;
+
+    public JobData Open(JobOffer offer)
+    {
+        if (KeepsModels && !offer.HasStandBy && !Interlocked.Exchange(ref _hasWarned, true))
+        {
+            Tell("WARNING: this server is of an earlier release and sends no final model, so --keep-model has no effect. Upgrade it.");
+        }
+
+        var dataset = datasets.Find(offer.Dataset) ?? throw (
+            offer.Dataset is { } name
+                ? new Holdup($"it has no dataset '{name}'").ToException(_name, $"the job uses the dataset '{name}'; add --dataset {name}=DATA")
+                : new Holdup("it has only named datasets; set dataset in the job").ToException(_name, "the job names no dataset; add --data")
+        );
+        var written = dataset.LastWrite();
+        var view = dataset.ViewFor(party, host.MinRows, host.KeepsBook) with { Author = offer.Brief.Author };
+        SpendingRule? spending = null;
+        return new JobData(
+            dataset.TrainerFor(party, offer.Run),
+            TaskRegistry.HandlersFor(host.Owner.Subjects.Union(host.Allowed), view),
+            () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? host.Owner.Budget : null),
+            () => dataset.LastWrite() != written
+        );
+    }
+
+    public void RequireApproval(JobOffer offer)
+    {
+        if (!ApprovesJobs)
+        {
+            return;
+        }
+
+        var request = ApprovalRequest.Of(offer);
+        if (FailureOf(() => _approvals.Add(request)) is { } failure)
+        {
+            throw new Holdup("it cannot store the request for approval") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
+        }
+
+        var state = _approvals.StateOf(request);
+        if (state != ApprovalState.Approved)
+        {
+            var (holdup, reason) = state == ApprovalState.Denied
+                ? (new Holdup("its owner has denied the job"), $"its owner has denied {request.Title}")
+                : (
+                    new Holdup("it waits for its owner's approval", HoldKind.Approval),
+                    $"{request.Title} waits for approval; review it with `demofl node approve --state {host.Owner.State}`"
+                );
+            throw (holdup with { IsLifted = () => _approvals.StateOf(request) != state }).ToException(_name, reason);
+        }
+    }
+
+    public void Close(Func<string, uint, bool> hasEnded)
+    {
+        if (ApprovesJobs && FailureOf(() => _approvals.Remove(_approvals.Requests().Where(r => hasEnded(r.Run, r.Job)))) is { } failure)
+        {
+            Tell($"{_name} cannot remove the approval of a job that has ended: {failure}");
+        }
+    }
+
+    public void KeepModel(JobOffer offer, ReadOnlyMemory<byte> checkpoint)
+    {
+        string? path = null;
+        if (FailureOf(() => path = KeptModel.Write(host.Owner.ModelsOf(_name), offer, checkpoint)) is { } failure)
+        {
+            Tell($"{_name} cannot save the final model: {failure}");
+        }
+        else if (path is not null)
+        {
+            host.ModelSaved(_name, path);
+        }
+    }
+
+    public void Tell(string message) => host.Messages.WriteLine(string.Join('\n', message.Split('\n').Select(TextTable.Printable)));
+
+    private static string? FailureOf(Action work)
+    {
+        try
+        {
+            work();
+            return null;
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return Refusals.Line(e);
+        }
+    }
+}

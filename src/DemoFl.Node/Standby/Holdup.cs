@@ -1,0 +1,32 @@
+using DemoFl.V1;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>Keeps a node from joining a job.</summary>
+/// <param name="Told">The reason that the server is given. It never quotes data, paths or the policy's values.</param>
+/// <param name="Kind">Whether it is a refusal or a wait.</param>
+internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
+{
+    public static readonly Holdup Loading = new("it is reading its dataset", HoldKind.Loading) { MayPass = true };
+
+    public static readonly Holdup Unreadable = new("its dataset cannot be read or does not fit the job; its own output has the details")
+    {
+        MayPass = true,
+    };
+
+    public static readonly Holdup Unfit = new("its data or trainer does not fit the job's model; its own output has the details")
+    {
+        MayPass = true,
+    };
+
+    /// <summary>Whether the cause lies in the data or the trainer, so that the node tries again from time to time.</summary>
+    public bool MayPass { get; init; }
+
+    /// <summary>Polled until it is true; the node then looks at the job again.</summary>
+    public Func<bool>? IsLifted { get; init; }
+
+    /// <param name="node">The node's name.</param>
+    /// <param name="reason">The reason for the owner, without a full stop.</param>
+    public NodeRefusedException ToException(string node, string reason) =>
+        new NodeRefusedException($"{node} does not take part: {reason}.") { Holdup = this, OwnReason = reason };
+}

@@ -1,0 +1,45 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>The owner's side of one node's jobs: datasets, approvals and final models.</summary>
+internal interface IJobOwner
+{
+    /// <summary>The dataset names that the server may know.</summary>
+    IReadOnlyList<string> ListedDatasets { get; }
+
+    bool HasNamedDatasets { get; }
+
+    bool ApprovesJobs { get; }
+
+    bool KeepsModels { get; }
+
+    /// <summary>Makes a job's trainer and handlers, which read the dataset when they first need it.</summary>
+    /// <exception cref="NodeRefusedException">There is no such dataset.</exception>
+    JobData Open(JobOffer offer);
+
+    /// <exception cref="NodeRefusedException">The job needs an approval and has none.</exception>
+    void RequireApproval(JobOffer offer);
+
+    /// <summary>Withdraws the requests and approvals of the jobs that have ended, given by run id and job number.</summary>
+    void Close(Func<string, uint, bool> hasEnded);
+
+    /// <summary>Stores a job's last checkpoint as a model. A failure is reported, not thrown.</summary>
+    void KeepModel(JobOffer offer, ReadOnlyMemory<byte> checkpoint);
+
+    /// <summary>Reports a change of the node's state.</summary>
+    void Tell(string message);
+}
+
+/// <summary>One job's version of a dataset.</summary>
+/// <param name="Trainer">Trains on it.</param>
+/// <param name="Subjects">The handlers of the other allowed tasks.</param>
+/// <param name="Spending">Finds its privacy budget; that may fail like a read.</param>
+/// <param name="HasChanged">Whether its files have changed since this version was opened.</param>
+internal sealed record JobData(
+    ITrainer Trainer,
+    IReadOnlyDictionary<string, IPartySubject> Subjects,
+    Func<SpendingRule?> Spending,
+    Func<bool> HasChanged
+);

@@ -1,0 +1,221 @@
+using DemoFl.Node.Connections;
+using DemoFl.Node.Owner;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Google.Rpc;
+using Grpc.Core;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>
+/// Takes a node from job to job: waits for the next run, previews it, and sits it out or joins it with its dataset. Without a presence
+/// stream, as at a server of release 2, the node polls. Called by one node, sequentially.
+/// </summary>
+internal sealed class JobAttendance : IAsyncDisposable
+{
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LiftInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly RunMemories _memories = new();
+    private readonly JobHolds _holds = new();
+    private readonly PresenceLink _link;
+    private readonly OpenJobs _jobs;
+    private readonly bool _stays;
+    private RunId? _previewed;
+    private string? _rejection;
+    private volatile bool _isWaiting;
+
+    /// <param name="options">The node's identity, trust and policy.</param>
+    /// <param name="servers">One connection per server.</param>
+    /// <param name="owner">Supplies datasets and approvals.</param>
+    /// <param name="stays">Whether the node continues after a job.</param>
+    public JobAttendance(NodeOptions options, IReadOnlyList<ServerConnection> servers, IJobOwner owner, bool stays)
+    {
+        (Owner, _stays) = (owner, stays);
+        (_link, _jobs) = (new PresenceLink(options, servers, owner, _holds), new OpenJobs(owner, _memories));
+        Turn = _link.Turn;
+    }
+
+    public IJobOwner Owner { get; }
+
+    /// <summary>The job of the current attempt to join; null until it is announced.</summary>
+    public JobOffer? Offer { get; private set; }
+
+    /// <summary>Completes when the coordinator's run has changed since the current attempt began.</summary>
+    public Task Turn { get; private set; }
+
+    /// <summary>Whether the node is connected and waits for a job that it can join. Thread-safe.</summary>
+    public bool IsStandingBy => _isWaiting && _link.Now is not null;
+
+    /// <summary>The trainer for the previewed job, or null.</summary>
+    public ITrainer? Trainer => _previewed is { } run ? _jobs.DataOf(run)?.Trainer : null;
+
+    private bool HasPresence => _stays || Owner.ApprovesJobs || Owner.ListedDatasets.Count > 0;
+
+    private int Connection => _link.Now?.Connection ?? 0;
+
+    /// <summary>Runs one job, or with <c>--stay</c> one after another until cancelled.</summary>
+    /// <inheritdoc cref="Node.RunAsync(RunMemories, CancellationToken)" path="/exception"/>
+    public async Task<(bool Succeeded, string Reason)> RunAsync(Node node, CancellationToken stop)
+    {
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var presence = HasPresence ? Task.WhenAll(_link.RunAsync(over.Token), LiftHoldsAsync(over.Token)) : Task.CompletedTask;
+        try
+        {
+            return await AttendAsync(node, stop);
+        }
+        finally
+        {
+            await over.CancelAsync();
+            await presence.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!stop.IsCancellationRequested && Offer is { HasStandBy: true } && _holds.Has(Offer.Run))
+            {
+                await _link.ReportOnceAsync(stop);
+            }
+        }
+    }
+
+    /// <summary>Begins an attempt to join, as soon as there is a run for this node. Returns whether it had to wait.</summary>
+    public async Task<bool> WaitForRunAsync(CancellationToken stop)
+    {
+        for (bool waited = false; ; waited = true)
+        {
+            Task[] changes = [_link.Change, _holds.Change];
+            (Offer, Turn) = (null, _link.Turn);
+            if (_link.Now is not { } now)
+            {
+                return waited;
+            }
+
+            _holds.Remove(now.HasEnded);
+            await _jobs.CloseAsync((_, job) => now.HasEnded(job));
+            if (now.Run is { } run && !_holds.Bars(run, now.Connection))
+            {
+                return waited;
+            }
+
+            await WaitAsync(changes, Timeout.InfiniteTimeSpan, stop);
+        }
+    }
+
+    /// <summary>Whether to see a run's job before joining, so that the run does not count on a node that then refuses.</summary>
+    public bool Previews(RunId run) => (HasPresence || Owner.HasNamedDatasets) && run != _previewed;
+
+    /// <inheritdoc cref="OpenJobs.Equip"/>
+    public NodeOptions Equip(NodeOptions node, JobOffer offer) => _jobs.Equip(node, Offer = offer);
+
+    /// <summary>Applies the checks that follow the policy's.</summary>
+    /// <exception cref="NodeRefusedException">The node would decline every round, or the job is not approved.</exception>
+    public void RequireConsent(NodeOptions node)
+    {
+        // A queue can wait for other parties. A single job fails in its first round instead, with the reason.
+        if (Offer!.Brief.Number > 0 && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
+        {
+            throw new Holdup(refusal.Told).ToException(node.Name, refusal.Reason);
+        }
+
+        Owner.RequireApproval(Offer);
+    }
+
+    /// <summary>Tells the server that the node will join after a read. During a retry, the earlier refusal stands.</summary>
+    public void BeginLoading()
+    {
+        if (!_holds.Has(Offer!.Run))
+        {
+            _holds.Set(Offer, Holdup.Loading, "", Connection);
+        }
+    }
+
+    /// <summary>Notes that the dataset is read. The job may have lost its turn meanwhile.</summary>
+    public void EndLoading() => _holds.RemoveLoading();
+
+    /// <summary>Notes that the announced job has passed every check.</summary>
+    public void Accept()
+    {
+        (_previewed, _rejection) = (Offer!.Run, null);
+        _holds.Remove(job => job == Offer.Brief.Number);
+    }
+
+    public ValueTask DisposeAsync() => _memories.DisposeAsync();
+
+    private async Task<(bool Succeeded, string Reason)> AttendAsync(Node node, CancellationToken stop)
+    {
+        while (true)
+        {
+            try
+            {
+                var outcome = await node.RunAsync(_memories, stop);
+                var finished = Offer!.Run;
+                _previewed = null;
+                await _jobs.CloseAsync((run, _) => run == finished.ToString());
+                if (!_stays && !_jobs.HasSuspended)
+                {
+                    return outcome;
+                }
+
+                Owner.Tell($"The run is over: {outcome.Reason}. Waiting for the next.");
+                var turn = _link.Turn;
+                await WaitAsync([turn], _link.Now?.Run == finished ? RetryInterval : TimeSpan.Zero, stop);
+            }
+            catch (NodeRefusedException refusal)
+            {
+                bool isNews = Hold(refusal);
+                if (!_stays && refusal.Holdup?.Kind != HoldKind.Approval && (!_jobs.HasSuspended || IsAboutOpenJob(refusal)))
+                {
+                    throw;
+                }
+
+                if (isNews)
+                {
+                    Owner.Tell(refusal.Message);
+                }
+
+                await SitOutAsync(refusal, stop);
+            }
+        }
+    }
+
+    private static bool IsNotASite(NodeRefusedException refusal) =>
+        (refusal.InnerException as RpcException)?.GetRpcStatus()?.GetDetail<ErrorInfo>()?.Reason == "NOT_A_SITE";
+
+    private bool IsAboutOpenJob(NodeRefusedException refusal) => Offer is null ? !IsNotASite(refusal) : _jobs.DataOf(Offer.Run) is not null;
+
+    /// <summary>Records a refusal and returns whether the owner has not heard of it yet.</summary>
+    private bool Hold(NodeRefusedException refusal)
+    {
+        _previewed = null;
+        if (Offer is null || refusal.Holdup is not { } holdup)
+        {
+            return !IsNotASite(refusal) && Interlocked.Exchange(ref _rejection, refusal.Message) != refusal.Message;
+        }
+
+        var hasChanged = _jobs.DataOf(Offer.Run)?.HasChanged;
+        _jobs.Discard(Offer.Run);
+        bool rereads = holdup.MayPass && _jobs.DataOf(Offer.Run) is null;
+        return _holds.Set(Offer, rereads ? holdup with { IsLifted = hasChanged } : holdup, refusal.Message, Connection);
+    }
+
+    private Task SitOutAsync(NodeRefusedException refusal, CancellationToken stop)
+    {
+        Task[] changes = [Turn, _holds.Change];
+        bool isLifted = refusal.Holdup is not null && Offer is not null && !_holds.Has(Offer.Run);
+        bool isFinal = IsNotASite(refusal) && _link.Now is not null;
+        return isLifted ? Task.CompletedTask : WaitAsync(changes, isFinal ? Timeout.InfiniteTimeSpan : RetryInterval, stop);
+    }
+
+    private async Task WaitAsync(Task[] changes, TimeSpan timeout, CancellationToken stop)
+    {
+        _isWaiting = true;
+        await ChangeSignal.AnyAsync(changes, timeout, TimeProvider.System, stop);
+        _isWaiting = false;
+    }
+
+    private async Task LiftHoldsAsync(CancellationToken stop)
+    {
+        using var timer = new PeriodicTimer(LiftInterval);
+        while (await timer.WaitForNextTickAsync(stop))
+        {
+            _holds.RemoveLifted();
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using DemoFl.V1;
+using DemoFl.Wire;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>The jobs that a node has seen and not joined, by job number. Thread-safe.</summary>
+internal sealed class JobHolds
+{
+    private readonly Lock _gate = new();
+    private readonly ChangeSignal _change = new();
+    private readonly OrderedDictionary<uint, Entry> _holds = [];
+
+    /// <summary>Completes when a hold is set or removed.</summary>
+    public Task Change => _change.Next;
+
+    public JobHold[] ToWire() => [.. Snapshot().Select(e => NodeReports.Hold(e.Job, e.Holdup.Kind, e.Holdup.Told))];
+
+    public bool Has(RunId run) => Snapshot().Any(e => e.Run == run);
+
+    /// <summary>Whether another look at this run would end in the same way.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="connection">The presence connection's number. After a restart, a server may have changed the job.</param>
+    public bool Bars(RunId run, int connection) => Snapshot().Any(e => e.Run == run && e.Connection == connection && !e.Holdup.MayPass);
+
+    /// <summary>Sets a job's hold and returns whether its message is new.</summary>
+    public bool Set(JobOffer offer, Holdup holdup, string message, int connection)
+    {
+        lock (_gate)
+        {
+            _holds.Remove(offer.Brief.Number, out var before);
+            _holds[offer.Brief.Number] = new Entry(offer.Brief.Number, offer.Run, holdup, message, connection);
+            if (_holds.Count > NodeReports.MaxHolds)
+            {
+                _holds.RemoveAt(0);
+            }
+
+            _change.Raise();
+            return before?.Run != offer.Run || before.Message != message;
+        }
+    }
+
+    public void Remove(Func<uint, bool> job) => Remove(Snapshot().Where(e => job(e.Job)));
+
+    public void RemoveLoading() => Remove(Snapshot().Where(e => e.Holdup.Kind == HoldKind.Loading));
+
+    public void RemoveLifted() => Remove(Snapshot().Where(e => e.Holdup.IsLifted?.Invoke() == true));
+
+    private void Remove(IEnumerable<Entry> entries)
+    {
+        foreach (var entry in entries)
+        {
+            lock (_gate)
+            {
+                if (_holds.TryGetValue(entry.Job, out var now) && ReferenceEquals(now, entry))
+                {
+                    _holds.Remove(entry.Job);
+                    _change.Raise();
+                }
+            }
+        }
+    }
+
+    private Entry[] Snapshot()
+    {
+        lock (_gate)
+        {
+            return [.. _holds.Values];
+        }
+    }
+
+    private sealed record Entry(uint Job, RunId Run, Holdup Holdup, string Message, int Connection);
+}

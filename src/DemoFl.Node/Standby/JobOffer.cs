@@ -1,0 +1,43 @@
+using DemoFl.Learning;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Google.Protobuf;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>A job as a server announces it.</summary>
+/// <param name="Run">Stays the same while the job is suspended and resumed.</param>
+/// <param name="Terms">The part that the node enforces in every round.</param>
+/// <param name="Brief">The server's description; empty but for the task if the server is of release 1 or 2.</param>
+/// <param name="Digest">SHA-256 of the run id and the whole announcement.</param>
+internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash256 Digest)
+{
+    private const int MaxSettings = 1024;
+
+    /// <summary>Whether the server takes presence streams.</summary>
+    public bool HasStandBy { get; init; }
+
+    /// <summary>The name of the job's dataset; null for the unnamed one.</summary>
+    public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
+
+    public Declaration Declaration => Declarations.Of(Terms.Subject, Terms.Noise);
+
+    /// <exception cref="WireFormatException">A field is out of its bounds.</exception>
+    public static JobOffer Of(RunId run, JobTerms terms, JoinAccepted accepted)
+    {
+        var sent = accepted.Job.Brief ?? new JobBrief();
+        var brief = new JobBrief
+        {
+            Number = sent.Number,
+            Name = Field.Text(sent.Name, "brief.name"),
+            Task = sent.Task.Length > 0 ? Field.Text(sent.Task, "brief.task") : Declarations.Of(terms.Subject, terms.Noise).Task,
+            Author = Field.Text(sent.Author, "brief.author"),
+            Purpose = Field.Text(sent.Purpose, "brief.purpose"),
+            Dataset = sent.Dataset.Length > 0 ? NodeReports.DatasetName(sent.Dataset) : "",
+            Declaration = Field.Text(sent.Declaration, "brief.declaration"),
+            Settings = { Field.List(sent.Settings, "brief.settings", MaxSettings, setting => setting) },
+        };
+        byte[] announcement = [.. Field.Of(run).Span, .. accepted.Job.ToByteArray()];
+        return new JobOffer(run, terms, brief, Hash256.Of(announcement)) { HasStandBy = accepted.StandBy };
+    }
+}

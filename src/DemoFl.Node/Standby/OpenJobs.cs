@@ -1,0 +1,72 @@
+using DemoFl.Learning;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>Keeps each job's version of its dataset until the job ends, also while other jobs run. For one node at a time.</summary>
+internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
+{
+    /// <summary>Bounds the memory for jobs that wait for parties. A job that loses its version has not used it.</summary>
+    private const int MaxUnbegun = 4;
+
+    /// <summary>Least recently announced first.</summary>
+    private readonly OrderedDictionary<RunId, (JobOffer Offer, JobData Data)> _jobs = [];
+
+    /// <summary>Whether a job of a service has begun here and not ended.</summary>
+    public bool HasSuspended => _jobs.Values.Any(job => job.Offer.Brief.Number > 0 && HasBegun(job.Offer.Run));
+
+    public JobData? DataOf(RunId run) => _jobs.TryGetValue(run, out var job) ? job.Data : null;
+
+    /// <summary>Returns the node's options for a job, with its dataset.</summary>
+    /// <exception cref="NodeRefusedException">The dataset or its disclosure log is not available.</exception>
+    public NodeOptions Equip(NodeOptions node, JobOffer offer)
+    {
+        var data = _jobs.TryGetValue(offer.Run, out var known) && known.Offer.Dataset == offer.Dataset ? known.Data : owner.Open(offer);
+
+        // Another run under the same number has replaced the job: a server's next single job, or one restored from a backup.
+        Drop(_jobs.Values.Where(job => job.Offer.Brief.Number == offer.Brief.Number).Select(job => job.Offer.Run));
+        Drop(_jobs.Keys.Where(run => !HasBegun(run)).SkipLast(MaxUnbegun - 1));
+        _jobs[offer.Run] = (offer, data);
+        try
+        {
+            var spending = offer.Terms.Noise is null ? null : data.Spending();
+            node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects, Spending = spending };
+            return owner.ApprovesJobs ? Confined(node, offer) : node;
+        }
+        catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
+        {
+            throw Holdup.Unreadable.ToException(node.Name, e.Message.TrimEnd('.'));
+        }
+    }
+
+    /// <summary>Lets the next attempt read the dataset again, unless rounds have used this version.</summary>
+    public void Discard(RunId run) => Drop(HasBegun(run) ? [] : [run]);
+
+    /// <summary>Releases the data, protocol state and approvals of jobs that have ended.</summary>
+    public async Task CloseAsync(Func<string, uint, bool> hasEnded)
+    {
+        foreach (var (offer, _) in _jobs.Values.Where(job => hasEnded(job.Offer.Run.ToString(), job.Offer.Brief.Number)).ToArray())
+        {
+            _jobs.Remove(offer.Run);
+            await memories.ForgetAsync(offer.Run);
+        }
+
+        owner.Close(hasEnded);
+    }
+
+    /// <summary>An approval covers no weaker aggregation mode or protection level than the announced one.</summary>
+    private static NodeOptions Confined(NodeOptions node, JobOffer offer) =>
+        node with
+        {
+            Policy = node.Policy with { AllowPlain = node.Policy.AllowPlain && !offer.Terms.Delivery.HasLeaders },
+            Subjects = node.Subjects.Where(handler => !IsWeaker(Declarations.Find(handler.Key), offer.Declaration.Level)).ToDictionary(),
+        };
+
+    private static bool IsWeaker(Declaration? round, ProtectionLevel? job) =>
+        job is not null && (round?.Protection == Protection.Release2 || round?.Level < job);
+
+    private bool HasBegun(RunId run) => memories.HeadOf(run) is not null;
+
+    private void Drop(IEnumerable<RunId> runs) => Array.ForEach(runs.ToArray(), run => _jobs.Remove(run));
+}

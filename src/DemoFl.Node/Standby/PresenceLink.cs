@@ -1,0 +1,182 @@
+using DemoFl.Node.Connections;
+using DemoFl.Node.Owner;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Grpc.Core;
+
+namespace DemoFl.Node.Standby;
+
+/// <summary>A node's presence stream to the coordinator: sends its listed datasets and holds, and hears of each run. Thread-safe.</summary>
+internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConnection> servers, IJobOwner owner, JobHolds holds)
+{
+    /// <summary>A server of release 1 or 2 audits every attempt.</summary>
+    private static readonly TimeSpan AfterUnimplemented = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(5);
+
+    private readonly Lock _gate = new();
+    private readonly ChangeSignal _change = new();
+    private readonly ChangeSignal _turn = new();
+    private readonly ChangeSignal _lost = new();
+    private volatile Standing? _standing;
+    private int _connections;
+
+    /// <summary>The coordinator's latest notice; null while there is no connection.</summary>
+    public Standing? Now => _standing;
+
+    /// <summary>Completes when <see cref="Now"/> changes.</summary>
+    public Task Change => _change.Next;
+
+    /// <summary>Completes when the connection or the coordinator's run changes.</summary>
+    public Task Turn => _turn.Next;
+
+    /// <summary>Stays connected to the server that coordinates, until cancelled.</summary>
+    public Task RunAsync(CancellationToken stop) => Task.WhenAll(servers.Select(server => KeepAsync(server, stop)));
+
+    /// <summary>Sends one report, best effort, for a node that is about to exit.</summary>
+    public async Task ReportOnceAsync(CancellationToken stop)
+    {
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        late.CancelAfter(ReportPatience);
+        await Task.WhenAll(servers.Select(s => ConnectAsync(s, once: true, late.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task KeepAsync(ServerConnection server, CancellationToken stop)
+    {
+        string? rejection = null;
+        for (int attempt = 1; ; attempt++)
+        {
+            long began = TimeProvider.System.GetTimestamp();
+            TimeSpan? pause = null;
+            try
+            {
+                await ConnectAsync(server, once: false, stop);
+                (rejection, pause) = (null, Backoff.Delay(attempt));
+            }
+            catch (Exception e) when (e is NodeRefusedException or RecordException or WireFormatException)
+            {
+                pause = AfterRejection;
+                if (e.Message != rejection)
+                {
+                    owner.Tell(rejection = e.Message);
+                }
+            }
+            catch (Exception e) when (e is RpcException or OperationCanceledException or IOException or InvalidOperationException)
+            {
+                // The node's own attempts to join report an unreachable server.
+                pause = e is RpcException { StatusCode: StatusCode.Unimplemented } ? AfterUnimplemented : null;
+            }
+
+            bool hasLasted = TimeProvider.System.GetElapsedTime(began) > AfterRejection;
+            var lost = _lost.Next;
+            await ChangeSignal.AnyAsync([lost], hasLasted ? Backoff.Delay(0) : pause ?? Backoff.DelayOfAsking(attempt), TimeProvider.System, stop);
+            attempt = hasLasted || lost.IsCompleted ? 0 : attempt;
+        }
+    }
+
+    private async Task ConnectAsync(ServerConnection server, bool once, CancellationToken stop)
+    {
+        var here = options with { Server = server.Address, Certificate = options.CertificateNow?.Invoke() ?? options.Certificate };
+        var bound = server.Current;
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        using var call = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Channel)).StandBy(cancellationToken: ended.Token);
+        if (!await call.ResponseStream.MoveNextInTimeAsync(stop))
+        {
+            return;
+        }
+
+        var identity = await ServerSession.IdentifyAsync(here, bound, call, stop);
+        bool isRefused = here.Owner?.Policy.RefusesServer(identity.Name, Hash256.Of(identity.PublicKey.Span)).Any() == true;
+        var datasets = isRefused ? [] : owner.ListedDatasets;
+        var first = await ReportAsync(call.RequestStream, datasets, sent: null, stop);
+        if (once)
+        {
+            await call.RequestStream.CompleteAsync();
+            await ListenAsync(call.ResponseStream, stop);
+            return;
+        }
+
+        using var kept = new KeptStream<NodeFrame>(bound.KeepAlives(TimeProvider.System), call.RequestStream, Count, ended.Token);
+        Task[] both = [ListenAsync(call.ResponseStream, ended.Token), KeepReportingAsync(kept, datasets, first, ended.Token)];
+        var finished = await Task.WhenAny(both);
+        await ended.CancelAsync();
+        await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await finished;
+    }
+
+    private async Task KeepReportingAsync(KeptStream<NodeFrame> stream, IReadOnlyList<string> datasets, NodeReport sent, CancellationToken stop)
+    {
+        while (true)
+        {
+            var change = holds.Change;
+            sent = await ReportAsync(stream, datasets, sent, stop);
+            await change.WaitAsync(stop);
+        }
+    }
+
+    private async Task<NodeReport> ReportAsync(
+        IAsyncStreamWriter<NodeFrame> stream,
+        IReadOnlyList<string> datasets,
+        NodeReport? sent,
+        CancellationToken stop
+    )
+    {
+        var frame = new NodeFrame { Report = new NodeReport { Datasets = { datasets }, Holds = { holds.ToWire() } } };
+        if (!frame.Report.Equals(sent))
+        {
+            Count(frame);
+            await stream.SayInTimeAsync(frame, stop);
+        }
+
+        return frame.Report;
+    }
+
+    private async Task ListenAsync(IAsyncStreamReader<ServerFrame> frames, CancellationToken stop)
+    {
+        int connection = Interlocked.Increment(ref _connections);
+        try
+        {
+            while (await frames.MoveNext(stop))
+            {
+                if (frames.Current.Notice is { } notice)
+                {
+                    Publish(connection, new Standing(connection, notice.Run.IsEmpty ? null : Field.Run(notice.Run, "notice.run"), notice));
+                }
+            }
+        }
+        finally
+        {
+            Publish(connection, null);
+            _lost.Raise();
+        }
+    }
+
+    /// <summary>The newest connection wins: a partitioned coordinator may not know yet that it was replaced.</summary>
+    private void Publish(int connection, Standing? next)
+    {
+        lock (_gate)
+        {
+            var before = _standing;
+            if (before?.Connection > connection)
+            {
+                return;
+            }
+
+            _standing = next;
+            _change.Raise();
+            if ((before?.Connection, before?.Run, before?.Notice.Turn) != (next?.Connection, next?.Run, next?.Notice.Turn))
+            {
+                _turn.Raise();
+            }
+        }
+    }
+
+    private void Count(NodeFrame frame) => options.Record?.Count(frame);
+
+    /// <summary>A notice, with the number of its connection and the run to join, if any.</summary>
+    internal sealed record Standing(int Connection, RunId? Run, RunNotice Notice)
+    {
+        public bool HasEnded(uint job) => job > 0 && job <= Notice.LastJob && !Notice.OpenJobs.Contains(job);
+    }
+}

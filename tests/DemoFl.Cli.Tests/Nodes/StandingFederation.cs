@@ -1,0 +1,121 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Node;
+using DemoFl.Node.Owner;
+using DemoFl.Protocol;
+using DemoFl.Relay;
+using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Presence;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>Nodes that stay, and a server whose jobs the test starts and suspends, in one process.</summary>
+internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings settings, Listener listener) : INodeObserver, IAsyncDisposable
+{
+    public static readonly string[] Names = ["alice", "bob", "carol"];
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
+
+    private const string Schema = """
+        {"fields": [{"name": "x", "type": "number", "constraints": {"minimum": -100, "maximum": 100}},
+                    {"name": "ill", "type": "string", "categories": ["no", "yes"]}], "target": "ill"}
+        """;
+
+    private readonly CancellationTokenSource _stop = new(Patience);
+    private readonly List<Task> _nodes = [];
+
+    public CurrentRun Current => listener.Current;
+
+    /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>
+    public ulong SuspendAfter { get; set; }
+
+    public static async Task<StandingFederation> StartAsync(TemporaryFolder folder)
+    {
+        var settings = new ServerSettings { Key = IdentityKey.Create(), Trust = new FirstUseTrust(), Folder = folder.Path, Port = 0 };
+        return new(folder, settings, await Listener.StartAsync(settings, folder["audit.jsonl"], _ => { }, TimeProvider.System));
+    }
+
+    /// <summary>Writes a dataset for each node, in which a patient is ill if x has the given sign.</summary>
+    public void WriteTables(string dataset, int sign, string lastRow = "")
+    {
+        string rows = string.Concat(Enumerable.Range(-50, 100).Select(x => $"{x},{(x * sign > 0 ? "yes" : "no")}\n"));
+        Array.ForEach(Names, name => File.Move(folder.Write("new", $"x,ill\n{rows}{lastRow}"), folder[$"{name}-{dataset}.csv"], true));
+    }
+
+    /// <summary>Starts a node with the datasets trial, which it lists, and registry.</summary>
+    public Task Start(string name, Func<NodeHost, NodeHost>? change = null, OwnerPolicy? policy = null)
+    {
+        _nodes.Add(RunNodeAsync());
+        return _nodes[^1];
+
+        async Task RunNodeAsync()
+        {
+            using var owner = new DataOwner(policy, folder["keys"], folder["state"]);
+            string[] named = [$"trial={folder[name]}-trial.csv", $"registry={folder[name]}-registry.csv"];
+            var data = new DataSettings(new Dictionary<string, string>(), new DataPartition(), 1).WithNamed(named, ["trial"]);
+            var host = new NodeHost([listener.Address], name, owner, data, new FirstUseTrust(), this)
+            {
+                Stays = true,
+                KeepsModels = true,
+                KeepsBook = false,
+                Allowed = ["trees"],
+                Messages = TextWriter.Null,
+            };
+            await (change?.Invoke(host) ?? host).RunAsync(NullLoggerFactory.Instance, _stop.Token);
+        }
+    }
+
+    /// <summary>Starts or resumes a job. Returns the folder of alice's model, or null if the job did not succeed.</summary>
+    public async Task<string?> RunAsync(uint number, string keys)
+    {
+        string[] common = [$"schema={folder.Write("schema.json", Schema)}", "parties=3", "heartbeat=10s", "election-window=50ms"];
+        var job = JobFactory.Make(JobFile.Read(null, [.. common, .. keys.Split(' ')])) with { Number = number, Author = "ana" };
+        var here = settings with { Folder = folder[$"{number}"], Resume = Directory.Exists(folder[$"{number}"]) };
+        var (opened, progress) = Server.OpenFolder(here, job);
+        using var files = opened;
+        job = job with { Rules = job.Rules with { Run = files.Run } };
+        var events = new EventLines(TextWriter.Null);
+        using var run = new LiveRun(here, job, new JournaledRun(files, job), progress, events, listener, TimeProvider.System);
+        Current.Run = run;
+        var (succeeded, _) = await run.RunAsync(_stop.Token);
+        (Current.Run, SuspendAfter) = (null, 0);
+        return succeeded ? folder["state", "models", "alice", $"{files.Run}"] : null;
+    }
+
+    public void Suspend() => Current.Run?.Stop(Patience);
+
+    public async Task UntilAsync(Func<NodePresence, bool> holds)
+    {
+        for (var change = Current.Presence.Change; !holds(Current.Presence); change = Current.Presence.Change)
+        {
+            await change.WaitAsync(_stop.Token);
+        }
+    }
+
+    /// <summary>Waits for alice's hold on a job, and returns its reason.</summary>
+    public async Task<string> HoldAsync(uint job, V1.HoldKind kind)
+    {
+        V1.JobHold? hold = null;
+        await UntilAsync(presence => (hold = presence.HoldsOf(job).FirstOrDefault(h => h.Name == "alice").Hold)?.Kind == kind);
+        return hold!.Reason;
+    }
+
+    public void On(string node, NodeEvent happened)
+    {
+        if (SuspendAfter > 0 && happened is NodeEvent.RoundEnded ended && ended.Round.Value == SuspendAfter)
+        {
+            Suspend();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAll(_nodes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await listener.DisposeAsync();
+        settings.Key.Dispose();
+        _stop.Dispose();
+    }
+}

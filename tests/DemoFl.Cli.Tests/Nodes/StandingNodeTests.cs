@@ -1,0 +1,143 @@
+using DemoFl.Node;
+using DemoFl.Node.Owner;
+using HoldKind = DemoFl.V1.HoldKind;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>Datasets, presence, approvals and final models over several jobs.</summary>
+public sealed class StandingNodeTests : FolderTests
+{
+    private const string Network = "model=linear solver=sgd lr=0.5 epochs=3 rounds=6";
+    private const string Trial = $"dataset=trial {Network}";
+
+    [Theory]
+    [InlineData(Network, "model.safetensors")]
+    [InlineData("task=trees rounds=4", "model.json")]
+    public async Task Job_TableChangesWhileItIsSuspended_KeepsItsVersionAndOtherJobsReadTheNewOne(string keys, string file)
+    {
+        await using var federation = await StartAsync();
+        Array.ForEach(StandingFederation.Names, name => federation.Start(name));
+        federation.SuspendAfter = 2;
+        Assert.Null(await federation.RunAsync(1, $"dataset=trial {keys}"));
+
+        File.Copy(Folder["alice-trial.csv"], Folder["before.csv"]);
+        federation.WriteTables("trial", -1);
+        string? between = await federation.RunAsync(2, $"dataset=trial {keys}");
+        string? resumed = await federation.RunAsync(1, $"dataset=trial {keys}");
+
+        Assert.InRange(await AccuracyAsync(between, file, "alice-trial.csv"), 0.9, 1);
+        Assert.InRange(await AccuracyAsync(resumed, file, "before.csv"), 0.9, 1);
+    }
+
+    [Fact]
+    public async Task Job_UnlistedDataset_TrainsOnItAndStatusShowsOnlyListedOnes()
+    {
+        await using var federation = await StartAsync();
+        Array.ForEach(StandingFederation.Names, name => federation.Start(name));
+        await federation.UntilAsync(presence => presence.Online.Count == 3);
+        string status = StatusCommand.TextOf(new V1.FederationStatus { Nodes = { federation.Current.Nodes } });
+        Assert.Contains("sites     alice: online; datasets trial\n", status, StringComparison.Ordinal);
+
+        string? model = await federation.RunAsync(1, $"dataset=registry {Network}");
+        Assert.InRange(await AccuracyAsync(model, "model.safetensors", "alice-registry.csv"), 0.9, 1);
+    }
+
+    [Fact]
+    public async Task Presence_ServerThatThePolicyRefuses_HearsOfNoDataset()
+    {
+        await using var federation = await StartAsync();
+        _ = federation.Start("alice", policy: new OwnerPolicy { Servers = ["another"] });
+        await federation.UntilAsync(presence => presence.Online.Count == 1);
+
+        Assert.Empty(federation.Current.Presence.Online[0].Datasets);
+    }
+
+    [Theory]
+    [InlineData($"dataset=other {Network}", "it has no dataset 'other'")]
+    [InlineData(Network, "it has only named datasets; set dataset in the job")]
+    [InlineData("dataset=trial task=statistics", "its owner has not allowed 'statistics'")]
+    [InlineData(Trial, "its owner's policy (models)")]
+    public async Task Refusal_NodeExits_TheServerKeepsTheReason(string keys, string reason)
+    {
+        await using var federation = await StartAsync();
+        var job = federation.RunAsync(1, keys);
+        var node = federation.Start("alice", host => host with { Stays = false }, new OwnerPolicy { Models = ["mlp:*"] });
+
+        await Assert.ThrowsAsync<NodeRefusedException>(() => node);
+        Assert.Equal(reason, await federation.HoldAsync(1, HoldKind.Refused));
+        federation.Suspend();
+        await job;
+    }
+
+    [Fact]
+    public async Task Refusal_MalformedCell_IsNotQuotedAndIsLiftedByTheCorrection()
+    {
+        await using var federation = await StartAsync();
+        federation.WriteTables("trial", 1, "secret,yes\n");
+        Array.ForEach(StandingFederation.Names, name => federation.Start(name));
+        var job = federation.RunAsync(1, Trial);
+        Assert.Equal(
+            "its dataset cannot be read or does not fit the job; its own output has the details",
+            await federation.HoldAsync(1, HoldKind.Refused)
+        );
+        federation.Suspend();
+        await job;
+
+        federation.WriteTables("trial", 1);
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 0);
+        Assert.NotNull(await federation.RunAsync(1, Trial));
+    }
+
+    [Fact]
+    public async Task Approve_OneJob_CoversNeitherItsTwinNorChangedSettings()
+    {
+        const string Keys = $"{Trial} purpose=Stroke";
+        await using var federation = await StartAsync();
+        Array.ForEach(StandingFederation.Names, name => federation.Start(name, host => host with { RequiresApproval = name == "alice" }));
+        var request = await RequestAsync(federation, 1, Keys);
+        Assert.Equal(("ana", "Stroke", "trial"), (request.Text("author"), request.Text("purpose"), request.Text("dataset")));
+        Assert.Contains("lr=0.5", request["settings"]!.AsArray().GetValues<string>());
+        Assert.DoesNotContain(Folder.Path, request.ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains(TrainingDeclarations.Averaging.Server, (string)request["reveals"]![0]!, StringComparison.Ordinal);
+
+        await ApproveAsync(request.Text("id"));
+        await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 0);
+        var twin = await RequestAsync(federation, 2, Keys);
+        var changed = await RequestAsync(federation, 1, $"{Trial} purpose=Sale");
+        await ApproveAsync(changed.Text("id"));
+        Assert.NotNull(await federation.RunAsync(1, $"{Trial} purpose=Sale"));
+
+        await ApproveAsync(twin.Text("id"), "--deny");
+        var denied = federation.RunAsync(2, Keys);
+        Assert.Equal("its owner has denied the job", await federation.HoldAsync(2, HoldKind.Refused));
+        Assert.Equal(twin.Text("id"), Assert.Single(await ApproveAsync()).Text("id"));
+        federation.Suspend();
+        await denied;
+    }
+
+    private async Task<StandingFederation> StartAsync()
+    {
+        var federation = await StandingFederation.StartAsync(Folder);
+        federation.WriteTables("trial", 1);
+        federation.WriteTables("registry", -1);
+        return federation;
+    }
+
+    private async Task<JsonObject> RequestAsync(StandingFederation federation, uint number, string keys)
+    {
+        var job = federation.RunAsync(number, keys);
+        await federation.HoldAsync(number, HoldKind.Approval);
+        federation.Suspend();
+        Assert.Null(await job);
+        return Assert.Single(await ApproveAsync(), request => request.Number("job") == number);
+    }
+
+    private async Task<IEnumerable<JsonObject>> ApproveAsync(params string[] args) =>
+        (await NodeApproveCommand.Create().FactsAsync([.. args, "--state", Folder["state"]]))["requests"]!.AsArray().Cast<JsonObject>();
+
+    private async Task<double> AccuracyAsync(string? model, string file, string table)
+    {
+        Assert.NotNull(model);
+        return (double)(await ModelCommand.Create().FactsAsync("evaluate", Path.Combine(model, file), "--data", Folder[table]))["accuracy"]!;
+    }
+}
