@@ -1,0 +1,49 @@
+namespace DemoFl.Cli.Tests.Hosts;
+
+internal sealed record SampleJob(string Task, params string[] Settings)
+{
+    /// <summary>As few as possible, because <c>demofl run</c> starts a process for each.</summary>
+    public int Leaders { get; init; } = 2;
+
+    /// <summary>The result columns to compare, for a task that adds noise to the others; null for all.</summary>
+    public string[]? ExactColumns { get; init; }
+}
+
+/// <summary>Small jobs, at least one for each task, and their dataset.</summary>
+internal static class SampleJobs
+{
+    public const string Schema = """
+        {
+          "fields": [
+            { "name": "age", "type": "number", "constraints": { "minimum": 0, "maximum": 100 } },
+            { "name": "days", "type": "number", "constraints": { "minimum": 0, "maximum": 100 } },
+            { "name": "arm", "type": "string", "constraints": { "enum": ["a", "b"] } },
+            { "name": "died", "type": "boolean" }
+          ],
+          "target": "died"
+        }
+        """;
+
+    public static readonly SampleJob[] All =
+    [
+        new("training", "model=softmax", "solver=lbfgs", "rounds=2"),
+        new("trees", "rounds=2", "max-depth=2"),
+        new("statistics") { ExactColumns = ["mean", "sd"] },
+        new("histogram", "schema=none", "column=age", "bins=2", "range=0,100"),
+        new("regression", "columns=age,arm"),
+        new("trees", "layout=coopetitive", "rounds=1", "max-depth=1", "max-bin=4") { Leaders = 3 },
+    ];
+
+    public static string Table
+    {
+        get
+        {
+            var random = new Random(1);
+            var rows = Enumerable
+                .Range(0, 600)
+                .Select(_ => random.Next(20, 90))
+                .Select(age => $"{age},{random.Next(1, 100)},{"ab"[random.Next(2)]},{(random.Next(110) < age ? "true" : "false")}\n");
+            return "age,days,arm,died\n" + string.Concat(rows);
+        }
+    }
+}
