@@ -78,7 +78,7 @@ internal static class CasesOfJobs
             f => ["run", "--set", "max-depth=3"],
         ["{file}:{n}: the encoding is not UTF-8, perhaps Windows-1252. Save the file as UTF-8."] =
             f => ["run", f.Write("job.yaml", System.Text.Encoding.Latin1.GetBytes("data: Zürich.csv\n"))],
-        ["task is trees, and data is {data}, which is no table. Set data to the path of a table."] =
+        ["task is {task}, and data is {data}, which is no table. Set data to the path of a table."] =
             f => ["run", "--set", "model=trees", "--set", "schema=schema.json", "--folder", f["run"]],
         ["max-depth is {n}, and the last level of such trees may ask for {n} sums, but a round allows at most {n}. Lower max-depth or max-bin."] =
             f => ["run", "--dry-run", "--set", "model=trees", "--set", "max-depth=12", "--set", $"schema={f.Write("wide.json", Wide)}", "--set", "data=csv:t.csv", "--folder", f["run"]],
