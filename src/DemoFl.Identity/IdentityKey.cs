@@ -107,6 +107,34 @@ public sealed class IdentityKey : IDisposable
         }
     }
 
+    /// <summary>Derives a secret from the private key with HKDF-SHA-256 (RFC 5869). Equal arguments give the same secret.</summary>
+    /// <param name="domain">The purpose, as for <see cref="Sign"/>.</param>
+    /// <param name="context">Separates the secrets of one purpose.</param>
+    /// <param name="secret">Receives the secret, which the caller clears.</param>
+    /// <exception cref="ArgumentException">The domain is malformed.</exception>
+    public void DeriveSecret(string domain, ReadOnlySpan<byte> context, Span<byte> secret)
+    {
+        if (!SignedStatement.IsDomain(domain))
+        {
+            throw new ArgumentException(SignedStatement.DomainRule, nameof(domain));
+        }
+
+        Span<byte> info = stackalloc byte[SHA256.HashSizeInBytes];
+        SignedStatement.Hash(domain, context, info);
+        lock (_gate)
+        {
+            byte[] scalar = _key.ExportParameters(includePrivateParameters: true).D!;
+            try
+            {
+                HKDF.DeriveKey(HashAlgorithmName.SHA256, scalar, secret, _id, info);
+            }
+            finally
+            {
+                CryptographicOperations.ZeroMemory(scalar);
+            }
+        }
+    }
+
     /// <summary>Joins a certificate for this key with the private key, as a TLS client certificate. The caller disposes it.</summary>
     /// <exception cref="ArgumentException">The certificate is for another key.</exception>
     public X509Certificate2 Bind(X509Certificate2 certificate)

@@ -173,7 +173,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         Record = Settings.Record, Incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))),
         Peers = [.. Settings.Peers.Members.Where(m => m != _self).Select(m => m.Id)], OpenCourier = () => new DirectCourier(_self.Id, Others, _post.Open()),
         KnownModel = _job.Subject is null ? Models.ValuesOf : null,
-        Subjects = Settings.Subjects, AllowedByName = Settings.AllowedByName, Books = Settings.Books,
+        Subjects = Settings.Subjects, AllowedByName = Settings.AllowedByName, Books = Settings.Books, SealedModels = Settings.SealedModels,
     };
 
     private PeerLink Link(Peer peer, Func<Standing> standing, Action<PeerLink> changed) => new(

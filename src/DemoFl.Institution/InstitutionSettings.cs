@@ -45,6 +45,9 @@ public sealed record InstitutionSettings
     /// <summary>The heads of other owners' disclosure logs, which a leader keeps; in memory by default. Owned by the caller.</summary>
     public OtherBooks Books { get; init; } = new();
 
+    /// <inheritdoc cref="NodeOptions.SealedModels"/>
+    internal (string Folder, Action<string> Saved)? SealedModels { get; init; }
+
     /// <inheritdoc cref="NodeOptions.AllowedByName"/>
     internal IReadOnlyCollection<string> AllowedByName { get; init; } = [];
 

@@ -28,7 +28,7 @@ internal static class JobContradictions
         new(["model", "schema"], $"model trees requires a schema and nodes that allow `trees`, and excludes {string.Join(", ", TreesModel.OfOthers)}", TreesModel.Objection),
         new(["layout", "model", "leaders"], "layout coopetitive requires model trees and three leaders, and excludes held-out, early-stopping and alpha", TreesModel.CoopetitiveObjection),
         new(["model"], $"{string.Join(", ", TreesModel.Settings.Select(s => s.Key))} require model trees", TreesModel.ObjectionOfOthers),
-        new(["epsilon", "layout", "model", "data", "schema"], $"epsilon requires a layout with leaders, a model other than trees, and a schema for tabular data; with a built-in model it excludes {string.Join(", ", PrivateJob.OfOthers)}", PrivateJob.Objection),
+        new(["epsilon", "layout", "model", "data", "schema"], $"epsilon requires a layout with leaders other than coopetitive, and a schema for tabular data; with a built-in model other than trees it excludes {string.Join(", ", PrivateJob.OfOthers)}", PrivateJob.Objection),
         new(["epsilon"], $"{string.Join(", ", PrivateJob.Settings[1..].Select(s => s.Key))} require epsilon", PrivateJob.ObjectionOfOthers),
         new(["layout", "model"], $"layout ledger requires model softmax and liars below a third of parties; of the other keys, only {string.Join(", ", LedgerLayout.Shared[2..])} apply", LedgerLayout.Objection),
         new(["layout"], $"{string.Join(", ", LedgerLayout.Settings.Select(s => s.Key))} require layout ledger", LedgerLayout.ObjectionOfOthers),

@@ -222,6 +222,9 @@ public sealed class JobValues
     /// <summary>Boosted-tree hyperparameters. Rounds, learning rate and seed come from the job.</summary>
     public Trees.TreeSettings Trees { get; internal set; } = new();
 
+    /// <summary>Whether coopetitive trees are encrypted for the parties.</summary>
+    internal bool IsSealed { get; set; }
+
     /// <summary>How long a party may be absent before a tree run ends or grouped training continues without it.</summary>
     public TimeSpan PartyDeadline { get; internal set; }
 

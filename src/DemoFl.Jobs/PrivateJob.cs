@@ -100,8 +100,7 @@ internal static class PrivateJob
         !values.IsPrivate || values.IsLedger || values.Task is QueryTask ? null
         : !values.Delivery.HasLeaders
             ? $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating."
-        : values.Model is TreeRun.Subject
-            ? $"epsilon is set, and model {values.Model} has no gradients that noise could be added to. Set model to softmax, linear, mlp or cnn."
+        : values.Model is TreeRun.Subject ? PrivateTreesJob.Objection(values)
         : Datasets.IsTable(values.Data) && !values.HasSchema && !values.Data.Contains("scale=none", StringComparison.Ordinal)
             ? "epsilon is set, and the columns of data would be scaled by their exact means, which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds."
         : !PrivateTrainerJob.Samples(values) && !PrivateTrainerJob.SampleRate.IsDefaultIn(values)
@@ -126,13 +125,16 @@ internal static class PrivateJob
             {
                 Middles = findsMiddles ? values.Rounds / RoundsForEachOfMiddles : 0,
             }
-            : throw new SettingsException(
-                $"epsilon is {values.Epsilon} for {values.Rounds} rounds, which needs more noise than leaders can sample and would make the model useless. Raise epsilon, or lower rounds."
-            );
+            : throw TooMuchNoise(values);
         return PrivateTrainerJob.Samples(values)
             ? GaussianRounds.Amplify(noise, values.SampleRate, new PrivacyBudget(values.Epsilon, values.Delta))
             : noise;
     }
+
+    public static SettingsException TooMuchNoise(JobValues values) =>
+        new(
+            $"epsilon is {values.Epsilon} for {values.Rounds} rounds, which needs more noise than leaders can sample and would make the model useless. Raise epsilon, or lower rounds."
+        );
 
     /// <summary>The privacy cost of the whole job. Without sampling, the number of rounds does not matter.</summary>
     public static PrivacySpending CostOf(JobValues values) =>

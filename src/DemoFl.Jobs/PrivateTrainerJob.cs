@@ -34,6 +34,7 @@ internal static class PrivateTrainerJob
             (TrainingPlan.ExternalModel, "owner", "lr") => null,
             (TrainingPlan.ExternalModel, "record", "lr") => "2",
             (TrainingPlan.ExternalModel, "record", "rounds") => "200",
+            (TreesModel.Name, _, var key) when PrivateTreesJob.Defaults.TryGetValue(key, out string? text) => text,
             _ => setting.InPrivate,
         };
 

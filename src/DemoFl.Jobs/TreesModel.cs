@@ -10,6 +10,8 @@ internal static class TreesModel
     /// <summary>The value of <c>model</c>.</summary>
     public const string Name = "trees";
 
+    private const string ModelFor = "model-for";
+
     /// <summary>Limit on consecutive aborts; low because every party is required and refusals are permanent.</summary>
     private const int Attempts = 5;
 
@@ -24,7 +26,8 @@ internal static class TreesModel
                         6,
                         1,
                         TreeSettings.MaxDepth,
-                        "trees: maximum depth; each level takes one protocol round",
+                        "trees: maximum depth; each level takes one protocol round. With epsilon, a whole tree takes one, and the "
+                            + $"defaults are {string.Join(", ", PrivateTreesJob.Defaults.Select(d => $"{d.Key} {d.Value}"))}",
                         (v, n) => v.Trees = v.Trees with { Depth = (int)n }
                     ),
                     JobSetting.Number("lambda", 1, 0, 1_000_000, "trees: L2 regularisation of leaf weights", (v, x) =>
@@ -85,6 +88,14 @@ internal static class TreesModel
                         "trees: stop after this many boosting rounds without improvement, and keep the best model; 0 to disable",
                         (v, n) => v.Trees = v.Trees with { Patience = (int)n }
                     ),
+                    JobSetting.Choice(
+                        ModelFor,
+                        "all",
+                        "trees with layout coopetitive: who gets the model; parties: the server stores it only encrypted, and nodes need "
+                            + $"--allow {TreeDeclarations.Sealed}",
+                        new SortedDictionary<string, bool>(StringComparer.Ordinal) { ["all"] = false, ["parties"] = true },
+                        (v, isSealed) => v.IsSealed = isSealed
+                    ),
                     JobSetting.Duration(
                         "party-deadline",
                         "30m",
@@ -132,6 +143,8 @@ internal static class TreesModel
             ? "model is trees, and there is no schema to define the target and features. Set schema; `demofl data describe` writes one."
         : Array.Find(OfOthers, key => !JobSettings.All.First(s => s.Key == key).IsDefaultIn(values)) is { } key
             ? $"{key} is set, but does not apply to trees. Leave it out."
+        : values is { IsSealed: true, IsCoopetitive: false }
+            ? "model-for is parties, but in this layout the server computes the model. Set layout to coopetitive."
         : null;
 
     /// <summary>Validates a coopetitive job; null if it is valid or not coopetitive.</summary>
@@ -165,35 +178,34 @@ internal static class TreesModel
     {
         var task = new TableTask(values.ReadSchema(values.Schema), values.Loss, values.ClassWeights);
         var settings = values.Trees with { Rounds = values.Rounds, LearningRate = values.LearningRate, Seed = values.Seed };
-        long longest = values.IsCoopetitive ? JointTreeRun.LongestAnswer(task, settings) : TreeRun.LongestAnswer(task, settings);
-        if (longest > TreeRun.MostValues)
+        if (values.IsPrivate)
         {
-            throw new SettingsException(
-                $"max-depth is {settings.Depth}, and the last level of such trees may ask for {longest} sums, but a round allows at most {TreeRun.MostValues}. Lower max-depth or max-bin."
-            );
+            return PrivateTreesJob.Make(values, task, settings);
         }
 
         if (values.IsCoopetitive)
         {
-            return JobFactory.Make(
-                values,
-                new JointTreeRun(values.Rounds, values.PartyDeadline),
-                JointTreeRun.Begin(task, settings),
-                (int)longest,
-                checked(1 + (settings.Rounds * settings.Depth)),
-                Name,
-                Attempts
-            );
+            var run = new VerifiedTreeRun(values.Rounds, values.IsSealed, values.PartyDeadline);
+            int longest = Bounded(run.LongestAnswer(task, settings), settings);
+            return JobFactory.Make(values, run, run.Begin(task, settings), longest, run.RoundsOf(settings), Name, Attempts);
         }
 
         return JobFactory.Make(
             values,
             new TreeRun(values.Rounds, values.PartyDeadline),
             TreeRun.Begin(task, settings),
-            (int)longest,
+            Bounded(TreeRun.LongestAnswer(task, settings), settings),
             TreeRun.RoundsOf(settings),
             Name,
             Attempts
         );
     }
+
+    /// <exception cref="SettingsException">A round of this length is not allowed.</exception>
+    public static int Bounded(long longest, TreeSettings settings) =>
+        longest <= TreeRun.MostValues
+            ? (int)longest
+            : throw new SettingsException(
+                $"max-depth is {settings.Depth}, and the last level of such trees may ask for {longest} sums, but a round allows at most {TreeRun.MostValues}. Lower max-depth or max-bin."
+            );
 }

@@ -36,7 +36,11 @@ public sealed record NodeOptions
     /// <summary>
     /// What this party answers besides training, by the names of the subjects. Its owner allows each by naming it: what is not here is declined.
     /// </summary>
-    public IReadOnlyDictionary<string, IPartySubject> Subjects { get; init; } = new Dictionary<string, IPartySubject>();
+    public IReadOnlyDictionary<string, IPartySubject> Subjects { get; init => field = Declarations.WithSuccessors(value); } =
+        new Dictionary<string, IPartySubject>();
+
+    /// <summary>The folder for models that the server does not get, by run, and a callback for each finished file.</summary>
+    internal (string Folder, Action<string> Saved)? SealedModels { get; init; }
 
     /// <summary>The node's certificate, DER, where a federation key vouches for nodes; behind it those of authorities below the federation's, if there are any.</summary>
     public ReadOnlyMemory<byte> Certificate { get; init; }

@@ -86,6 +86,7 @@ public sealed class JobFileTests : FolderTests
             { "max-bin", ["3", "256"], ["2", "257"] },
             { "held-out", ["0", "0.9"], ["-0.1", "1"] },
             { "early-stopping", ["0", "10000"], ["-1", "10001"] },
+            { "model-for", ["all", "parties"], ["server"] },
             { "party-deadline", ["1s", "24h"], ["999ms", "25h", "never"] },
             { "epsilon", ["0", "0.5", "1000"], ["-1", "1001", "low"] },
             { "delta", ["1e-15", "0.01"], ["0", "0.1"] },
@@ -165,7 +166,8 @@ public sealed class JobFileTests : FolderTests
     public void Read_EachKey_TakesItsRangeAndNothingBeyond(string key, string[] good, string[] bad)
     {
         string[] goesWith =
-            TreesModel.Settings.Any(s => s.Key == key) ? Trees
+            key == "model-for" ? [.. Trees, "layout=coopetitive"]
+            : TreesModel.Settings.Any(s => s.Key == key) ? Trees
             : LedgerLayout.Settings.Any(s => s.Key == key) ? ["layout=ledger"]
             : key == "sample-rate" ? ["epsilon=1", "model=external", "start=m.safetensors", "evaluate=false"]
             : PrivateJob.Settings.Any(s => s.Key == key) ? ["epsilon=1"]
@@ -190,6 +192,8 @@ public sealed class JobFileTests : FolderTests
         var trees = JobFile.Read(null, [.. Trees, "max-depth=4"]);
         Assert.Equal((100, 0.1, 4), (trees.Rounds, trees.LearningRate, trees.Trees.Depth));
         Assert.Equal(7, JobFile.Read(null, [.. Trees, "rounds=7"]).Rounds);
+        var noisy = JobFile.Read(null, [.. Trees, "epsilon=1"]);
+        Assert.Equal((100, 0.5, 3), (noisy.Rounds, noisy.LearningRate, noisy.Trees.Depth));
         Assert.Equal(10, JobFile.Read(null, []).Rounds);
     }
 

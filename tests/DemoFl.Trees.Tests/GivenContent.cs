@@ -1,8 +1,10 @@
 namespace DemoFl.Trees.Tests;
 
 /// <summary>In-memory round content.</summary>
-internal sealed class GivenContent(ReadOnlyMemory<byte> bytes) : IRoundContent
+internal sealed class GivenContent(ReadOnlyMemory<byte> bytes, IPartyNode? node = null) : INodeContent
 {
+    public IPartyNode Node => node!;
+
     public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(bytes);
 
     public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>

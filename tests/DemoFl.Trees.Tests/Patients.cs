@@ -25,6 +25,10 @@ internal static class Patients
     public static TableTask Visits { get; } =
         new(new TableSchema([.. Columns, new SchemaField("visits", FieldType.Integer)], "visits"), LossKind.Poisson);
 
+    /// <summary>The task with loose public bounds on every number.</summary>
+    public static TableTask WithBounds(TableTask task) =>
+        new(new TableSchema([.. task.Schema.Fields.Select(f => f.HasLevels ? f : f with { Minimum = 0, Maximum = 300 })], task.Target.Name));
+
     /// <summary>Lines of a table without its header.</summary>
     public static string[] Lines(TableTask task, int count, int seed = 1)
     {

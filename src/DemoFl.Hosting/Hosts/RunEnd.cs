@@ -41,7 +41,8 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
 
     /// <summary>Tells people where the model or the result is.</summary>
     public static string Location(JobTask task, bool succeeded, string? checkpoint) =>
-        task is not QueryTask ? $"Model: {checkpoint ?? "none committed"}"
+        checkpoint is not null && Trees.TreesFile.IsSealed(checkpoint) ? "Model: with each party, in models/ under --state or --keys"
+        : task is not QueryTask ? $"Model: {checkpoint ?? "none committed"}"
         : succeeded && checkpoint is not null ? $"Result: {Path.GetFullPath(Path.Combine(checkpoint, "..", "..", RunResults.Json))}"
         : "Result: none committed";
 }

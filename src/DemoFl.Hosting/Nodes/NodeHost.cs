@@ -134,6 +134,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Owner = rules,
             Record = record,
             Books = books,
+            SealedModels = (Owner.ModelsOf(options.Name), path => ModelSaved(options.Name, path)),
             EpsilonLatch = Stays ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
         };
     }

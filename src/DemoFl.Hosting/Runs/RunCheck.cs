@@ -145,10 +145,10 @@ internal sealed class RunCheck
             if (job.Model == TreeRun.Subject)
             {
                 // Its table must have the schema's columns; nothing of it is read yet.
-                JobFactory.Make(job);
+                var made = JobFactory.Make(job);
                 var task = new TableTask(job.ReadSchema(job.Schema), job.Loss, job.ClassWeights);
                 Datasets.TableOf(job.Data, DatasetLimits.None).Open(task.Schema, task.Schema.Inputs).Dispose();
-                return new TreesPlan(job, task, options.Folder);
+                return new TreesPlan(job, task, options.Folder, made);
             }
 
             if (job.IsPrivate)

@@ -1,12 +1,13 @@
 using System.Text.Json.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Protocol;
 using DemoFl.Trees;
 
 namespace DemoFl.Hosting.Runs;
 
 /// <summary>Resource estimate for boosted trees. Vector sizes depend on the data, so these are upper bounds.</summary>
-internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder) : IRunPlan
+internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder, Relay.Job Made) : IRunPlan
 {
     /// <summary>Baseline memory of a process.</summary>
     public const long RuntimeBytes = 90_000_000;
@@ -16,7 +17,7 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder) :
 
     private readonly TreeSettings _settings = Job.Trees with { Rounds = Job.Rounds };
 
-    public long BytesUp => TreeRun.LongestAnswer(Task, _settings) * sizeof(long);
+    public long BytesUp => (long)Made.Parameters.Length * sizeof(long);
 
     public long FolderBytes => (Job.Rounds * (NodeBytes << _settings.Depth)) + (Job.Parties * BytesUp);
 
@@ -32,9 +33,11 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder) :
             ["parties"] = Job.Parties,
             ["processes"] = Math.Min(Job.Processes, Job.Parties),
             ["boostingRounds"] = Job.Rounds,
-            ["rounds"] = TreeRun.RoundsOf(_settings),
+            ["rounds"] = Made.Rules.Rounds,
             ["layout"] = Job.Delivery.Name,
             ["leaders"] = Job.Delivery.Leaders(Job.Leaders),
+            ["epsilon"] = Job.IsPrivate ? Job.Epsilon : null,
+            ["delta"] = Job.IsPrivate ? Job.Delta : null,
             ["partyBytesUp"] = BytesUp,
             ["memoryBytes"] = Memory,
             ["folder"] = Folder,
@@ -54,10 +57,16 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder) :
         output.WriteLine(
             IRunPlan.Line("parties", $"{Job.Parties:N0} in {Math.Min(Job.Processes, Job.Parties):N0} processes, all of them in each sum")
         );
-        output.WriteLine(IRunPlan.Line("rounds", $"{Job.Rounds:N0}, in up to {TreeRun.RoundsOf(_settings):N0} secure aggregations"));
+        output.WriteLine(IRunPlan.Line("rounds", $"{Job.Rounds:N0}, in up to {Made.Rules.Rounds:N0} secure aggregations"));
         output.WriteLine(
             IRunPlan.Line("layout", $"{(Job.Delivery.HasLeaders ? $"{Job.Delivery.Name}, {Job.Leaders} leaders" : "plain: no privacy")}")
         );
+        if (Made.Subject is PrivateTreeRun run)
+        {
+            string noise = $"the noise on each leaf has a standard deviation of {NumberText.Trimmed(run.NoiseInRows, 3)} rows";
+            output.WriteLine(IRunPlan.Line("privacy", $"epsilon {Job.Epsilon}, delta {Job.Delta}; {noise}"));
+        }
+
         output.WriteLine(IRunPlan.Line("party", $"up to {Bytes.Show(BytesUp)} a round"));
         output.WriteLine(IRunPlan.Line("memory", $"up to {Bytes.Show(Memory)}"));
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}, up to {Bytes.Show(FolderBytes)}"));

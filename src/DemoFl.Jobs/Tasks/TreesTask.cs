@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Storage;
 using DemoFl.Trees;
@@ -14,17 +15,23 @@ internal sealed class TreesTask : JobTask
     public override IEnumerable<PartyHandler> Handlers =>
         [
             new(Name, TreeRun.Subject, dataset => new TreeParty(dataset.Source, dataset.MinRows, dataset.KeepsBook)),
-            new(JointTreeRun.Subject, JointTreeRun.Subject, dataset => new JointTreeParty(dataset.Source, dataset.MinRows)),
+            new(Name, TreeDeclarations.Private, dataset => new PrivateTreeParty(dataset.Source)),
+            new(JointTreeRun.Subject, JointTreeRun.Subject, Joint),
+            new(JointTreeRun.Subject, TreeDeclarations.Verified, Joint),
+            new(TreeDeclarations.Sealed, TreeDeclarations.Sealed, Joint),
         ];
 
-    public override string? ConsentFor(JobValues values) => values.IsCoopetitive ? JointTreeRun.Subject : Name;
+    public override string? ConsentFor(JobValues values) =>
+        values.IsSealed ? TreeDeclarations.Sealed
+        : values.IsCoopetitive ? JointTreeRun.Subject
+        : Name;
 
     public override Job Create(JobValues values) => TreesModel.Make(values);
 
-    /// <summary>Writes both XGBoost formats. A checkpoint without trees is returned unchanged.</summary>
+    /// <summary>Writes both XGBoost formats. A checkpoint without readable trees is returned unchanged.</summary>
     public override string Export(string checkpoint, string folder)
     {
-        if (!TreesFile.IsRun(checkpoint) || TreesFile.Read(checkpoint) is not { Trees.Length: > 0 } model)
+        if (!TreesFile.IsRun(checkpoint) || TreesFile.GrownIn(File.ReadAllBytes(checkpoint)) is not { Trees.Length: > 0 } model)
         {
             return checkpoint;
         }
@@ -36,4 +43,6 @@ internal sealed class TreesTask : JobTask
 
         return Path.Combine(folder, TreesFile.Json);
     }
+
+    private static JointTreeParty Joint(PartyDataset dataset) => new(dataset.Source, dataset.MinRows, dataset.KeepsBook);
 }

@@ -174,6 +174,12 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// </summary>
     private PartyRefusal? OutsideLeaders(RoundOrder order, LeaderSet? leaders)
     {
+        if (Declarations.Of(order).PartiesLead && leaders?.Seats.All(seat => order.Participants.Contains(seat.Holder)) != true)
+        {
+            const string Outsider = "a leader is not a party of this coopetitive job; stop the nodes that are not parties";
+            return new PartyRefusal(Outsider, Outsider);
+        }
+
         const string Reason =
             "no leader is a party of this coopetitive job; stop the nodes that are not parties, or list them as leaders in the policy";
         bool isSafe = _rules.Policy.Leaders is not null || leaders?.Seats.Any(seat => order.Participants.Contains(seat.Holder)) == true;

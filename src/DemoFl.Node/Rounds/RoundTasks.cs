@@ -60,7 +60,7 @@ internal sealed class RoundTasks(
         var (round, earlier) = (_open!, _training);
         _training = Task.WhenAll(earlier, background.Start("making the update", round, NoUpdate, async cancellation =>
         {
-            var content = new RoundContent(spec, options.KnownModel, _streams, times);
+            var content = new RoundContent(spec, options, _streams, times);
 
             // A subject takes one call at a time, and one that was cancelled may be slow to notice.
             await earlier;
@@ -297,7 +297,7 @@ internal sealed class RoundTasks(
             summands[i] = sum.SignedAt(i);
         }
 
-        long[] concluded = await joint.ConcludeAsync(spec, new RoundContent(spec, options.KnownModel, _streams, times), leader, summands, cancellation);
+        long[] concluded = await joint.ConcludeAsync(spec, new RoundContent(spec, options, _streams, times), leader, summands, cancellation);
         if (slot.Index == 0)
         {
             concluded.CopyTo(told, 0);

@@ -282,6 +282,12 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        if (_leaders.RestrictTo(_run.Candidates, _members))
+        {
+            BeginTerm(now, effects);
+            return;
+        }
+
         _run.AdaptTo(_members.Legacy, effects);
         if (_run.Outcome is { } outcome)
         {

@@ -22,6 +22,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
     private LeaderSet? _last;
     private readonly HashSet<NodeId> _passedOver = [];
     private Seat? _relieved;
+    private ImmutableArray<NodeId> _candidates = [];
     private bool _retired;
     private Round _firstRound;
 
@@ -48,7 +49,8 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
             kept = [];
         }
 
-        bool othersCan = members.LeadingProcessesWithout(_passedOver.Union(_distrusted).ToHashSet()) >= rules.EffectiveLeaders;
+        bool othersCan = members.LeadingProcessesWithout(Outsiders(members).Union(_passedOver).Union(_distrusted).ToHashSet())
+            >= rules.EffectiveLeaders;
         HashSet<NodeId> passedOver = othersCan ? [.. _passedOver] : [];
         _passedOver.Clear();
         (_last, Seated, _relieved, _retired) = (last, null, null, false);
@@ -234,6 +236,22 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
         }
     }
 
+    /// <summary>Limits elections to these nodes, unless there are none. True if it vacated the seat of another node.</summary>
+    public bool RestrictTo(ImmutableArray<NodeId> candidates, Membership members)
+    {
+        _candidates = candidates;
+        var seated = Outsiders(members).Where(node => HeldBy(node) is not null).ToList();
+        seated.ForEach(node => Vacate(node, LossCause.Distrusted, "only parties may lead this job"));
+        return seated.Count > 0;
+    }
+
+    /// <summary>The members that may not lead. None while too few candidates are connected, so that an election can always end.</summary>
+    private HashSet<NodeId> Outsiders(Membership members)
+    {
+        HashSet<NodeId> outsiders = _candidates.IsEmpty ? [] : [.. members.Everyone.Select(m => m.Node).Except(_candidates)];
+        return outsiders.Count > 0 && members.LeadingProcessesWithout(outsiders) < rules.EffectiveLeaders ? [] : outsiders;
+    }
+
     private bool Stays(Seat seat, Membership members) => seat != _relieved && Loss(seat, members) is null;
 
     private (LossCause Cause, string Reason)? Loss(Seat seat, Membership members) => _vacated.TryGetValue(seat, out var loss) ? loss
@@ -248,8 +266,10 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
         List<CoordinatorEffect> effects, ServerMessage.Paused? pause = null)
     {
         Term = Term.Next;
-        bool choosy = members.LeadingProcessesWithout(_distrusted.Union(_silent).ToHashSet()) >= rules.EffectiveLeaders;
-        var vacant = new Vacancies(rules, Term, kept, m => eligible(m) && !(choosy && _distrusted.Contains(m.Node)));
+        var outsiders = Outsiders(members);
+        bool choosy = members.LeadingProcessesWithout(outsiders.Union(_distrusted).Union(_silent).ToHashSet()) >= rules.EffectiveLeaders;
+        var vacant = new Vacancies(
+            rules, Term, kept, m => eligible(m) && !outsiders.Contains(m.Node) && !(choosy && _distrusted.Contains(m.Node)));
         _election = rules.Election switch
         {
             ElectionMode.Appointed => new AppointedElection(vacant, candidates, randomness),

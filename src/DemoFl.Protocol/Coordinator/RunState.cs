@@ -36,6 +36,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Whether L-BFGS has taken a step. The model is then a line-search trial, from which SGD must not continue.</summary>
     public bool RequiresGradients => Training?.Details is { IsGradient: true, Index: > 1 };
 
+    /// <summary>The only nodes that may lead the next round; empty for any.</summary>
+    public ImmutableArray<NodeId> Candidates =>
+        Outcome is null && Question is SubjectQuestion { PartiesLead: true } ? Question.Exactly : [];
+
     private Question Question => ((NextStep.Ask)_next).Question;
 
     private TrainingQuestion? Training => (_next as NextStep.Ask)?.Question as TrainingQuestion;
@@ -114,6 +118,11 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var draw = new SplitMix64(rules.Training.Seed ^ (_draw.Value.Value * 0x9E3779B97F4A7C15));
         var selected = named.IsEmpty ? Drawn(draw, eligible, Question.PartiesOf(eligible.Count, rules)).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
+        if (Question is SubjectQuestion { LegacyTerms: { } terms } question && eligible.Any(m => m.IsLegacy))
+        {
+            return (question with { Terms = terms }).Order(rules, LastRound, parties);
+        }
+
         return Training is { } training && _legacy.Count == 0
             ? (_fallsBack ? training.WithSgd(rules) : training).DetailedOrder(rules, LastRound, parties)
             : Question.Order(rules, LastRound, parties);

@@ -8,6 +8,12 @@ public sealed record SubjectQuestion(SubjectTerms Terms) : Question
     /// <summary>Whether every selected party must be in the sum, even without a fixed party list.</summary>
     public bool TakesAll { get; init; }
 
+    /// <summary>Whether leaders are to be elected among the named parties.</summary>
+    public bool PartiesLead { get; init; }
+
+    /// <summary>The terms to use instead while a node older than version 0.3 is connected; null for the same.</summary>
+    public SubjectTerms? LegacyTerms { get; init; }
+
     /// <inheritdoc/>
     public override int PartiesOf(int eligible, CoordinatorRules rules) => Math.Min(eligible, RoundSpec.MaxParticipants);
 

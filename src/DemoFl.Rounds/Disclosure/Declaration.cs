@@ -33,6 +33,15 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// <summary>Whether leaders compute on their shares of the sum, and must never release them.</summary>
     public bool SumsStaySecret { get; init; }
 
+    /// <summary>Whether every leader must be a party of the round, because leaders sign or decrypt its result.</summary>
+    public bool PartiesLead { get; init; }
+
+    /// <summary>
+    /// For a subject that jobs still announce, so that release 2 nodes can join: the subject of their rounds without such nodes. The same
+    /// handler answers both.
+    /// </summary>
+    public string? Successor { get; init; }
+
     /// <summary>Whether the round measures columns, which the policy key <c>standardize</c> can forbid.</summary>
     public bool Standardizes { get; init; }
 

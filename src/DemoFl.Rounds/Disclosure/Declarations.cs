@@ -30,7 +30,7 @@ internal static class Declarations
     public static Declaration Of(RoundOrder order) =>
         order switch
         {
-            SubjectOrder other => Of(other.Terms.Subject, other.Noise),
+            SubjectOrder other => Find(other.Terms.Subject) ?? Unknown(other.Terms.Subject),
             RoundSpec { Training.Stage: not TrainingStage.Training } => TrainingDeclarations.Standardisation,
             RoundSpec { Details.IsGradient: true } => TrainingDeclarations.Linear,
             _ => TrainingDeclarations.Averaging,
@@ -40,10 +40,18 @@ internal static class Declarations
     /// <param name="subject">The job's subject; null for training.</param>
     /// <param name="noise">The job's noise parameters, or null.</param>
     public static Declaration Of(string? subject, NoiseTerms? noise) =>
-        subject is not null ? Find(subject) ?? Unknown(subject)
+        subject is not null ? Find(Find(subject)?.Successor ?? subject) ?? Unknown(subject)
         : noise is null ? TrainingDeclarations.Averaging
         : noise.Plan is null ? TrainingDeclarations.Private
         : TrainingDeclarations.PrivateTrainer;
+
+    /// <summary>Adds each handler under its <see cref="Declaration.Successor"/>, a name that programs of release 2 do not know.</summary>
+    public static IReadOnlyDictionary<string, IPartySubject> WithSuccessors(IReadOnlyDictionary<string, IPartySubject> handlers)
+    {
+        var added = All.Where(d => d.Successor is not null && handlers.ContainsKey(d.Subject) && !handlers.ContainsKey(d.Successor))
+            .ToDictionary(d => d.Successor!, d => handlers[d.Subject]);
+        return added.Count == 0 ? handlers : handlers.Concat(added).ToDictionary();
+    }
 
     private static Declaration Unknown(string subject) =>
         new(subject, subject, Protection.ByName)

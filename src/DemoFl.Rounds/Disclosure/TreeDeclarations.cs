@@ -3,23 +3,63 @@ namespace DemoFl.Learning;
 /// <summary>The declarations of boosted trees.</summary>
 internal static class TreeDeclarations
 {
+    public const string Private = "trees-dp";
+    public const string Verified = "joint-trees-verified";
+    public const string Sealed = "sealed-trees";
+
+    private const string JointView = "splits, leaf values, the row count within a factor of two, and edges of bins of at least min-rows rows";
+    private const string JointLeader = "what a party learns, and which intervals of a public grid hold min-rows rows or a bin's share";
+    private const string JointResult = "splits, and exact leaf values over at least min-rows rows";
+    private const string Overlap = "Leaves of different trees can differ by one row, and the direction of missing values can depend on one.";
+
     public static readonly Declaration[] All =
     [
         new("trees", "trees", Protection.ByName)
         {
             Title = "Boosted trees",
-            Server = "the row count, gradient sum and Hessian sum of every bin and tree node",
-            Parties = "bin edges, splits, leaf values and rounded leaf sizes",
+            Server = "fine histograms of numeric columns, and the row count, gradient sum and Hessian sum of every bin and tree node",
+            Parties = "each column's occupied ranges, bin edges, splits, leaf values, rounded leaf sizes and validation metrics",
             Result = "splits and leaf values",
-            Caveat = "A bin with one row shows the server that row's outcome.",
+            Caveat =
+                "A bin with one row shows the server that row's outcome. Bin edges and splits can show everyone a unique value or a rare "
+                + "category.",
         },
-        new("joint-trees", "joint-trees", Protection.ByName)
+        new(Private, "trees", Protection.Dp)
+        {
+            Title = "Boosted trees with an epsilon",
+            Server = "noisy histograms on a public grid, and noisy gradient and Hessian sums of randomly chosen leaves",
+            Result = "a differentially private model",
+            Caveat = "Allowing trees also allows exact ones, unless the policy sets max-epsilon or level dp.",
+        },
+        new(Verified, "joint-trees", Protection.ByName)
+        {
+            Title = "Coopetitive trees",
+            Server = $"{JointView}, but no sums",
+            Leader = JointLeader,
+            Result = JointResult,
+            Caveat = $"{Overlap} Unless the policy names a level, the server can use the rounds of release 2 instead.",
+            SumsStaySecret = true,
+            PartiesLead = true,
+        },
+        new(Sealed, Sealed, Protection.ByName)
+        {
+            Title = "Coopetitive trees for the parties alone",
+            Server = "the number of bins and of tree nodes per level, and roughly of rows, but no sums and no model",
+            Parties = JointView,
+            Leader = JointLeader,
+            Result = $"{JointResult}, to the parties only",
+            Caveat = $"{Overlap} Any party can pass the model on, and without a roster the server can join as a party.",
+            SumsStaySecret = true,
+            PartiesLead = true,
+        },
+        new("joint-trees", "joint-trees", Protection.Release2)
         {
             Title = "Coopetitive trees",
             Server = "bin edges, splits and leaf values, but no sums",
             Result = "splits and leaf values",
-            Caveat = "Bin edges reveal order statistics.",
+            Caveat = "Bin edges reveal order statistics, and a server that forges splits can read a single row's outcome.",
             SumsStaySecret = true,
+            Successor = Verified,
         },
     ];
 }

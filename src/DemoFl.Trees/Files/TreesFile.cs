@@ -27,9 +27,7 @@ public static class TreesFile
         byte[] file = File.ReadAllBytes(path);
         try
         {
-            return IsJoint(file) ? JointTreeRun.ModelOf(new SubjectState(file))
-                : IsRun(file) ? TreeRun.ModelOf(new SubjectState(file))
-                : XgboostReader.Read(file);
+            return IsJoint(file) ? JointTreeRun.ModelOf(new SubjectState(file)) : GrownIn(file) ?? XgboostReader.Read(file);
         }
         catch (InvalidDataException e)
         {
@@ -37,11 +35,23 @@ public static class TreesFile
         }
     }
 
+    /// <summary>Whether a file is the checkpoint of a run whose model only the parties can decrypt.</summary>
+    internal static bool IsSealed(string path) =>
+        BeginningOf(path).AsSpan().StartsWith(System.Text.Encoding.ASCII.GetBytes(JointProgress.SealedName));
+
+    /// <summary>The model in a run's state; null if there is none yet, it is sealed, or the state is not of a tree run.</summary>
+    /// <exception cref="InvalidDataException">The state is malformed.</exception>
+    internal static BoostedTrees? GrownIn(ReadOnlyMemory<byte> state) =>
+        IsJoint(state.Span) ? VerifiedTreeRun.TreesOf(new SubjectState(state)).Model
+        : state.Span.StartsWith(PrivateProgress.Name) ? PrivateProgress.Read(state).Model
+        : IsRun(state.Span) ? TreeRun.ModelOf(new SubjectState(state))
+        : null;
+
     private static byte[] BeginningOf(string path)
     {
         try
         {
-            byte[] begin = new byte[Math.Max(TreeLogWriter.Name.Length, JointProgress.Name.Length)];
+            byte[] begin = new byte[Math.Max(TreeLogWriter.Name.Length, JointProgress.SealedName.Length)];
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             return begin[..file.ReadAtLeast(begin, begin.Length, throwOnEndOfStream: false)];
         }
@@ -52,7 +62,7 @@ public static class TreesFile
     }
 
     private static bool IsRun(ReadOnlySpan<byte> file) =>
-        IsJoint(file) || file.StartsWith(System.Text.Encoding.ASCII.GetBytes(TreeLogWriter.Name));
+        IsJoint(file) || file.StartsWith(PrivateProgress.Name) || file.StartsWith(System.Text.Encoding.ASCII.GetBytes(TreeLogWriter.Name));
 
     private static bool IsJoint(ReadOnlySpan<byte> file) => file.StartsWith(System.Text.Encoding.ASCII.GetBytes(JointProgress.Name));
 }

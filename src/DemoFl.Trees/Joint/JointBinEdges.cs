@@ -4,12 +4,13 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// Quantile bin edges on secret shares. Parties count values by the top 16 bits of their <see cref="FloatOrder"/> key, in cells 0.8 %
-/// apart. Leaders find the quantile cells by radix search and learn only those cells and the bit length of the row count.
+/// apart. In the rounds of release 2, leaders find the quantile cells by radix search, which reveals order statistics. Newer rounds use
+/// <see cref="GridBinEdges"/> on the same counts.
 /// </summary>
 internal static class JointBinEdges
 {
     private const int CellBits = 16;
-    private const int Cells = 1 << CellBits;
+    public const int Cells = 1 << CellBits;
     private const int DigitBits = 4;
     private const int Digits = 1 << DigitBits;
     private const int MostRowBits = 26;
@@ -44,10 +45,9 @@ internal static class JointBinEdges
         return answer;
     }
 
-    /// <summary>Returns the bit length of the row count, then each numeric feature's quantile cells, ascending.</summary>
-    public static async Task<long[]> ConcludeAsync(ReplicatedParty leader, long[] shares, int bins, int leastRows)
+    /// <summary>Per feature, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
+    public static long[] PrefixSums(long[] shares)
     {
-        // Prefix sums are linear, so each leader computes them locally on its shares.
         int columns = (shares.Length - 1) / Cells;
         long[] below = new long[columns * (Cells + 1)];
         for (int column = 0; column < columns; column++)
@@ -58,6 +58,13 @@ internal static class JointBinEdges
             }
         }
 
+        return below;
+    }
+
+    /// <summary>Returns the bit length of the row count, then each numeric feature's quantile cells, ascending.</summary>
+    public static async Task<long[]> ConcludeAsync(ReplicatedParty leader, long[] shares, int bins, int leastRows)
+    {
+        var (columns, below) = ((shares.Length - 1) / Cells, PrefixSums(shares));
         int bits = await RowBitsAsync(leader, shares[0]);
 
         // Per feature: evenly spaced ranks, plus one (rank 0) that leaves just the minimum leaf size above it.
@@ -120,7 +127,7 @@ internal static class JointBinEdges
     }
 
     /// <summary>Reveals the bit length of the row count and nothing more about it.</summary>
-    private static async Task<int> RowBitsAsync(ReplicatedParty leader, long rows)
+    public static async Task<int> RowBitsAsync(ReplicatedParty leader, long rows)
     {
         var all = await ShareAsync(leader, [.. Enumerable.Repeat(rows, MostRowBits)]);
         var powers = leader.Known([.. Enumerable.Range(0, MostRowBits).Select(bit => (Int192)(1L << bit))]);

@@ -80,6 +80,10 @@ internal sealed class JointCandidates
         return lefts;
     }
 
+    /// <summary>Right-child counts without the missing values of categorical features, which leaves the category's own rows.</summary>
+    public SharedNumbers WithoutMissingCategories(SharedNumbers rights) =>
+        rights.At([.. Enumerable.Range(0, rights.Count).Select(i => _columns[All[i % All.Count].Column].HasLevels ? i | 1 : i)]);
+
     /// <summary>Repeats each node total once per candidate.</summary>
     public Int192[] Repeat(Int192[] totals) => [.. totals.SelectMany(t => Enumerable.Repeat(t, All.Count))];
 }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Learning;
@@ -14,6 +13,9 @@ internal sealed record JointProgress
 {
     /// <summary>Magic prefix of the log.</summary>
     public const string Name = "{\"jointTrees\":1";
+
+    /// <summary>Magic prefix of a sealed run's log.</summary>
+    public const string SealedName = Name + ",\"sealed\":true";
 
     private JointProgress(TableTask task, TreeSettings settings) => (Task, Settings) = (task, settings);
 
@@ -30,43 +32,53 @@ internal sealed record JointProgress
     /// <summary>The trees as parties see them; null until bin edges are known.</summary>
     public TreeProgress? Trees { get; private init; }
 
+    /// <summary>Whether the leaders encrypt their results, so that only parties get the model.</summary>
+    public bool IsSealed { get; private init; }
+
+    public ImmutableArray<TreeFeature> Features => new TreeInputs(Task.Schema).Features;
+
+    /// <summary>The finished trees; null until bin edges are known.</summary>
+    public BoostedTrees? Model => Trees is null ? null : new BoostedTrees(Task, Trees.Base, [.. Trees.Grown]);
+
     /// <summary>Encodes the log's header line.</summary>
     /// <exception cref="InvalidDataException">Coopetitive trees do not support the task.</exception>
-    public static byte[] Begin(TableTask task, TreeSettings settings) =>
-        Objection(task) is { } objection
-            ? throw new InvalidDataException(objection)
-            : Line(
-                new JsonObject
-                {
-                    ["jointTrees"] = 1,
-                    ["task"] = task.Text,
-                    ["settings"] = JsonSerializer.Serialize(settings, TreeSettingsJson.Default.TreeSettings),
-                }
-            );
+    public static byte[] Begin(TableTask task, TreeSettings settings, bool isSealed = false)
+    {
+        var header = new JsonObject { ["jointTrees"] = 1 };
+        if (isSealed)
+        {
+            header["sealed"] = true;
+        }
+
+        header["task"] = task.Text;
+        header["settings"] = JsonSerializer.Serialize(settings, TreeSettingsJson.Default.TreeSettings);
+        return Objection(task) is { } objection ? throw new InvalidDataException(objection) : JsonLog.Line(header);
+    }
 
     /// <exception cref="InvalidDataException">The log is malformed.</exception>
     public static JointProgress Read(ReadOnlyMemory<byte> content) =>
-        Guard(() =>
+        JsonLog.Guard(() =>
         {
-            int end = content.Span.IndexOf((byte)'\n') + 1;
-            var first = JsonNode.Parse(content.Span[..end])!;
+            var header = JsonLog.HeaderOf(content);
+            var first = JsonNode.Parse(header.Span)!;
             var settings = JsonSerializer.Deserialize((string)first["settings"]!, TreeSettingsJson.Default.TreeSettings)!.Validated();
-            return new JointProgress(TableTask.Parse((string)first["task"]!), settings).And(content[end..]);
+            var begin = new JointProgress(TableTask.Parse((string)first["task"]!), settings) { IsSealed = (bool?)first["sealed"] ?? false };
+            return begin.And(content[header.Length..]);
         });
 
     /// <summary>Applies newly appended lines.</summary>
     /// <exception cref="InvalidDataException">The lines do not continue this log.</exception>
-    public JointProgress And(ReadOnlyMemory<byte> more) =>
-        Guard(() =>
-            Encoding
-                .UTF8.GetString(more.Span)
-                .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Aggregate(this, (progress, line) => progress.And(JsonNode.Parse(line)!))
-        );
+    public JointProgress And(ReadOnlyMemory<byte> more) => JsonLog.Apply(this, more, (progress, line) => progress.And(line));
+
+    /// <summary>Encodes the leaders' result of the current round.</summary>
+    public byte[] LineOf(IEnumerable<NodeId> parties, long[] concluded) =>
+        Trees is null
+            ? Cut(parties, (int)concluded[0], JointBinEdges.CutsOf(concluded, Features, Settings.Bins - 1))
+            : Grow(concluded[..JointLevel.DecisionsOf(Trees)]);
 
     /// <summary>Encodes the line with the bin edges.</summary>
     public static byte[] Cut(IEnumerable<NodeId> parties, int rowBits, IEnumerable<float[]> edges) =>
-        Line(
+        JsonLog.Line(
             new JsonObject
             {
                 ["parties"] = new JsonArray([.. parties.Select(p => (JsonNode)p.Value.ToString())]),
@@ -77,7 +89,7 @@ internal sealed record JointProgress
 
     /// <summary>Encodes the line with one level's decisions, in the format of <see cref="JointLevel"/>.</summary>
     public static byte[] Grow(IEnumerable<long> decisions) =>
-        Line(new JsonObject { ["level"] = new JsonArray([.. decisions.Select(d => (JsonNode)d)]) });
+        JsonLog.Line(new JsonObject { ["level"] = new JsonArray([.. decisions.Select(d => (JsonNode)d)]) });
 
     /// <summary>Histogram layout, split candidates and fixed-point units of the current level.</summary>
     public (LevelLayout Layout, JointCandidates Candidates, JointUnits Units) Level()
@@ -103,29 +115,6 @@ internal sealed record JointProgress
             _ =>
                 $"Coopetitive trees need the range of '{task.Target.Name}': give it a minimum and a maximum in the schema, or set layout to masked.",
         };
-
-    private static JointProgress Guard(Func<JointProgress> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (Exception e)
-            when (e
-                    is JsonException
-                        or InvalidOperationException
-                        or NullReferenceException
-                        or FormatException
-                        or ArgumentException
-                        or IndexOutOfRangeException
-                        or OverflowException
-            )
-        {
-            throw new InvalidDataException("This is not a valid log of a coopetitive tree run.", e);
-        }
-    }
-
-    private static byte[] Line(JsonObject line) => Encoding.UTF8.GetBytes(line.ToJsonString() + "\n");
 
     private JointProgress And(JsonNode line)
     {

@@ -28,6 +28,9 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
 
     private readonly long _lambda = units.OfHessian(settings.Lambda);
 
+    /// <summary>Whether a category needs MinRows rows of its own. Otherwise a split can name a rare one with missing values.</summary>
+    public bool HidesRareCategories { get; init; }
+
     /// <summary>The best split of each node; null if none is valid and has enough gain.</summary>
     public async Task<JointSplit?[]> BestAsync(JointSums sums)
     {
@@ -93,7 +96,7 @@ internal sealed class JointSearch(ReplicatedParty party, JointCandidates candida
             (party.Plus(lefts.Hessians, -weight), weights),
             (party.Plus(rest.Hessians, -weight), weights),
             (party.Plus(lefts.Rows, -count), numbers),
-            (party.Plus(rest.Rows, -count), numbers)
+            (party.Plus(HidesRareCategories ? candidates.WithoutMissingCategories(rest.Rows) : rest.Rows, -count), numbers)
         );
         var holds = below.Select(party.Not).ToArray();
         int words = holds[0].Own.Length;

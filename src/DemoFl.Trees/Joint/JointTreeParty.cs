@@ -5,29 +5,42 @@ using DemoFl.Sharing.Replicated;
 
 namespace DemoFl.Trees;
 
-/// <summary>Party and leader side of <see cref="JointTreeRun"/>.</summary>
-/// <param name="source">The party's dataset.</param>
-/// <param name="least">Smallest leaf size that the owner allows, in rows over all parties.</param>
-public sealed class JointTreeParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IJointSubject
+/// <summary>Party and leader side of coopetitive trees: the rounds of <see cref="JointTreeRun"/>, and those with signed results.</summary>
+public sealed class JointTreeParty : IJointSubject
 {
+    private readonly JointAnswers _answers;
+    private readonly VerifiedTreeParty _verified;
+    private readonly int _least;
     private (ReadOnlyMemory<byte> Lines, JointProgress Progress)? _known;
-    private PartyTable? _table;
-    private TreeGrower? _grower;
+
+    /// <summary>Creates a party that records its answers in the dataset's disclosure log.</summary>
+    /// <param name="source">The party's dataset.</param>
+    /// <param name="least">Smallest leaf size that the owner allows, in rows over all parties.</param>
+    public JointTreeParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual)
+        : this(source, least, keepsBook: true) { }
+
+    internal JointTreeParty(Func<OwnerTableSource> source, int least, bool keepsBook)
+    {
+        (_answers, _least) = (new JointAnswers(source, keepsBook), least);
+        _verified = new VerifiedTreeParty(new JointAnswers(source, keepsBook), least);
+    }
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
-        order.RingBits != 64 ? $"trees need a 64-bit ring, but the round uses {order.RingBits} bits"
-        : order.Length > TreeRun.MostValues
-            ? $"a tree round is limited to {TreeRun.MostValues} values, but this one requests {order.Length}"
-        : !order.Delivery.ToLeaders ? "coopetitive trees keep histograms secret-shared, but this round would reveal them to the server"
-        : null;
+        order.Delivery.ToLeaders
+            ? TreeParty.VectorObjection(order)
+            : "coopetitive trees keep histograms secret-shared, but this round would reveal them to the server";
 
     /// <inheritdoc/>
     /// <exception cref="NoAnswerException">The owner's policy refuses the request.</exception>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
-        var progress = Read(await content.BytesAsync(cancellation));
-        return await HeavyWork.OnThreadOfItsOwn(() => Answer(order, progress, cancellation));
+        var lines = await content.BytesAsync(cancellation);
+        return await HeavyWork.OnThreadOfItsOwn(() =>
+            AsVerified(order) is { } verified
+                ? _verified.Answer(verified, lines, ((INodeContent)content).Node, cancellation)
+                : Answer(order, Read(lines), cancellation)
+        );
     }
 
     /// <inheritdoc/>
@@ -39,16 +52,24 @@ public sealed class JointTreeParty(Func<OwnerTableSource> source, int least = Sm
         CancellationToken cancellation
     )
     {
-        // Reuse the parsed log if this leader has answered the round as a party.
         var lines = await content.BytesAsync(cancellation);
+        if (AsVerified(order) is { } verified)
+        {
+            return await _verified.ConcludeAsync(verified, lines, ((INodeContent)content).Node, leader, summands);
+        }
+
+        // Reuse the parsed log if this leader has answered the round as a party.
         var progress = _known is var (known, read) && known.Span.SequenceEqual(lines.Span) ? read : JointProgress.Read(lines);
         return progress.Trees is null
             ? await JointBinEdges.ConcludeAsync(leader, summands, progress.Settings.Bins - 1, progress.Settings.MinRows)
-            : await JointLevel.ConcludeAsync(progress, leader, summands);
+            : await JointLevel.ConcludeAsync(progress, leader, summands, isRelease2: true);
     }
 
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    private static SubjectOrder? AsVerified(RoundOrder order) =>
+        order is SubjectOrder { Terms.Subject: TreeDeclarations.Verified or TreeDeclarations.Sealed } verified ? verified : null;
 
     /// <summary>Parses the new lines, or starts over if the log is of another run.</summary>
     private JointProgress Read(ReadOnlyMemory<byte> lines)
@@ -59,7 +80,8 @@ public sealed class JointTreeParty(Func<OwnerTableSource> source, int least = Sm
         }
         else
         {
-            (_known, _grower) = ((lines, JointProgress.Read(lines)), null);
+            _known = (lines, JointProgress.Read(lines));
+            _answers.Reset();
         }
 
         return _known.Value.Progress;
@@ -68,7 +90,7 @@ public sealed class JointTreeParty(Func<OwnerTableSource> source, int least = Sm
     private ExactAnswer Answer(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
         var parties = progress.Trees is null ? order.Participants : progress.Parties;
-        ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, least);
+        ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, _least);
         if (order.Length != JointTreeRun.LengthOf(progress))
         {
             throw new NoAnswerException(
@@ -76,20 +98,11 @@ public sealed class JointTreeParty(Func<OwnerTableSource> source, int least = Sm
             );
         }
 
-        if (_table is null || progress.Trees is null)
+        if (progress.Trees is null)
         {
-            (_table, _grower) = (PartyTable.Read(source(), progress.Task.Schema, salt: null, cancellation), null);
+            _answers.Reset();
         }
 
-        if (progress.Trees is not { } trees)
-        {
-            return new ExactAnswer(JointBinEdges.Answer(_table, new TreeInputs(progress.Task.Schema).Features));
-        }
-
-        var (layout, _, units) = progress.Level();
-        var sums = LevelSums.Empty(layout, new HistogramPool());
-        _grower ??= new TreeGrower(trees, _table.Values, _table.Targets, new Workers(Environment.ProcessorCount));
-        _grower.Answer(trees, layout, sums, cancellation);
-        return new ExactAnswer(JointLevel.Answer(sums, layout, trees, units));
+        return _answers.Answer(order, progress, cancellation);
     }
 }

@@ -5,7 +5,8 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// Coopetitive boosted trees, coordinator side. Histograms stay secret-shared among three leaders (<see cref="IJointSubject"/>), who reveal
-/// bin edges, splits and leaf weights. One round finds the bin edges, then each tree level takes one round.
+/// bin edges, splits and leaf weights. One round finds the bin edges, then each tree level takes one round. These are the rounds of
+/// release 2, in which parties trust the server's state. A job made from a job file has the leaders sign it.
 /// </summary>
 /// <param name="rounds">Number of boosting rounds.</param>
 /// <param name="patience">Time to wait for an absent party before ending with the trees so far; null waits indefinitely.</param>
@@ -27,9 +28,9 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
     /// <summary>The model that a run has grown.</summary>
     /// <exception cref="InvalidDataException">The state is not of a coopetitive tree run, or has no model yet.</exception>
     public static BoostedTrees ModelOf(SubjectState state) =>
-        JointState.Of(state).Progress is { Trees: { } trees } progress
-            ? new BoostedTrees(progress.Task, trees.Base, [.. trees.Grown])
-            : throw new InvalidDataException("No tree has grown yet.");
+        VerifiedTreeRun.TreesOf(state) is { IsSealed: false } progress
+            ? progress.Model ?? throw new InvalidDataException("No tree has grown yet.")
+            : throw new InvalidDataException("The trees are encrypted, because the job has model-for parties. Use a party's model.json.");
 
     /// <summary>Upper bound on a round's vector length.</summary>
     public static long LongestAnswer(TableTask task, TreeSettings settings)
@@ -66,6 +67,13 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
     /// <inheritdoc/>
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
+        var standing = JointState.Of(state);
+        return Step(order, sum, () => standing.With(standing.Progress.LineOf(order.Participants, sum.Integers())));
+    }
+
+    /// <summary>Applies the leaders' result, if all parties answered and it is well formed.</summary>
+    internal static SubjectStep Step(RoundOrder order, RoundSum sum, Func<SubjectState> next)
+    {
         if (sum.Parties != order.Participants.Length)
         {
             throw new UnusableSumException(
@@ -73,18 +81,9 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
             );
         }
 
-        var (standing, concluded) = (JointState.Of(state), sum.Integers());
-        var progress = standing.Progress;
-        byte[] line = progress.Trees is { } trees
-            ? JointProgress.Grow(concluded[..JointLevel.DecisionsOf(trees)])
-            : JointProgress.Cut(
-                order.Participants,
-                (int)concluded[0],
-                JointBinEdges.CutsOf(concluded, new TreeInputs(progress.Task.Schema).Features, progress.Settings.Bins - 1)
-            );
         try
         {
-            return new SubjectStep(standing.With(line), new RoundTotals(0, 0, 0, 0, 0));
+            return new SubjectStep(JsonLog.Guard(next), new RoundTotals(0, 0, 0, 0, 0));
         }
         catch (InvalidDataException e)
         {
@@ -92,13 +91,16 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
         }
     }
 
-    /// <summary>Reports, after each tree, how many values have been revealed about the data.</summary>
+    /// <inheritdoc/>
     public TaskProgress? ProgressOf(SubjectState state) => new(JointState.Of(state).Progress.Trees?.Round ?? 0, rounds, "boosting round");
 
     /// <inheritdoc/>
-    public SubjectReport Show(SubjectState state)
+    public SubjectReport Show(SubjectState state) => Report(JointState.Of(state).Progress);
+
+    /// <summary>Reports, after each tree, how many values have been revealed about the data.</summary>
+    internal static SubjectReport Report(JointProgress progress)
     {
-        if (JointState.Of(state).Progress.Trees is not { Round: > 0 } trees || trees.Growing[0].Depth > 0)
+        if (progress.Trees is not { Round: > 0 } trees || trees.Growing[0].Depth > 0)
         {
             return new SubjectReport();
         }
@@ -120,6 +122,6 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
 
     internal static int LengthOf(JointProgress progress) =>
         progress.Trees is null
-            ? JointBinEdges.LengthOf(new TreeInputs(progress.Task.Schema).Features)
+            ? JointBinEdges.LengthOf(progress.Features)
             : JointLevel.LengthOf(progress.Level().Layout);
 }

@@ -44,6 +44,9 @@ public sealed class TreeInputs
         }
     }
 
+    /// <summary>The column that a feature comes from.</summary>
+    internal SchemaField FieldOf(int feature) => _sources[feature].Of;
+
     private static IEnumerable<(int, SchemaField, DatePart?)> SourcesOf(int index, SchemaField field) =>
         field.Type == FieldType.Date ? field.Parts.Select(part => (index, field, (DatePart?)part)) : [(index, field, null)];
 }

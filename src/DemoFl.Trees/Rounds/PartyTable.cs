@@ -11,9 +11,15 @@ namespace DemoFl.Trees;
 /// <param name="Versions">Column fingerprints for the disclosure log; empty without one.</param>
 internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSortedDictionary<string, ColumnVersion> Versions)
 {
-    /// <summary>Reads the dataset, skipping rows without a target.</summary>
+    /// <summary>Reads the dataset, skipping rows without a target. If it clamps, only a missing column is a mismatch.</summary>
     /// <exception cref="InvalidDataException">The data does not match the schema; the message lists every mismatch.</exception>
-    public static PartyTable Read(OwnerTableSource source, TableSchema schema, ulong? salt, CancellationToken cancellation)
+    public static PartyTable Read(
+        OwnerTableSource source,
+        TableSchema schema,
+        ulong? salt,
+        CancellationToken cancellation,
+        bool clamps = false
+    )
     {
         var inputs = new TreeInputs(schema);
         var (values, targets, row) = (new FloatRows(inputs.Features.Length), new List<float>(), new float[inputs.Features.Length]);
@@ -21,6 +27,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         var fields = schema.Inputs.Add(target);
         var versions = salt is { } secret ? fields.ToDictionary(f => schema.Fields[f].Name, _ => new ColumnVersion(secret)) : [];
         using var rows = source.Open(schema, fields);
+        rows.Clamps = clamps;
         if (!rows.HasTarget)
         {
             rows.Misfits.Add(MisfitKind.NoColumn, schema.Fields[target]);
@@ -43,7 +50,15 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             }
         }
 
-        rows.Misfits.RequireNone(source.Path);
+        if (clamps)
+        {
+            rows.RequireColumns(source.Path);
+        }
+        else
+        {
+            rows.Misfits.RequireNone(source.Path);
+        }
+
         return new PartyTable(values, [.. targets], versions.ToImmutableSortedDictionary(StringComparer.Ordinal));
     }
 }

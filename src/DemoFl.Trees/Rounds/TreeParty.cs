@@ -19,7 +19,10 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
     private TreeGrower? _grower;
 
     /// <inheritdoc/>
-    public string? Objection(RoundOrder order) =>
+    public string? Objection(RoundOrder order) => VectorObjection(order);
+
+    /// <summary>Why no kind of tree round can have this vector, or null.</summary>
+    internal static string? VectorObjection(RoundOrder order) =>
         order.RingBits != 64 ? $"trees need a 64-bit ring, but the round uses {order.RingBits} bits"
         : order.Length > TreeRun.MostValues
             ? $"a tree round is limited to {TreeRun.MostValues} values, but this one requests {order.Length}"

@@ -19,19 +19,22 @@ internal static class TreePlots
             return report;
         }
 
-        var model = progress.ToModel();
-        var features = FeatureImportance.Of(model);
-        double all = Math.Max(double.Epsilon, features.Sum(f => f.Gain));
         string score = progress.Task.Objective.IsRegression ? "R2" : "AUC";
         string best = quality is null
             ? ""
             : $" ({score} {NumberText.Of(quality.Score)} after {quality.Rounds}, lowest loss after {progress.BestRound})";
-        return report with
+        string title = $"Feature importance (gain) in %, after {progress.Round} boosting rounds{best}";
+        return Of(progress.ToModel(), title) with { HeldOut = report.HeldOut };
+    }
+
+    /// <summary>A model's feature importance and its last tree.</summary>
+    public static SubjectReport Of(BoostedTrees model, string title)
+    {
+        var features = FeatureImportance.Of(model);
+        double all = Math.Max(double.Epsilon, features.Sum(f => f.Gain));
+        return new SubjectReport
         {
-            Plot = new Plot(
-                $"Feature importance (gain) in %, after {progress.Round} boosting rounds{best}",
-                [.. features.Take(MostBars).Select(f => new PlotBar(f.Name, 100 * f.Gain / all))]
-            ),
+            Plot = new Plot(title, [.. features.Take(MostBars).Select(f => new PlotBar(f.Name, 100 * f.Gain / all))]),
             Drawing = TreePicture.Draw(model, model.Trees.Length - 1),
         };
     }

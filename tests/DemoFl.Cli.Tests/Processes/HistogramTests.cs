@@ -65,7 +65,7 @@ public sealed class HistogramTests : FolderTests
     [InlineData("stats histogram --column age --set lr=1", "lr is set, but does not apply to task histogram. Leave it out, or set another task.")]
     [InlineData(
         "node --server http://127.0.0.1:1 --allow medians",
-        "--allow medians is not a known task. Choose from histogram, joint-trees, regression, statistics, trees."
+        "--allow medians is not a known task. Choose from histogram, joint-trees, regression, sealed-trees, statistics, trees."
     )]
     public async Task Command_ThatCannotBeMeant_SaysWhy(string command, string message)
     {

@@ -40,6 +40,7 @@ internal static class BenchCommand
         new FlowerSuite(),
         new OwnersTreesSuite(),
         new JointOwnersSuite(),
+        new PrivateTreesSuite(),
         new TreesSuite(),
         new TreeRoundsSuite(),
         new JointTreesSuite(),

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace DemoFl.Measurements.Bench.Trees;
 
 /// <summary>A federation that has grown trees, each party a process on this machine.</summary>
-/// <param name="Seconds">Duration without the first round, in which parties load their files.</param>
+/// <param name="Seconds">Duration without a roll call and the first round of counts, in which parties load their files.</param>
 /// <param name="Megabytes">The memory of the largest process.</param>
 /// <param name="Sent">Total sent by all nodes, in MB.</param>
 /// <param name="Model">The file.</param>
@@ -80,7 +80,7 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
             }
             else if ((string?)happened["event"] == "round")
             {
-                bool isFirst = (ulong)happened["round"]! == 1;
+                bool isFirst = (ulong)happened["round"]! <= (task == DemoFl.Trees.JointTreeRun.Subject ? 2UL : 1);
                 measured = measured with
                 {
                     Seconds = measured.Seconds + (isFirst ? 0 : (double)happened["seconds"]!),

@@ -1,0 +1,66 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Trees;
+
+/// <summary>A party's histograms for coopetitive trees, each entered in the disclosure log first. Reads the dataset once per run.</summary>
+internal sealed class JointAnswers(Func<OwnerTableSource> source, bool keepsBook)
+{
+    private (PartyTable Table, OwnerBook? Book)? _read;
+    private TreeGrower? _grower;
+
+    /// <summary>Forgets the dataset, because the next state does not continue the last one.</summary>
+    public void Reset() => (_read, _grower) = (null, null);
+
+    /// <summary>Reads the dataset and consults the disclosure log, but records nothing.</summary>
+    /// <exception cref="NoAnswerException">The log would refuse the run.</exception>
+    public void Check(RoundOrder order, JointProgress progress, CancellationToken cancellation)
+    {
+        var (table, book) = Read(progress, cancellation);
+        if (book?.RefusalOf(EntryOf(order, progress, table)) is { } refusal)
+        {
+            throw new NoAnswerException(refusal);
+        }
+    }
+
+    /// <summary>The grid counts or the level's histograms, padded with zeros to the round's length.</summary>
+    /// <exception cref="NoAnswerException">The disclosure log refuses the answer.</exception>
+    public ExactAnswer Answer(RoundOrder order, JointProgress progress, CancellationToken cancellation)
+    {
+        var (table, book) = Read(progress, cancellation);
+        ExactGroup.Enter(() => book?.Enter(EntryOf(order, progress, table)));
+        long[] answer = Sums(progress, table, cancellation);
+        Array.Resize(ref answer, order.Length);
+        return new ExactAnswer(answer) { Book = book };
+    }
+
+    private static ExactAnswers EntryOf(RoundOrder order, JointProgress progress, PartyTable table) =>
+        new(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
+
+    private long[] Sums(JointProgress progress, PartyTable table, CancellationToken cancellation)
+    {
+        if (progress.Trees is not { } trees)
+        {
+            return JointBinEdges.Answer(table, progress.Features);
+        }
+
+        var (layout, _, units) = progress.Level();
+        var sums = LevelSums.Empty(layout, new HistogramPool());
+        _grower ??= new TreeGrower(trees, table.Values, table.Targets, new Workers(Environment.ProcessorCount));
+        _grower.Answer(trees, layout, sums, cancellation);
+        return JointLevel.Answer(sums, layout, trees, units);
+    }
+
+    private (PartyTable Table, OwnerBook? Book) Read(JointProgress progress, CancellationToken cancellation)
+    {
+        if (_read is null)
+        {
+            var from = source();
+            var book = keepsBook ? OwnerBook.Open(from.Book) : null;
+            _read = (PartyTable.Read(from, progress.Task.Schema, book?.Salt, cancellation), book);
+        }
+
+        return _read.Value;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using DemoFl.Learning;
+
+namespace DemoFl.Trees;
+
+/// <summary>
+/// The state of differentially private trees. The log holds only the job's settings and each round's noisy sum; the model is
+/// post-processing. The rounds are a blank one, a few of histograms, and one per boosting round. Immutable.
+/// </summary>
+/// <param name="Task">The objective and schema.</param>
+/// <param name="Settings">Hyperparameters.</param>
+/// <param name="HistogramRounds">Rounds whose histograms are added up.</param>
+/// <param name="Deviation">The standard deviation of all leaders' noise on a sum, in ring units.</param>
+internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, int HistogramRounds, double Deviation)
+{
+    /// <summary>Magic prefix of the log.</summary>
+    public static ReadOnlySpan<byte> Name => "{\"dpTrees\":1,"u8;
+
+    public PrivateColumns Columns { get; } = new(Task);
+
+    /// <summary>Finished boosting rounds: the split of each level, and a tree per output.</summary>
+    public ImmutableList<(TreeSplit[] Splits, ImmutableArray<TreeNode>[] Trees)> Grown { get; private init; } = [];
+
+    public bool IsBlank => Entries == 0;
+
+    public bool IsGrowing => Entries > HistogramRounds;
+
+    public int Outputs => TreeLoss.OutputsOf(Task.Objective);
+
+    /// <summary>The next round's vector length.</summary>
+    public int Length =>
+        IsBlank ? 1
+        : IsGrowing ? (2 * Outputs) << Settings.Depth
+        : Columns.Length;
+
+    public float Base => (float)(Histograms.GetValueOrDefault(PrivateColumns.Target)?.Mean ?? 0.5);
+
+    public NoisyLeaves Leaves => new(Task.Objective, Histograms.GetValueOrDefault(PrivateColumns.Target));
+
+    public BoostedTrees Model => new(Task, Base, [.. Grown.SelectMany(round => round.Trees)]);
+
+    private int Entries { get; init; }
+
+    private double[]? Counts { get; init; }
+
+    private Dictionary<int, NoisyHistogram> Histograms { get; init; } = [];
+
+    /// <exception cref="InvalidDataException">The log is malformed.</exception>
+    public static PrivateProgress Read(ReadOnlyMemory<byte> log) =>
+        JsonLog.Guard(() =>
+        {
+            var header = JsonLog.HeaderOf(log);
+            var first = log.Span.StartsWith(Name) ? JsonNode.Parse(header.Span)! : throw new FormatException("Unknown format version.");
+            var settings = first["settings"].Deserialize(TreeSettingsJson.Default.TreeSettings)!.Validated();
+            var task = TableTask.Parse((string)first["task"]!);
+            return new PrivateProgress(task, settings, (int)first["histogramRounds"]!, (double)first["deviation"]!).And(log[header.Length..]);
+        });
+
+    public static byte[] LineOf(long[] sum) => JsonLog.Line(new JsonObject { ["sum"] = new JsonArray([.. sum.Select(x => (JsonNode)x)]) });
+
+    public byte[] Header() =>
+        JsonLog.Line(
+            new JsonObject
+            {
+                ["dpTrees"] = 1,
+                ["task"] = Task.Text,
+                ["settings"] = JsonSerializer.SerializeToNode(Settings, TreeSettingsJson.Default.TreeSettings),
+                ["histogramRounds"] = HistogramRounds,
+                ["deviation"] = Deviation,
+            }
+        );
+
+    public TreeSplit[] NextSplits() => RandomSplits.Of(Columns.Inputs, Histograms, Settings, Grown.Count);
+
+    /// <summary>Applies newly appended lines.</summary>
+    /// <exception cref="InvalidDataException">The lines do not continue this log.</exception>
+    public PrivateProgress And(ReadOnlyMemory<byte> lines) =>
+        JsonLog.Apply(this, lines, (before, line) => before.With([.. line["sum"]!.AsArray().Select(x => (long)x!)]));
+
+    private PrivateProgress With(long[] sum)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(sum.Length, Length);
+        var next = this with { Entries = Entries + 1 };
+        if (IsBlank)
+        {
+            return next;
+        }
+
+        if (!IsGrowing)
+        {
+            double[] counts = [.. sum.Select((count, i) => count + (Counts?[i] ?? 0))];
+            return next with { Counts = counts, Histograms = Columns.Histograms(counts, Deviation * Math.Sqrt(Entries)) };
+        }
+
+        var (splits, leaves) = (NextSplits(), Leaves);
+        var trees = Enumerable.Range(0, Outputs).Select(output => leaves.Tree(splits, sum, output, Settings, Deviation));
+        return next with { Grown = Grown.Add((splits, trees.ToArray())) };
+    }
+}

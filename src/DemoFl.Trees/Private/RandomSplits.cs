@@ -1,0 +1,49 @@
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Trees;
+
+/// <summary>
+/// Draws a tree's splits from the job's seed, at no privacy cost. All nodes of a level share one split. Features take turns in a shuffled
+/// order, so that none is missed by chance.
+/// </summary>
+internal static class RandomSplits
+{
+    /// <summary>A numeric feature has many useful thresholds, so it gets more turns than a categorical one.</summary>
+    private const int NumericTurns = 3;
+
+    /// <summary>One split per level of a boosting round's trees.</summary>
+    public static TreeSplit[] Of(TreeInputs inputs, IReadOnlyDictionary<int, NoisyHistogram> histograms, TreeSettings settings, int round)
+    {
+        int[] turns = [.. inputs.Features.SelectMany((_, i) => Enumerable.Repeat(i, histograms.ContainsKey(i) ? NumericTurns : 1))];
+        return [.. Enumerable.Range(round * settings.Depth, settings.Depth).Select(Split)];
+
+        TreeSplit Split(int number)
+        {
+            var order = new SplitMix64(Mixing.Of(Mixing.Of(settings.Seed) + (ulong)(number / turns.Length)));
+            var random = new SplitMix64(Mixing.Of(Mixing.Of(~settings.Seed) + (ulong)number));
+            var split = new TreeSplit(order.Draw(turns, turns.Length)[number % turns.Length], random.Below(2) == 0, 0);
+            if (inputs.Features[split.Feature] is { HasLevels: true, Levels: var levels })
+            {
+                return split with { Right = [.. random.Draw([.. Enumerable.Range(0, levels)], Math.Max(1, levels / 2)).Order()] };
+            }
+
+            // A feature without a histogram is yes or no.
+            double share = (random.Next() >> 11) / (double)(1L << 53);
+            return split with { Threshold = (float)(histograms.GetValueOrDefault(split.Feature)?.Quantile(share) ?? 1) };
+        }
+    }
+
+    /// <summary>The index of a row's leaf, counted from the left.</summary>
+    public static int LeafOf(TreeSplit[] splits, ReadOnlySpan<float> row)
+    {
+        int leaf = 0;
+        foreach (var split in splits)
+        {
+            float value = row[split.Feature];
+            leaf = (2 * leaf) + ((float.IsNaN(value) ? split.IsMissingLeft : split.IsLeft(value)) ? 0 : 1);
+        }
+
+        return leaf;
+    }
+}

@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using System.Text.Json.Nodes;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+
+namespace DemoFl.Trees;
+
+/// <summary>One round's result as the three leaders sign it: an entry of a <see cref="VerifiedLog"/>.</summary>
+/// <param name="Trees">Completed boosting rounds after this round.</param>
+/// <param name="Next">Number of values in the next answer, without <see cref="Overhead"/>.</param>
+/// <param name="Values">Bin edges or decisions, encrypted in a sealed run; the wrapped model key; or nothing.</param>
+internal sealed record SignedResult(int Trees, int Next, long[] Values)
+{
+    /// <summary>Values added to every round's length, which makes room for the signatures in the released vector.</summary>
+    public const int Overhead = Fields + SignatureWords + ModelKey.Overhead;
+
+    public const int SignatureWords = (SignatureBytes + sizeof(long) - 1) / sizeof(long);
+    public const int SignatureBytes = JointTreeRun.Leaders * IPartyNode.SignatureBytes;
+
+    private const int Fields = 3;
+
+    /// <summary>The run's parties in the first entry; empty in later ones.</summary>
+    public ImmutableArray<NodeId> Parties { get; init; } = [];
+
+    /// <summary>The leaders' signatures of <see cref="HashAfter"/>, by slot.</summary>
+    public byte[] Signatures { get; init; } = [];
+
+    public static SignedResult FromVector(long[] vector) =>
+        new(checked((int)vector[0]), checked((int)vector[1]), vector.AsSpan(Fields + SignatureWords, checked((int)vector[2])).ToArray())
+        {
+            Signatures = MemoryMarshal.AsBytes(vector.AsSpan(Fields))[..SignatureBytes].ToArray(),
+        };
+
+    public static SignedResult FromJson(JsonNode line) =>
+        new((int)line["trees"]!, (int)line["next"]!, [.. line["values"]!.AsArray().Select(value => (long)value!)])
+        {
+            Parties = [.. (line["parties"]?.AsArray() ?? []).Select(p => new NodeId(new Hash256(Convert.FromHexString((string)p!))))],
+            Signatures = Convert.FromBase64String((string)line["signatures"]!),
+        };
+
+    /// <summary>The next link of the hash chain, which covers the run, its settings and all earlier results.</summary>
+    public Hash256 HashAfter(Hash256 previous) =>
+        new CanonicalWriter("tree-result")
+            .Hash(previous)
+            .Bytes([.. Parties.SelectMany(party => party.Value.ToArray())])
+            .Int32(Trees)
+            .Int32(Next)
+            .Bytes(MemoryMarshal.AsBytes(Values.AsSpan()))
+            .ToHash();
+
+    public long[] ToVector()
+    {
+        long[] vector = [Trees, Next, Values.Length, .. new long[SignatureWords], .. Values];
+        Signatures.CopyTo(MemoryMarshal.AsBytes(vector.AsSpan(Fields)));
+        return vector;
+    }
+
+    public byte[] ToLine()
+    {
+        JsonObject line = Parties.IsEmpty
+            ? []
+            : new() { ["version"] = 2, ["parties"] = new JsonArray([.. Parties.Select(p => (JsonNode)p.Value.ToString())]) };
+        line["trees"] = Trees;
+        line["next"] = Next;
+        line["values"] = new JsonArray([.. Values.Select(value => (JsonNode)value)]);
+        line["signatures"] = Convert.ToBase64String(Signatures);
+        return JsonLog.Line(line);
+    }
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using DemoFl.Protocol;
+
+namespace DemoFl.Trees;
+
+/// <summary>
+/// The state of a coopetitive run in format 2: the header of <see cref="JointProgress"/>, then a <see cref="SignedResult"/> per round. The
+/// rounds are a roll call, the key agreement if the run is sealed, the bin edges, and the tree levels. Immutable.
+/// </summary>
+/// <param name="Progress">The trees. In a sealed run, the server's copy never advances beyond the header.</param>
+internal sealed record VerifiedLog(JointProgress Progress)
+{
+    public ImmutableArray<NodeId> Parties { get; private init; } = [];
+
+    public SignedResult Last { get; private init; } = new(0, 0, []);
+
+    public bool NeedsRollCall => Entries == 0;
+
+    public bool NeedsKey => Progress.IsSealed && Entries == 1;
+
+    private int Entries { get; init; }
+
+    /// <summary>Whether a log continues in format 1, with the unsigned rounds of release 2.</summary>
+    public static bool IsRelease2(ReadOnlyMemory<byte> log) => log.Span[JsonLog.HeaderOf(log).Length..].StartsWith("{\"parties\""u8);
+
+    /// <summary>Reads a log as the server does, which neither verifies nor decrypts it.</summary>
+    /// <exception cref="InvalidDataException">The log is malformed.</exception>
+    public static VerifiedLog Read(ReadOnlyMemory<byte> log)
+    {
+        var header = JsonLog.HeaderOf(log);
+        var begin = new VerifiedLog(JointProgress.Read(header));
+        return JsonLog.Apply(begin, log[header.Length..], (before, line) => before.With(SignedResult.FromJson(line), key: null));
+    }
+
+    /// <summary>Appends an entry. That of a sealed run advances the trees only with its key.</summary>
+    public VerifiedLog With(SignedResult entry, ModelKey? key)
+    {
+        long[]? values =
+            entry.Values.Length == 0 || NeedsKey ? null
+            : Progress.IsSealed ? key?.Decrypt(entry.Values)
+            : entry.Values;
+        return this with
+        {
+            Progress = values is null ? Progress : Progress.And(Progress.LineOf(Parties, values)),
+            Parties = NeedsRollCall ? entry.Parties : Parties,
+            Last = entry,
+            Entries = Entries + 1,
+        };
+    }
+}

@@ -1,0 +1,116 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Sharing.Replicated;
+
+namespace DemoFl.Trees;
+
+/// <summary>Party and leader side of <see cref="VerifiedTreeRun"/>.</summary>
+/// <param name="answers">The party's dataset.</param>
+/// <param name="least">Smallest leaf size that the owner allows, in rows over all parties.</param>
+internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
+{
+    /// <summary>Written only while answering. A leader's computation may read it concurrently.</summary>
+    private volatile VerifiedView? _known;
+
+    /// <exception cref="NoAnswerException">The log is forged, or the owner's rules refuse the request.</exception>
+    public PartyAnswer Answer(SubjectOrder order, ReadOnlyMemory<byte> content, IPartyNode node, CancellationToken cancellation)
+    {
+        var view = Verify(order, content, node);
+        var (log, progress) = (view.Log, view.Log.Progress);
+        if (log.NeedsRollCall || _known?.IsContinuedBy(order.Run, content) != true)
+        {
+            answers.Reset();
+        }
+
+        // Every finished tree is saved, because a run that loses a party has no last round.
+        bool isBlank = order.Length == SignedResult.Overhead;
+        if (progress is { IsSealed: true, Trees.Round: > 0 } && (isBlank || log.Last.Trees != _known?.Log.Last.Trees))
+        {
+            node.SaveModel(order.Run, TreesFile.Json, file => XgboostFile.Write(progress.Model!, file, isBinary: false), isFinal: isBlank);
+        }
+
+        _known = view;
+        if (log.NeedsRollCall)
+        {
+            answers.Check(order, progress, cancellation);
+        }
+
+        return isBlank ? new BlankAnswer()
+            : log.NeedsKey ? new ExactAnswer(ModelKey.Contribution(node, view.Head, log.Parties, order.Length))
+            : answers.Answer(order, progress, cancellation);
+    }
+
+    /// <summary>Computes the round's result with the other leaders, and exchanges signatures of it.</summary>
+    public async Task<long[]> ConcludeAsync(
+        SubjectOrder order,
+        ReadOnlyMemory<byte> content,
+        IPartyNode node,
+        ReplicatedParty leader,
+        long[] shares
+    )
+    {
+        var view = Verify(order, content, node);
+        var result = await ResultAsync(order, view, leader, shares[..^SignedResult.Overhead]);
+        ulong[] own = new ulong[SignedResult.SignatureWords];
+        node.Sign(result.HashAfter(view.Head)).CopyTo(MemoryMarshal.AsBytes(own.AsSpan())[(leader.Index * IPartyNode.SignatureBytes)..]);
+        ulong[] all = await leader.OpenAsync(await leader.ShareAsync(own));
+        return (result with { Signatures = MemoryMarshal.AsBytes(all.AsSpan())[..SignedResult.SignatureBytes].ToArray() }).ToVector();
+    }
+
+    private static async Task<SignedResult> ResultAsync(RoundOrder order, VerifiedView view, ReplicatedParty leader, long[] shares)
+    {
+        var (log, progress) = (view.Log, view.Log.Progress);
+        if (log.NeedsRollCall)
+        {
+            int next = progress.IsSealed ? ModelKey.Words * order.Participants.Length : JointTreeRun.LengthOf(progress);
+            return new SignedResult(0, next, []) { Parties = order.Participants };
+        }
+
+        if (log.NeedsKey)
+        {
+            return new SignedResult(0, JointTreeRun.LengthOf(progress), await RevealSumAsync(leader, shares));
+        }
+
+        if (shares.Length == 0)
+        {
+            return new SignedResult(log.Last.Trees, log.Last.Next, []);
+        }
+
+        long[] values = progress.Trees is null
+            ? await GridBinEdges.ConcludeAsync(leader, shares, progress.Settings.Bins - 1, progress.Settings.MinRows)
+            : await JointLevel.ConcludeAsync(progress, leader, shares, isRelease2: false);
+        var after = progress.And(progress.LineOf(log.Parties, values));
+        if (view.Key is { } key)
+        {
+            // The leaders draw the nonce together, because all three must sign the same ciphertext.
+            long[] random = new long[ModelKey.NonceWords];
+            RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(random.AsSpan()));
+            values = key.Encrypt(values, await RevealSumAsync(leader, random));
+        }
+
+        return new SignedResult(after.Trees!.Round, JointTreeRun.LengthOf(after), values);
+    }
+
+    private static async Task<long[]> RevealSumAsync(ReplicatedParty leader, long[] shares) =>
+        Array.ConvertAll(await leader.OpenAsync(await leader.ShareAsync(shares)), sum => (long)sum.Low);
+
+    private VerifiedView Verify(SubjectOrder order, ReadOnlyMemory<byte> content, IPartyNode node)
+    {
+        var view = VerifiedView.Of(order.Run, content, node, _known);
+        var (log, progress) = (view.Log, view.Log.Progress);
+        if (progress.IsSealed != (order.Terms.Subject == TreeDeclarations.Sealed))
+        {
+            throw new NoAnswerException("the round request and the run's state disagree on whether the server gets the model");
+        }
+
+        var parties = log.NeedsRollCall ? order.Participants : log.Parties;
+        ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, least);
+        int expected = SignedResult.Overhead + log.Last.Next;
+        bool isDelivery = progress.IsSealed && log.Last.Trees > 0 && order.Length == SignedResult.Overhead;
+        return order.Length == expected || isDelivery
+            ? view
+            : throw new NoAnswerException($"vector length mismatch: expected {expected} values, but the round requests {order.Length}");
+    }
+}
