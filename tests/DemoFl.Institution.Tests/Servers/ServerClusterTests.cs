@@ -112,6 +112,7 @@ public sealed class ServerClusterTests
         int index = (cluster.Coordinator + 1) % 3;
         var (server, coordinator) = (cluster.Servers[index], cluster.Servers[cluster.Coordinator]);
         await server.StopAsync();
+        ulong disk = StoredDiskId();
         var copy = Directory.GetFiles(server.Folder, "*", SearchOption.AllDirectories).ToDictionary(path => path, File.ReadAllBytes);
         await RejoinAsync();
         await server.StopAsync();
@@ -127,10 +128,15 @@ public sealed class ServerClusterTests
         var rollback = Assert.Single(server.Events.All.OfType<ClusterEvent.RolledBack>());
         Assert.True(rollback.Stored < rollback.Acknowledged);
         await server.Events.WhenAsync<ClusterEvent.Counts>(_ => server.Events.All.OfType<ClusterEvent.Counts>().Count() == 2);
+        await server.StopAsync();
+        Assert.NotEqual(disk, StoredDiskId());
 
-        // With its new disk id on record, it is a voter after a restart, too.
-        await Task.WhenAll(server.StopAsync(), cluster.Servers[(index + 1) % 3].StopAsync());
-        await RejoinAsync();
+        ulong StoredDiskId()
+        {
+            var (journal, records) = DemoFl.Coordinator.Storage.Journal.Open(Path.Combine(server.Folder, "agreement"));
+            journal.Dispose();
+            return records[0].RunCreated.Disk;
+        }
 
         async Task RejoinAsync()
         {
