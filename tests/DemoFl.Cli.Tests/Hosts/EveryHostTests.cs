@@ -112,7 +112,7 @@ public sealed class EveryHostTests : IDisposable
     private async Task<string[]> SubmitAsync(SharedConsole console, string address, string host, int number, string[] job)
     {
         string[] access = ["--server", address, "--token-file", _folder["token"]];
-        await console.RunAsync(["job", "submit", .. access, .. job]);
+        await console.RunWhenReadyAsync(["job", "submit", .. access, .. job]);
         await console.RunAsync(["job", "logs", $"{number}", .. access]);
 
         // Followers may still be fetching the results.

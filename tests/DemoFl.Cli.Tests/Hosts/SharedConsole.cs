@@ -21,9 +21,12 @@ internal sealed class SharedConsole : IAsyncDisposable
     public IReadOnlyList<string> Lines => _lines.All;
 
     /// <summary>Starts a server, node or institution.</summary>
-    public Task Start(params string[] args) => Invoke([.. args, "--exit-with-input"]);
+    public Task Start(params string[] args) => WatchAsync(Invoke([.. args, "--exit-with-input"]));
 
-    public Task RunAsync(params string[] args) => SucceedAsync(Invoke(args));
+    public Task RunAsync(params string[] args) => SucceedAsync(WatchAsync(Invoke(args)));
+
+    /// <summary>Repeats a client command while the server cannot answer yet, as during a cluster's first start.</summary>
+    public Task RunWhenReadyAsync(string[] args) => SucceedAsync(WatchAsync(RepeatAsync(args)));
 
     public Task LineAsync(string part) => SucceedAsync(_lines.WhenAsync<string>(line => line.Contains(part, StringComparison.Ordinal)));
 
@@ -45,13 +48,25 @@ internal sealed class SharedConsole : IAsyncDisposable
     }
 
     /// <summary>Parses one line at a time, because commands share their option objects.</summary>
-    private Task Invoke(string[] args)
+    private Task<int> Invoke(string[] args)
     {
         lock (_started)
         {
-            _started.Add(WatchAsync(CommandLine.InvokeAsync(args)));
-            return _started[^1];
+            var command = CommandLine.InvokeAsync(args);
+            _started.Add(command);
+            return command;
         }
+    }
+
+    private async Task<int> RepeatAsync(string[] args)
+    {
+        int code;
+        while ((code = await Invoke(args)) is ExitCode.NotNow or ExitCode.Unreachable && !_endOfInput.Task.IsCompleted)
+        {
+            await Task.Delay(100);
+        }
+
+        return code;
     }
 
     private async Task WatchAsync(Task<int> command)

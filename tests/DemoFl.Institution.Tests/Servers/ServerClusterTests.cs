@@ -133,7 +133,8 @@ public sealed class ServerClusterTests
 
         ulong StoredDiskId()
         {
-            var (journal, records) = DemoFl.Coordinator.Storage.Journal.Open(Path.Combine(server.Folder, "agreement"));
+            string path = Directory.GetFiles(server.Folder, "agreement", SearchOption.AllDirectories).Single();
+            var (journal, records) = DemoFl.Coordinator.Storage.Journal.Open(path);
             journal.Dispose();
             return records[0].RunCreated.Disk;
         }
