@@ -87,7 +87,9 @@ public sealed class ErrorServerTests : FolderTests
         using var service = Demofl.Start("server --json --port 0 --service", "--folder", Folder["service"]);
         string address = (await service.EventAsync("listening")).Text("address");
 
-        await SaysAsync("{server} is reachable but cannot answer: {reason}", "status", "--server", address);
+        Assert.Contains("phase     Idle", (await ConsoleRun.InvokeAsync("status", "--server", address)).Output, StringComparison.Ordinal);
+        await using var withoutQueue = await Nodes.StandingFederation.StartAsync(Folder);
+        await SaysAsync("{server} is reachable but cannot answer: {reason}", "status", "--server", $"{withoutQueue.Address}");
         await SaysAsync(
             "{server} runs one job and takes no others. Start it with --service.",
             "job", "list", "--token-file", token, "--server", (await single.EventAsync("listening")).Text("address"));

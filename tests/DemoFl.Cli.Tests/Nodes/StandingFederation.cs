@@ -26,6 +26,8 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
     private readonly CancellationTokenSource _stop = new(Patience);
     private readonly List<Task> _nodes = [];
 
+    public Uri Address => listener.Address;
+
     public CurrentRun Current => listener.Current;
 
     /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>

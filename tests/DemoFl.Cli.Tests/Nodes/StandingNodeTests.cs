@@ -52,6 +52,20 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Empty(federation.Current.Presence.Online[0].Datasets);
     }
 
+    [Fact]
+    public async Task Presence_AnotherKeyUnderAKnownName_IsRejected()
+    {
+        await using var federation = await StartAsync();
+        _ = federation.Start("alice");
+        await federation.UntilAsync(presence => presence.Online.Count == 1);
+
+        using var impostor = new Hosting.Nodes.DataOwner(null, Folder["other-keys"]);
+        using var messages = new FirstLine();
+        _ = federation.Start("alice", host => host with { Owner = impostor, Messages = messages });
+        Assert.StartsWith("Not admitted", await messages.Line.Task.WaitAsync(StandingFederation.Patience), StringComparison.Ordinal);
+        Assert.Single(federation.Current.Presence.Online);
+    }
+
     [Theory]
     [InlineData($"dataset=other {Network}", "it has no dataset 'other'")]
     [InlineData(Network, "it has only named datasets; set dataset in the job")]
@@ -139,5 +153,12 @@ public sealed class StandingNodeTests : FolderTests
     {
         Assert.NotNull(model);
         return (double)(await ModelCommand.Create().FactsAsync("evaluate", Path.Combine(model, file), "--data", Folder[table]))["accuracy"]!;
+    }
+
+    private sealed class FirstLine() : StringWriter(System.Globalization.CultureInfo.InvariantCulture)
+    {
+        public TaskCompletionSource<string?> Line { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override void WriteLine(string? value) => Line.TrySetResult(value);
     }
 }

@@ -199,6 +199,15 @@ public sealed class JoinHandshakeTests : IDisposable
         Assert.Equal("alice", Assert.IsType<CoordinatorEvent.TurnedAway>(Assert.Single(named)).Name);
     }
 
+    /// <summary>An earlier node would use its only dataset, whatever the job names.</summary>
+    [Fact]
+    public Task AdmitAsync_NodeWithoutNamedDatasets_IsRejectedFromAJobThatNamesOne()
+    {
+        var handshake = new JoinHandshake(Settings(), Some.Run, Some.Clock()) { Dataset = "trial" };
+        return RefusedAsync(
+            StatusCode.FailedPrecondition, "DATASETS_UNKNOWN", "'trial'", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
+    }
+
     /// <summary>The run says who its keys will not withstand a quantum computer with.</summary>
     [Fact]
     public async Task AdmitAsync_OfANodeThatKnowsNoMlKem_NamesItOnce()
