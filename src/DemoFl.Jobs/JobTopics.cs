@@ -28,7 +28,7 @@ internal static class JobTopics
         ("Boosted trees", "guides/trees.md", TreesModel.Settings),
         .. TaskRegistry.Queries.Select(task => ($"Task {task.Name}", task.Guide, task.Settings.AsEnumerable())),
         ("Ledger", "guides/ledger.md", LedgerLayout.Settings),
-        ("Sites and queue", "operate/server.md", QueueKeys.Settings),
+        ("Sites and queue", "operate/job-queue.md", QueueKeys.Settings),
         ("Secure aggregation", "concepts/threat-model.md", Named("layout k-min leaders hybrid-keys")),
         ("Leaders", "concepts/how-it-works.md", Named("mode election intersect tenure on-leader-lost heartbeat missed-beats")),
         ("Deadlines", "concepts/how-it-works.md", Named("election-window key-deadline upload-deadline close-deadline")),

@@ -249,6 +249,9 @@ public sealed class JobValues
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>
     public IReadOnlyDictionary<string, string> Texts { get; internal set; } = new SortedDictionary<string, string>();
 
+    /// <summary>The files that the job names, with their original paths.</summary>
+    internal IEnumerable<(JobInput Input, string Path)> Inputs => JobInput.NamedBy(Texts).Select(n => (n.Input, HomePath.Expand(n.Path)));
+
     /// <summary>The keys that were set explicitly, with their canonical values.</summary>
     internal IReadOnlyDictionary<string, string> Given { get; set; } = new Dictionary<string, string>();
 

@@ -56,6 +56,9 @@ internal static partial class Log
     [LoggerMessage(91, LogLevel.Warning, "{Name} has not joined {Job}: {Reason}")]
     public static partial void JobHeld(ILogger logger, string name, string job, string reason);
 
+    [LoggerMessage(70, LogLevel.Warning, "The files of job {Job} cannot be used on this server: {Reason}")]
+    public static partial void JobFilesUnusable(ILogger logger, uint job, string reason);
+
     [LoggerMessage(54, LogLevel.Information, "Fetching a missing or corrupt file from the other servers: {Reason}")]
     public static partial void Incomplete(ILogger logger, string reason);
 

@@ -76,6 +76,9 @@ public sealed record ServerSettings
     /// <summary>Checkpoints kept besides the newest, 2 by default; null keeps every one.</summary>
     public int? OlderCheckpoints { get; init; } = DefaultOlderCheckpoints;
 
+    /// <summary>Finished jobs that a service keeps, at least 1; null keeps every one.</summary>
+    internal int? KeptJobs { get; init; }
+
     /// <summary>What peers may take of the ports.</summary>
     internal HostLimits Limits { get; init; } = new();
 

@@ -32,6 +32,9 @@ public sealed class ErrorTableTests
         "are more than", "there are more than", "the table has more than", "redemptions. Remove", "a file has at most", "runs in this process's life",
         "in the middle of the join", "signing key is not a P-256", "signs with a key that the roster", "The server broke the protocol",
 
+        // Needs a server of an earlier release.
+        "cannot download, retry or delete jobs",
+
         // Of a file that was changed while a process runs, which goes on with what it was before.
         "lists nobody any more", "has no certificate that may sign others",
 

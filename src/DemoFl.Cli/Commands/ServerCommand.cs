@@ -14,6 +14,10 @@ internal static class ServerCommand
     private static readonly Option<FileInfo?> Cluster = new("--cluster") { Description = "Join a high-availability cluster: the peers file of all servers (see `demofl keys peers`). --key identifies this server." };
     private static readonly Option<int?> ClusterPort = new("--cluster-port") { Description = "With --cluster: port for the other servers; 0 picks a free one. Default: the port in the peers file." };
     private static readonly Option<bool> BeginWithMajority = SharedOptions.BeginWithMajority();
+    private static readonly Option<int?> KeepJobs = new("--keep-jobs")
+    {
+        Description = "With --service: keep this many finished jobs, and delete older ones with their results. Default: keep all.",
+    };
     private static readonly ServerOptions Server = new();
 
     public static Command Create()
@@ -30,7 +34,7 @@ internal static class ServerCommand
               demofl server --service --cluster servers.yaml --key server-1.key --admin-token-file operators.token --roster roster.txt
             """)
         {
-            JobPath, Set, Service, Cluster, ClusterPort, BeginWithMajority,
+            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -45,6 +49,11 @@ internal static class ServerCommand
             throw new CliException("--service takes its jobs by `demofl job submit`, and resumes them automatically. Leave out the job file, --set and --resume.");
         }
 
+        if (parsed.GetValue(KeepJobs) is { } kept && (!service || kept < 1))
+        {
+            throw new CliException("--keep-jobs requires --service, and a number of at least 1.");
+        }
+
         var cluster = parsed.GetValue(Cluster);
         if (cluster is null && (parsed.GetValue(ClusterPort) is not null || parsed.GetValue(BeginWithMajority)))
         {
@@ -55,6 +64,7 @@ internal static class ServerCommand
         using var heap = SmallHeap.Keep();
         return await Server.RunAsync(parsed, service, ready =>
         {
+            ready = ready with { Settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs) } };
             var servers = cluster is null ? null : new ClusterSettings
             {
                 Server = ready.Settings, Servers = PeersFile.Read(cluster.FullName), Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),

@@ -67,30 +67,37 @@ internal sealed class ServerOptions
     private readonly Option<bool> _exitWithInput = SharedOptions.ExitWithInput();
     private readonly TrustOptions _trust = new();
 
+    public TlsOptions Tls => _tls;
+
+    /// <summary>The options that make sense only for a server.</summary>
+    public IEnumerable<Option> ServingOptions => Own.Except([_json]).Concat(_trust.Options);
+
+    private Option[] Own =>
+        [
+            _listen,
+            _port,
+            _httpPort,
+            _folder,
+            _resume,
+            _startOrResume,
+            _tlsClientAuthority,
+            _key,
+            _tokens,
+            _adminTokenFile,
+            _vectorMemory,
+            _keepCheckpoints,
+            _insecure,
+            _json,
+            _level,
+            _exitWithInput,
+        ];
+
+    public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
+
     /// <summary>Adds these options to a command.</summary>
     public void AddTo(Command command)
     {
-        foreach (
-            var option in new Option[]
-            {
-                _listen,
-                _port,
-                _httpPort,
-                _folder,
-                _resume,
-                _startOrResume,
-                _tlsClientAuthority,
-                _key,
-                _tokens,
-                _adminTokenFile,
-                _vectorMemory,
-                _keepCheckpoints,
-                _insecure,
-                _json,
-                _level,
-                _exitWithInput,
-            }
-        )
+        foreach (var option in Own)
         {
             command.Options.Add(option);
         }

@@ -13,6 +13,8 @@ internal sealed class TrustOptions
         Description = "Certificate of the CA that certifies nodes (see `demofl keys ca`); the server must not hold its key. Reloaded when it changes.",
     };
 
+    public IEnumerable<Option> Options => [_roster, _authority];
+
     public void AddTo(Command command)
     {
         command.Options.Add(_roster);

@@ -12,8 +12,9 @@ namespace DemoFl.Relay.Backups;
 internal static class BackupFile
 {
     private const string SumsName = "SHA256SUMS";
-    private const int MaxSumsBytes = 4096;
-    private const int MaxEntries = 8;
+    private const int MaxSumsBytes = 1 << 20;
+    private const int MaxEntries = 4096;
+    private const int MaxUstarNameBytes = 100;
     private const int DigestLength = 64;
 
     /// <summary>Writes one durably, and never over a file.</summary>
@@ -25,7 +26,11 @@ internal static class BackupFile
             using var tar = new TarWriter(stream, TarEntryFormat.Ustar, leaveOpen: true);
             foreach (var entry in entries.Prepend(new ImageEntry(SumsName, sums)))
             {
-                tar.WriteEntry(new UstarTarEntry(TarEntryType.RegularFile, entry.Name) { DataStream = new MemoryStream(entry.Content) });
+                TarEntry file = Encoding.UTF8.GetByteCount(entry.Name) <= MaxUstarNameBytes
+                    ? new UstarTarEntry(TarEntryType.RegularFile, entry.Name)
+                    : new PaxTarEntry(TarEntryType.RegularFile, entry.Name);
+                file.DataStream = new MemoryStream(entry.Content);
+                tar.WriteEntry(file);
             }
         });
     }

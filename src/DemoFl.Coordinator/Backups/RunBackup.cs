@@ -107,7 +107,7 @@ public static class RunBackup
             }
             else
             {
-                DurableFile.WriteNew(path, stream => stream.Write(entry.Content));
+                DurableFile.WriteNew(path, stream => stream.Write(entry.Name == JobFolder.Record ? JobImage.WithoutResults(entry.Content) : entry.Content));
             }
         }
 

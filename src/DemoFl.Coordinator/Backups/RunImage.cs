@@ -31,7 +31,8 @@ internal sealed class RunImage
     public static RunImage? TryTake(string folder)
     {
         // In the reverse of the order in which a server writes them: what an earlier one says, the journal knows.
-        var papers = Papers.Where(p => File.Exists(Path.Combine(folder, p))).Select(p => Read(folder, p)).ToArray();
+        var papers = Papers.Where(p => File.Exists(Path.Combine(folder, p))).Select(p => Read(folder, p)).ToList();
+        papers.AddRange(JobFolder.InputsIn(folder).Concat(JobFolder.ResultsIn(folder, null)).Where(IsPaper).Except(Papers).Select(p => Read(folder, p)));
         var best = File.Exists(Path.Combine(folder, RunFiles.Best)) ? Read(folder, RunFiles.Best) : null;
         var (records, journal) = Journal.Peek(Path.Combine(folder, RunFiles.Journal));
         var entries = new List<ImageEntry> { new(RunFiles.Journal, journal) };
@@ -80,7 +81,7 @@ internal sealed class RunImage
             RequireHash(entry, hash, placeOf(name));
         }
 
-        foreach (var entry in entries.Where(e => e.Name != RunFiles.Journal && !named.Contains(e.Name) && !Papers.Contains(e.Name)))
+        foreach (var entry in entries.Where(e => e.Name != RunFiles.Journal && !named.Contains(e.Name) && !IsPaper(e.Name)))
         {
             if (entry.Name != RunFiles.Best || RunOf(entry, placeOf(entry.Name)) != $"{progress.Run}")
             {
@@ -90,6 +91,10 @@ internal sealed class RunImage
 
         return new RunImage(entries, records, progress);
     }
+
+    /// <summary>Whether the file is stored as it is, without a check against the journal.</summary>
+    private static bool IsPaper(string name) =>
+        Papers.Contains(name) || (JobFolder.IsValidName(name) && !JobFolder.IsCheckpoint(name) && name != RunFiles.Best);
 
     private static ImageEntry? Find(IReadOnlyList<ImageEntry> entries, string name) => entries.FirstOrDefault(e => e.Name == name);
 
@@ -125,7 +130,7 @@ internal sealed class RunImage
     private static string? RunOf(ImageEntry best, string place) =>
         CheckpointFile.Read(new MemoryStream(best.Content), place).Metadata.GetValueOrDefault("run");
 
-    private static ImageEntry Read(string folder, string name)
+    public static ImageEntry Read(string folder, string name)
     {
         using var file = new FileStream(Path.Combine(folder, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         if (file.Length > Array.MaxLength)

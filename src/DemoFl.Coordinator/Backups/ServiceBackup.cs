@@ -8,7 +8,8 @@ namespace DemoFl.Relay.Backups;
 
 /// <summary>
 /// Backs up a job service as a tar archive: the checksums in <c>SHA256SUMS</c>, then each job's run backup (<c>jobs/0001.tar</c>), or only
-/// its record if it has not started (<c>jobs/0002.json</c>). Thread-safe.
+/// its record (<c>jobs/0002.json</c>), or its <see cref="JobImage"/> (<c>jobs/0003.files</c>). <c>jobs/0004.last</c> keeps the number of
+/// the newest job if that was deleted. Thread-safe.
 /// </summary>
 public static class ServiceBackup
 {
@@ -16,6 +17,8 @@ public static class ServiceBackup
     private const string Record = "job.json";
     private const string RunExtension = ".tar";
     private const string RecordExtension = ".json";
+    private const string ImageExtension = ".files";
+    private const string NumberExtension = ".last";
     private const string SumsName = "SHA256SUMS";
     private const int MaxSumsBytes = 16 * 1024 * 1024;
 
@@ -60,18 +63,22 @@ public static class ServiceBackup
         RunBackup.RequireFree(file);
         return WithScratchFolder(file, scratch =>
         {
-            var facts = jobs.Select(job => CreateOf(job, scratch)).ToArray();
-            byte[] sums = Encoding.UTF8.GetBytes(
-                string.Concat(facts.Select(f => $"{ChecksumOf(Path.Combine(scratch, FileOf(f)))}  {Jobs}/{FileOf(f)}\n"))
-            );
+            var facts = jobs.Select(job => CreateOf(job, scratch)).OfType<JobBackup>().ToArray();
+            if (JobFolder.LastNumberIn(Path.Combine(folder, Jobs)) is > 0 and var last && !facts.Any(job => job.Name == $"{last:0000}"))
+            {
+                File.WriteAllText(Path.Combine(scratch, $"{last:0000}{NumberExtension}"), $"{last}\n");
+            }
+
+            string[] parts = [.. Directory.GetFiles(scratch).Order(StringComparer.Ordinal)];
+            byte[] sums = Encoding.UTF8.GetBytes(string.Concat(parts.Select(p => $"{ChecksumOf(p)}  {Jobs}/{Path.GetFileName(p)}\n")));
             DurableFile.WriteNew(file, stream =>
             {
                 using var tar = new TarWriter(stream, TarEntryFormat.Pax, leaveOpen: true);
                 tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, SumsName) { DataStream = new MemoryStream(sums) });
-                foreach (var job in facts)
+                foreach (string part in parts)
                 {
-                    using var content = File.OpenRead(Path.Combine(scratch, FileOf(job)));
-                    tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, $"{Jobs}/{FileOf(job)}") { DataStream = content });
+                    using var content = File.OpenRead(part);
+                    tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, $"{Jobs}/{Path.GetFileName(part)}") { DataStream = content });
                 }
             });
             return facts;
@@ -83,7 +90,7 @@ public static class ServiceBackup
     /// <exception cref="IOException">It cannot be read.</exception>
     public static IReadOnlyList<JobBackup> Verify(string file) =>
         WithScratchFolder(file, scratch =>
-            Each(file, scratch, (name, job) => new JobBackup(name, IsRun(job) ? RunBackup.Verify(job) : null))
+            Each(file, scratch, VerifyOf)
         );
 
     /// <summary>Restores a backup into a server folder. Each run gets a new id, as in <see cref="RunBackup.Restore"/>.</summary>
@@ -111,36 +118,64 @@ public static class ServiceBackup
         }
     }
 
-    private static JobBackup CreateOf(string job, string scratch)
+    /// <summary>Returns null for a job that is deleted meanwhile.</summary>
+    private static JobBackup? CreateOf(string job, string scratch)
     {
-        var made = new JobBackup(Path.GetFileName(job), null);
-        if (File.Exists(Path.Combine(job, RunFiles.Journal)))
+        string name = Path.GetFileName(job);
+        string target = Path.Combine(scratch, name);
+        try
         {
-            return made with { Run = RunBackup.Create(job, Path.Combine(scratch, made.Name + RunExtension)) };
-        }
+            if (JobImage.HasRun(job))
+            {
+                return new JobBackup(name, RunBackup.Create(job, target + RunExtension));
+            }
 
-        File.Copy(Path.Combine(job, Record), Path.Combine(scratch, FileOf(made)));
-        return made;
+            var entries = JobImage.Take(job);
+            if (entries is [var record])
+            {
+                File.WriteAllBytes(target + RecordExtension, record.Content);
+            }
+            else
+            {
+                BackupFile.Write(target + ImageExtension, entries);
+            }
+
+            return new JobBackup(name, null);
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException && !Directory.Exists(job))
+        {
+            return null;
+        }
     }
 
-    private static JobBackup RestoreOf(string name, string backup, string folder)
+    private static JobBackup? VerifyOf(string name, string backup)
     {
-        if (IsRun(backup))
+        string kind = Path.GetExtension(backup);
+        if (kind == ImageExtension)
         {
-            return new JobBackup(name, RunBackup.Restore(backup, folder).From);
+            JobImage.Read(backup);
         }
 
-        Directory.CreateDirectory(folder);
-        DurableFile.WriteNew(Path.Combine(folder, Record), stream => stream.Write(File.ReadAllBytes(backup)));
-        return new JobBackup(name, null);
+        return kind == NumberExtension ? null : new JobBackup(name, kind == RunExtension ? RunBackup.Verify(backup) : null);
     }
 
-    private static bool IsRun(string backup) => backup.EndsWith(RunExtension, StringComparison.Ordinal);
-
-    private static string FileOf(JobBackup job) => job.Name + (job.Run is null ? RecordExtension : RunExtension);
+    private static JobBackup? RestoreOf(string name, string backup, string folder)
+    {
+        switch (Path.GetExtension(backup))
+        {
+            case RunExtension:
+                return new JobBackup(name, RunBackup.Restore(backup, folder).From);
+            case NumberExtension:
+                JobImage.Restore([new(JobFolder.LastNumber, File.ReadAllBytes(backup))], Path.GetDirectoryName(folder)!);
+                return null;
+            case var kind:
+                JobImage.Restore(kind == ImageExtension ? JobImage.Read(backup) : [new(Record, File.ReadAllBytes(backup))], folder);
+                return new JobBackup(name, null);
+        }
+    }
 
     /// <summary>Extracts each job's backup to a temporary file, verifies its checksum and passes it to the callback.</summary>
-    private static List<JobBackup> Each(string file, string scratch, Func<string, string, JobBackup> take)
+    private static List<JobBackup> Each(string file, string scratch, Func<string, string, JobBackup?> take)
     {
         using var stream = File.OpenRead(file);
         using var tar = new TarReader(stream);
@@ -149,7 +184,7 @@ public static class ServiceBackup
             var sums = tar.GetNextEntry() is { Name: SumsName, DataStream: { } listed, Length: <= MaxSumsBytes }
                 ? new StreamReader(listed).ReadToEnd()
                 : throw Damaged(file, SumsName);
-            var jobs = new List<JobBackup>();
+            var jobs = new List<JobBackup?>();
             foreach (string[] sum in sums.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split("  ", 2)))
             {
                 // The entry name becomes a path, so validate it strictly.
@@ -157,7 +192,8 @@ public static class ServiceBackup
                     sum is not [var digest, var entryName]
                     || Path.GetFileNameWithoutExtension(entryName) is not { Length: > 0 } name
                     || !name.All(char.IsAsciiDigit)
-                    || (entryName != $"{Jobs}/{name}{RunExtension}" && entryName != $"{Jobs}/{name}{RecordExtension}")
+                    || Path.GetExtension(entryName) is not (RunExtension or RecordExtension or ImageExtension or NumberExtension)
+                    || entryName != $"{Jobs}/{name}{Path.GetExtension(entryName)}"
                     || tar.GetNextEntry() is not { DataStream: { } content } entry
                     || entry.Name != entryName
                 )
@@ -175,7 +211,7 @@ public static class ServiceBackup
                 File.Delete(job);
             }
 
-            return jobs;
+            return [.. jobs.OfType<JobBackup>()];
         }
         catch (Exception e) when (e is EndOfStreamException or FormatException)
         {
@@ -210,5 +246,5 @@ public static class ServiceBackup
 
 /// <summary>A job in the backup of a service.</summary>
 /// <param name="Name">The job number, as in its folder name.</param>
-/// <param name="Run">The run's progress; null if the job has not started.</param>
+/// <param name="Run">The run's progress; null if the job has not started, or the server has only its results.</param>
 public sealed record JobBackup(string Name, BackupFacts? Run);

@@ -170,6 +170,9 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         Write();
     }
 
+    /// <summary>Completes a pending write now.</summary>
+    internal void Flush() => Write(onlyIfDue: true);
+
     private RunReport Known()
     {
         if (_report is null)

@@ -1,5 +1,4 @@
 using DemoFl.Storage;
-using DemoFl.Tables;
 
 namespace DemoFl.Coordinator.Storage;
 
@@ -13,9 +12,9 @@ internal sealed record JobInput(string Key, string Name, string Absent)
     public static readonly JobInput Start = new("start", "inputs/start.safetensors", "random");
     public static readonly IReadOnlyList<JobInput> All = [Schema, Start];
 
-    /// <summary>The inputs of a job, with their original paths.</summary>
+    /// <summary>The inputs of a job, with their paths as the settings have them.</summary>
     public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings) =>
-        All.Where(i => settings.GetValueOrDefault(i.Key, i.Absent) != i.Absent).Select(i => (i, HomePath.Expand(settings[i.Key])));
+        All.Where(i => settings.GetValueOrDefault(i.Key, i.Absent) != i.Absent).Select(i => (i, settings[i.Key]));
 
     /// <summary>The path of the folder's copy, or null if it has none.</summary>
     public string? CopyIn(string folder) => Path.Combine(folder, Name) is var path && File.Exists(path) ? path : null;

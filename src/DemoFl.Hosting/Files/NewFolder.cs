@@ -16,7 +16,14 @@ internal static class NewFolder
 
     /// <summary>Fills a folder beside the path and renames it when it is complete.</summary>
     /// <exception cref="CliException">There is something at the path already.</exception>
-    public static void Fill(string path, Action<string> fill)
+    public static void Fill(string path, Action<string> fill) => FillAsync(path, part =>
+    {
+        fill(part);
+        return Task.CompletedTask;
+    }).GetAwaiter().GetResult();
+
+    /// <inheritdoc cref="Fill"/>
+    public static async Task FillAsync(string path, Func<string, Task> fill)
     {
         RequireFree(path);
         var target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
@@ -25,7 +32,7 @@ internal static class NewFolder
         Directory.CreateDirectory(part);
         try
         {
-            fill(part);
+            await fill(part);
             if (Directory.Exists(target)) MoveInto(target, part);
             else Directory.Move(part, target);
         }

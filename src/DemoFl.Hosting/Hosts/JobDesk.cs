@@ -1,5 +1,7 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
 
@@ -8,12 +10,33 @@ namespace DemoFl.Hosting;
 /// <summary>Jobs as job files have them, and their events as <c>--json</c> prints them.</summary>
 internal sealed class JobDesk : IJobDesk
 {
-    public Relay.Job Make(IReadOnlyDictionary<string, string> settings) => Make(settings, JobFactory.Make);
+    public Relay.Job Make(IReadOnlyDictionary<string, string> settings) => Read(settings, JobFactory.Make);
 
     public Relay.Job Make(IReadOnlyDictionary<string, string> settings, string folder) =>
-        Make(settings, values => StoredJob.Make(folder, values, JobFactory.Make));
+        Read(settings, values => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder);
 
-    private static Relay.Job Make(IReadOnlyDictionary<string, string> settings, Func<JobValues, Relay.Job> make)
+    IReadOnlyDictionary<string, string> IJobDesk.Complete(IReadOnlyDictionary<string, string> settings) => Read(settings, values => values.Texts);
+
+    string IJobDesk.PathOf(string setting) => Tables.HomePath.Expand(setting);
+
+    IReadOnlyList<(string Key, string? Path)> IJobDesk.ServerResources(IReadOnlyDictionary<string, string> settings) =>
+        Read(settings, values => ServerResources(values).ToArray());
+
+    private static IEnumerable<(string, string?)> ServerResources(JobValues values)
+    {
+        // Only a built-in model is evaluated on the server.
+        if (values is { Task: TrainingTask, Model: not Protocol.TrainingPlan.ExternalModel } && values.Data.Split(':')[0] != "generated")
+        {
+            yield return ("data", Datasets.PlaceOf(values.Data));
+        }
+
+        if (values.Strategy is not null)
+        {
+            yield return ("strategy", null);
+        }
+    }
+
+    private static T Read<T>(IReadOnlyDictionary<string, string> settings, Func<JobValues, T> make, string? folder = null)
     {
         try
         {
@@ -21,7 +44,14 @@ internal sealed class JobDesk : IJobDesk
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
-            throw new JobRefusedException(Refusals.Line(e), e);
+            // Name the author's files, not the server's copies.
+            string line = Refusals.Line(e);
+            foreach (var (input, path) in folder is null ? [] : JobInput.NamedBy(settings))
+            {
+                line = line.Replace(Path.Combine(folder!, input.Name), TextTable.Printable(path), StringComparison.Ordinal);
+            }
+
+            throw new JobRefusedException(line, e);
         }
     }
 

@@ -131,6 +131,7 @@ internal sealed class RunCheck
                 return new LedgerPlan(job, LedgerJob.Load(job).Train, options.Folder);
             }
 
+            job = options.Resume ? job.WithInputsIn(options.Folder) : job;
             if (options.Resume && job.HasSchema)
             {
                 job = StoredJob.Match(options.Folder, job, JobFactory.Make).Values;

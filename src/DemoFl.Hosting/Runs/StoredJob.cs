@@ -14,10 +14,31 @@ internal static class StoredJob
     /// <summary>The run's journal, and the consensus journal of a cluster or an institution.</summary>
     private static readonly string[] Journals = [RunFiles.Journal, "agreement"];
 
+    /// <summary>Makes the job, and keeps copies of its files in the folder. A stored run resumes with those copies.</summary>
     public static Relay.Job Make(string folder, JobValues values, Func<JobValues, Relay.Job> make)
     {
-        var (job, used) = Match(folder, values, make);
-        if (used != values)
+        string? stored = TextOf(folder);
+        var job = Load(folder, values, make);
+        foreach (var (input, original) in stored is null || stored == job.Text ? values.Inputs : [])
+        {
+            if (stored is null || input.CopyIn(folder) is not { } copy)
+            {
+                input.Keep(original, folder);
+            }
+            else if (OrNull(() => JobFolder.Describe("", original)) is { } now && now.Sha256 != JobFolder.Describe("", copy).Sha256)
+            {
+                Console.Error.WriteLine($"Warning: {original} has changed since the run began. It resumes with its own copy, {copy}.");
+            }
+        }
+
+        return job;
+    }
+
+    /// <summary>Makes the job without writing to the folder.</summary>
+    public static Relay.Job Load(string folder, JobValues values, Func<JobValues, Relay.Job> make)
+    {
+        var (job, _, isRelease2) = Match(folder, values, make);
+        if (isRelease2)
         {
             Warn(folder);
         }
@@ -26,20 +47,21 @@ internal static class StoredJob
     }
 
     /// <summary>The job and its settings: with release 2's schema if only that matches the stored run, otherwise as given.</summary>
-    public static (Relay.Job Job, JobValues Values) Match(string folder, JobValues values, Func<JobValues, Relay.Job> make)
+    public static (Relay.Job Job, JobValues Values, bool IsRelease2) Match(string folder, JobValues values, Func<JobValues, Relay.Job> make)
     {
-        if (Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(text => text is not null) is { } stored)
+        if (TextOf(folder) is { } stored)
         {
+            values = values.WithInputsIn(folder);
             foreach (var candidate in (JobValues[])[values, values.WithRelease2Schema()])
             {
                 if (OrNull(() => make(candidate)) is { } job && job.Text == stored)
                 {
-                    return (job, candidate);
+                    return (job, candidate, candidate != values);
                 }
             }
         }
 
-        return (make(values), values);
+        return (make(values), values, false);
     }
 
     /// <summary>A ledger's settings: with release 2's schema if only that matches the stored terms, otherwise as given.</summary>
@@ -68,6 +90,8 @@ internal static class StoredJob
             $"Warning: the run in {folder} resumes with its schema as release 2 read it, without format, decimalChar, groupChar, "
                 + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them."
         );
+
+    private static string? TextOf(string folder) => Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(t => t is not null);
 
     private static string? TextIn(string journal) =>
         File.Exists(journal) ? OrNull(() => Journal.CreationIn(Journal.Peek(journal).Records, journal).Job) : null;

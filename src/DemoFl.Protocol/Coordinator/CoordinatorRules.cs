@@ -67,6 +67,9 @@ public sealed record CoordinatorRules(
     /// <summary>How long the first election waits for <see cref="MinimumNodes"/> when fewer would do; null for as long as it takes.</summary>
     public TimeSpan? GatheringPatience { get; init; }
 
+    /// <summary>Whether a resumed run also waits for <see cref="MinimumNodes"/>, within <see cref="GatheringPatience"/>.</summary>
+    public bool GathersOnResume { get; init; }
+
     /// <summary>How leaders are watched, replaced and relieved.</summary>
     public LeaderCare Care { get; init; } = LeaderCare.Default;
 

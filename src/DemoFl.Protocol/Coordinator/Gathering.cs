@@ -6,7 +6,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 internal sealed class Gathering(CoordinatorRules rules, Membership members, bool isOver)
 {
-    private bool _isOver = isOver;
+    private bool _isOver = isOver && !rules.GathersOnResume;
     private TimeSpan? _ends;
 
     /// <summary>When the patience ends. It begins with the machine's first step, which is due at once.</summary>

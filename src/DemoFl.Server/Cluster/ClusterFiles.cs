@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Mesh.Consensus;
@@ -21,6 +20,7 @@ namespace DemoFl.Relay.Cluster;
 /// </summary>
 internal sealed class ClusterFiles(
     IClusterWork work,
+    StagedFiles staged,
     PeerNetwork others,
     TaskCompletionSource<Exception> fatal,
     ILogger logger,
@@ -31,14 +31,19 @@ internal sealed class ClusterFiles(
     private readonly ConcurrentDictionary<LargeFile, ModelSnapshot> _here = new();
     private readonly HashSet<Hash256> _underWay = [];
     private readonly ConcurrentDictionary<LargeFile, SemaphoreSlim> _turns = new();
+    private readonly LargeFileStore _disk = new(work, staged, logger);
+    private (uint Job, ulong Round) _lastCommit;
 
     /// <summary>The files needed to resume the run; set as committed entries are applied.</summary>
-    public ImmutableArray<LargeFile> Last { get; set; } = [];
+    public ImmutableArray<LargeFile> Last { get; private set; } = [];
 
     /// <summary>The cached content with this hash, or null.</summary>
     public ModelSnapshot? Find(Hash256 hash) => _here.FirstOrDefault(f => f.Key.Hash == hash).Value;
 
-    public bool Has(ImmutableArray<LogEntry> entries) => FilesOf(entries).All(_here.ContainsKey);
+    /// <summary>The cached or stored content with this hash, or null.</summary>
+    public ModelSnapshot? Supply(Hash256 hash) => Find(hash) ?? _disk.Find(hash);
+
+    public bool Has(ImmutableArray<LogEntry> entries) => FilesOf(entries).All(IsHere);
 
     public bool HasLast(ConsensusSnapshot agreed) => FetchLast();
 
@@ -48,7 +53,7 @@ internal sealed class ClusterFiles(
     /// <summary>Whether these files are present; starts fetching any that are missing.</summary>
     public bool Fetch(IEnumerable<LargeFile> files)
     {
-        var missing = files.Where(f => !_here.ContainsKey(f)).ToImmutableArray();
+        var missing = files.Where(f => !IsHere(f)).ToImmutableArray();
         if (missing.Length > 0)
         {
             Fetch(missing, null, () => default);
@@ -57,18 +62,9 @@ internal sealed class ClusterFiles(
         return missing.Length == 0;
     }
 
-    /// <summary>
-    /// The files that a log entry references. Also registers a job that the entry begins, since the next entry may need it.
-    /// </summary>
-    public IEnumerable<LargeFile> FilesOf(ClusterNote note)
-    {
-        if (note.JobBegun is { } begun)
-        {
-            work.Hear(begun.Job);
-        }
-
-        return note.Record is { } record ? LargeFile.Of(note.Of, record) : [];
-    }
+    /// <summary>The files that a log entry references.</summary>
+    public static IEnumerable<LargeFile> FilesOf(ClusterNote note) =>
+        note.Record is { } record ? LargeFile.Of(note.Of, record) : note.Files.Select(file => LargeFile.Of(note.Job.Number, file));
 
     public void Fetch(ImmutableArray<LogEntry> entries, NodeId first, Func<ValueTask> done) => Fetch([.. FilesOf(entries)], first, done);
 
@@ -95,22 +91,58 @@ internal sealed class ClusterFiles(
         return saved;
     }
 
-    /// <summary>Evicts cached files of earlier jobs, and of this job's earlier rounds.</summary>
-    public void ForgetBefore(uint job, ulong round)
+    /// <summary>Tracks the committed state: fetches the files needed to resume, and evicts older ones.</summary>
+    /// <param name="job">The latest run's job.</param>
+    /// <param name="progress">Its progress; null if it has ended.</param>
+    public void Follow(uint job, RunProgress? progress)
     {
-        foreach (var old in _here.Keys.Where(f => (f.Job, f.Round).CompareTo((job, round)) < 0).ToArray())
+        Last =
+        [
+            .. LargeFile.Of(job, progress?.LastCommit),
+            .. progress?.Closing is { } closing ? LargeFile.Of(job, new JournalRecord { RoundClosing = closing }) : [],
+        ];
+        FetchLast();
+        var before = _lastCommit;
+        _lastCommit = (job, progress?.LastCommit?.Round ?? 0);
+        if (_lastCommit == before && progress is not null)
         {
-            _here.TryRemove(old, out _);
-            _turns.TryRemove(old, out _);
+            return;
         }
+
+        foreach (var file in _here.Keys.Union(_turns.Keys))
+        {
+            bool isOld = file.Job == job && before.Job == job && file.Kind != LargeFileKind.JobFile && file.Round < before.Round;
+            if (isOld)
+            {
+                staged.Delete(file);
+            }
+
+            if (isOld || file.Job != job || progress is null)
+            {
+                _here.TryRemove(file, out _);
+                _turns.TryRemove(file, out _);
+            }
+        }
+    }
+
+    /// <summary>Starts moving staged rounds into their run folder, once their job is loaded.</summary>
+    public void Unstage()
+    {
+        foreach (var file in _here.Keys.Where(f => staged.Find(f) is not null))
+        {
+            _here.TryRemove(file, out _);
+        }
+
+        FetchLast();
     }
 
     /// <summary>Loads the state to resume from; null while no reachable server has one of its files.</summary>
     public async Task<RunProgress?> LoadAsync(ReplicatedJob job, RunProgress progress, CancellationToken cancellation)
     {
+        Unstage();
         foreach (var file in Last)
         {
-            if (!await TryFetchAsync(file, null))
+            if (!await TryFetchAsync(file, null) || staged.Find(file) is not null)
             {
                 return null;
             }
@@ -119,7 +151,7 @@ internal sealed class ClusterFiles(
         return await Task.Run(() => job.Contents.With(progress, job.Start), cancellation);
     }
 
-    private List<LargeFile> FilesOf(ImmutableArray<LogEntry> entries)
+    private static List<LargeFile> FilesOf(ImmutableArray<LogEntry> entries)
     {
         var files = new List<LargeFile>();
         foreach (var noted in entries.Select(e => e.Agreement).OfType<Agreement.Noted>())
@@ -172,7 +204,17 @@ internal sealed class ClusterFiles(
         await turn.WaitAsync(stop);
         try
         {
-            return await FetchAsync(file, first);
+            return IsHere(file) || await FetchAsync(file, first);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // A settled job's folder may be deleted at any time.
+            if (!work.IsSettled(file.Job))
+            {
+                fatal.TrySetResult(e);
+            }
+
+            return false;
         }
         finally
         {
@@ -180,88 +222,52 @@ internal sealed class ClusterFiles(
         }
     }
 
-    private async Task<bool> FetchAsync(LargeFile file, NodeId? first)
+    /// <summary>Downloads a file from any reachable peer; null if none supplies it.</summary>
+    public async Task<byte[]?> DownloadAsync(LargeFile file, NodeId? first)
     {
-        if (_here.ContainsKey(file))
-        {
-            return true;
-        }
-
-        if (Read(file) is { } left)
-        {
-            Keep(file, left);
-            return true;
-        }
-
         foreach (var peer in others.Reached.OrderByDescending(p => p == first))
         {
             try
             {
-                Save(file, Find(file.Hash)?.Bytes.ToArray() ?? await PeerFetch.FetchAsync(others, peer, file.Hash, Array.MaxLength, stop));
-                return true;
+                return await PeerFetch.FetchAsync(others, peer, file.Hash, Array.MaxLength, stop);
             }
             catch (Exception e) when (e is RpcException or WireFormatException or OperationCanceledException)
             {
                 Log.NotSupplied(logger, file.Kind, file.Round, peer, e is RpcException rpc ? CallFailure.Reason(rpc) : e.Message);
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
-            {
-                fatal.TrySetResult(e);
-                return false;
-            }
         }
 
-        return false;
+        return null;
     }
 
-    /// <summary>
-    /// Reads a file left by an earlier process, whether or not that process saw it committed: after a power cut, disks hold the only
-    /// copies. Returns null for a missing or corrupt file, which must come from a peer.
-    /// </summary>
-    public ModelSnapshot? Read(LargeFile file)
+    private async Task<bool> FetchAsync(LargeFile file, NodeId? first)
     {
-        try
+        var content = _disk.Read(file);
+        if (content is not null && file.Kind != LargeFileKind.JobFile)
         {
-            var contents = work.JobOf(file.Job).Contents;
-            var found = file.Kind switch
-            {
-                LargeFileKind.State => contents.FindState(file.Round),
-                LargeFileKind.Moments => contents.FindMoments(file.Round) is { } moments ? new ModelSnapshot(moments.Values) : null,
-                _ => contents.FindClosing(file.Round) is { } sum ? new ModelSnapshot(new SubjectState(sum)) : null,
-            };
-            return found?.Hash == file.Hash ? found : null;
+            staged.Delete(file);
+            Keep(file, content);
+            return true;
         }
-        catch (InvalidDataException e)
+
+        content ??= Find(file.Hash) ?? (staged.Find(file) is null ? null : _disk.Find(file.Hash));
+        content ??= await DownloadAsync(file, first) is { } bytes ? LargeFileStore.Of(bytes) : null;
+        if (content is not null)
         {
-            Log.Incomplete(logger, e.Message);
-            return null;
+            _disk.Write(file, content);
+            Keep(file, content);
         }
+
+        return content is not null;
     }
 
-    private void Save(LargeFile file, byte[] bytes)
+    private bool IsHere(LargeFile file) => file.Kind == LargeFileKind.JobFile ? staged.Find(file) is not null : _here.ContainsKey(file);
+
+    private void Keep(LargeFile file, ModelSnapshot content)
     {
-        var (job, content) = (work.JobOf(file.Job), new ModelSnapshot(new SubjectState(bytes)));
-        switch (file.Kind)
+        if (file.Kind != LargeFileKind.JobFile)
         {
-            case LargeFileKind.State:
-                job.Contents.Save(file.Round, content);
-                break;
-            case LargeFileKind.Moments:
-                job.Contents.Save(
-                    file.Round,
-                    new Moments(
-                        Moments.Begin(job.Job.Rules.Training.Server, job.Job.Parameters)!.Layout,
-                        MemoryMarshal.Cast<byte, float>(bytes).ToArray()
-                    )
-                );
-                break;
-            case LargeFileKind.Sum:
-                job.Contents.SaveClosing(file.Round, bytes);
-                break;
+            _here[file] = content;
         }
-
-        Keep(file, content);
     }
-
-    private void Keep(LargeFile file, ModelSnapshot content) => _here[file] = content;
 }

@@ -57,7 +57,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         {
             var note = entry.Agreement is Agreement.Noted noted ? ReplicatedRun.Parse(noted.Content) : new ClusterNote();
             _longest = new Round(Math.Max(_longest.Value, note.Record?.RoundOpened?.Round ?? 0));
-            var named = _files.FilesOf(note);
+            var named = ClusterFiles.FilesOf(note);
             if (entry.Index <= _last)
             {
                 _shared.Take(note);
@@ -78,7 +78,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <summary>How the run ended.</summary>
     public Task<(bool Succeeded, string Reason)> Outcome => _outcome.Task;
 
-    /// <summary>The local replica of the latest run; null before the first run. Readable from any thread.</summary>
+    /// <summary>The local replica of the open run; null if there is none, or its job cannot be loaded here. Readable from any thread.</summary>
     public RunReplica? Copy { get; private set; }
 
     /// <summary>Whether the cluster has bootstrapped its initial state.</summary>
@@ -89,6 +89,9 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
 
     /// <summary>Progress of the latest run; null before the first run. Readable from any thread.</summary>
     public RunProgress? Progress => _shared.Progress;
+
+    /// <summary>The latest run's job. Readable from any thread.</summary>
+    public uint Job => _shared.Job;
 
     /// <summary>Whether the servers wait for a job; from any thread.</summary>
     public bool IsIdle { get; private set; }
@@ -123,9 +126,10 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         {
             Resume();
         }
-        else if (taken.Record is { } record && Copy is { } copy && copy.Job.Number == taken.Of)
+        else if (taken.Record is { } record && _shared.IsOpen && _shared.Job == taken.Of)
         {
-            copy.Take(record, _shared.Progress!);
+            Copy?.Take(record);
+            _files.Follow(_shared.Job, _shared.Progress);
             if (record.RoundCommitted is { } commit)
             {
                 _observer.On(new ClusterEvent.RoundAgreed(new Round(commit.Round), (int)commit.Parties));
@@ -139,19 +143,27 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         {
             Take(fact);
         }
-        else if (taken.Job is { } entry)
+        else if (taken.Job is not null || taken.JobDeleted > 0)
         {
-            if (JobStore.IsOver(entry) && Copy?.Job.Number == entry.Number)
+            // A coordinator of release 2 replicates no final report.
+            if (taken.Job is { Results.Count: 0 } entry && JobStore.IsOver(entry) && Copy?.Job.Number == entry.Number)
             {
                 Copy.End(entry.State == JobState.Succeeded, entry.Reason);
             }
 
-            TakeJobs();
+            if (!_shared.IsOpen)
+            {
+                Detach();
+            }
+
+            TakeJobs(taken.Job);
         }
         else if (taken.Ended is { } ended)
         {
             Copy?.End(ended.Succeeded, ended.Reason);
         }
+
+        Attach();
 
         // Ignore an end that was logged before this process started: the coordinator decides afresh whether the run is finished. A later
         // journal record also cancels an end.
@@ -206,30 +218,49 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
 
     public void Dispose() => Copy?.Dispose();
 
-    private void TakeJobs()
+    private void TakeJobs(JobEntry? changed)
     {
         IsIdle = _shared.Jobs.All(j => JobStore.IsOver(j.Job)) && (_shared.Job > 0 || _shared.Progress is null) && HasBegun;
-        _work.Take(_shared.Jobs);
+        _work.Take(_shared, changed);
+    }
+
+    /// <summary>Opens the run's replica as soon as its job can be loaded. Until then its large files are staged.</summary>
+    private void Attach()
+    {
+        if (Copy is not null || !_shared.IsOpen || _work.JobOf(_shared.Job, _shared.Journal[0].RunCreated) is not { } job)
+        {
+            return;
+        }
+
+        Copy = RunReplica.Of(job, _shared, _longest, _files, new Retention { OlderCheckpoints = _settings.Server.OlderCheckpoints });
+        _files.Unstage();
+        foreach (var fact in _shared.Facts.Where(f => f.Admission is null))
+        {
+            Take(fact);
+        }
+    }
+
+    private void Detach()
+    {
+        var copy = Copy;
+        Copy = null;
+        copy?.Dispose();
+        _files.Follow(_shared.Job, _shared.IsOpen ? _shared.Progress : null);
     }
 
     /// <summary>Rebuilds the local state from the committed state.</summary>
     private void Resume()
     {
-        TakeJobs();
+        Detach();
+        TakeJobs(changed: null);
         LastEvaluated = null;
         _facts.Forget();
-        if (_shared.Progress is not null)
-        {
-            var job = _work.JobOf(_shared.Job);
-            Copy?.Dispose();
-            Copy = RunReplica.Of(job, _shared, _longest, _files, new Retention { OlderCheckpoints = _settings.Server.OlderCheckpoints });
-        }
-
         foreach (var fact in _shared.Facts)
         {
             Take(fact);
         }
 
+        Attach();
         if (HasBegun)
         {
             _facts.Take(_shared.Tokens);

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
 using DemoFl.Protocol;
@@ -7,85 +5,79 @@ using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
 using DemoFl.V1;
-using DemoFl.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Cluster;
 
-/// <summary>A replicated job queue: every server stores all jobs, and the coordinator runs them in order.</summary>
+/// <summary>A replicated job queue: every server stores all jobs with their files, and the coordinator runs the job loop.</summary>
 internal sealed class ClusterJobQueue : IClusterWork
 {
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(5);
-
+    private readonly ServerSettings _settings;
     private readonly IJobDesk _desk;
-    private readonly JobReplicator _council;
     private readonly TimeProvider _clock;
-    private readonly ConcurrentDictionary<uint, JobEntry> _heard = new();
-    private readonly ConcurrentDictionary<uint, Lazy<ReplicatedJob>> _held = new();
-    private volatile IReadOnlyList<LargeFile> _results = [];
+    private readonly JobReplicator _replicator;
+    private readonly JobCatalog _catalog;
+    private readonly LoadedJobs _loaded;
+    private volatile ReplicatedJob? _open;
+    private Listener _listener = null!;
+    private JobCatchUp _catchUp = null!;
 
     /// <exception cref="InvalidDataException">A stored job record is corrupt.</exception>
     public ClusterJobQueue(ClusterSettings settings, IJobDesk desk, TimeProvider clock)
     {
-        (_desk, _clock, _council) = (desk, clock, new JobReplicator(settings));
-        Book = JobStore.Open(settings.Server.Folder, AgreeAsync);
+        var staged = new StagedFiles(settings.Server.Folder);
+        (_settings, _desk, _clock, _replicator) = (settings.Server, desk, clock, new JobReplicator(settings, staged, clock));
+        Store = JobStore.Open(settings.Server.Folder, _replicator);
+        (_catalog, _loaded) = (new JobCatalog(Store, staged), new LoadedJobs(Store, desk, clock));
     }
 
-    /// <summary>All jobs.</summary>
-    public JobStore Book { get; }
-
-    /// <summary>Validates job submissions with the other servers.</summary>
-    public IJobReplicator Council => _council;
+    public JobStore Store { get; }
 
     public ClusterIdentity Purpose { get; } = new("jobs, one after another", Hash256.Of([]), 1);
 
-    public void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, CurrentRun here)
+    public void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, ClusterFiles files, Listener listener)
     {
-        _council.Meet(loop, others, follower, here);
-        here.Jobs = new JobsView(Book, number => RoundsOf(number, follower), number => ProgressOf(number, follower));
+        var logger = listener.Loggers.CreateLogger<ClusterJobQueue>();
+        (_listener, _catchUp) = (listener, new JobCatchUp(Store, _catalog, files, others, logger, _clock));
+        _loaded.Failed = (job, reason) => Log.JobFilesUnusable(logger, job, reason);
+        _loaded.Forget(number => number != _open?.Number);
+        _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catchUp));
+        listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower));
     }
 
-    public ReplicatedJob JobOf(uint number) => _held.GetOrAdd(number, n => new Lazy<ReplicatedJob>(() => Make(n))).Value;
+    public ReplicatedJob? JobOf(uint number, RunCreated run) => _open = _loaded.Load(number, run).Job;
 
-    public void Hear(JobEntry job) => _heard[job.Number] = job;
+    public ReplicatedJob? StorageOf(uint number) =>
+        _open is { } open && open.Number == number ? open
+        : _catalog.SuspendedRun(number) is [var first, ..] ? _loaded.Load(number, first.RunCreated).Job
+        : null;
 
-    /// <exception cref="InvalidDataException">This server accepted different jobs while standalone.</exception>
-    public void Take(IReadOnlyCollection<SharedJob> jobs)
+    public string FolderOf(uint number) => Store.FolderOf(number);
+
+    public bool IsSettled(uint number) => _catalog.IsSettled(number);
+
+    public void Take(ReplicatedRun shared, JobEntry? changed)
     {
-        foreach (var job in jobs.Select(j => j.Job))
-        {
-            var known = Book.Find(job.Number);
-            if (known is not null && known.SubmittedUnixMs != job.SubmittedUnixMs)
-            {
-                throw new InvalidDataException(
-                    $"{Book.FolderOf(job.Number)} differs from the cluster's job with this number. Start this one with an empty folder to follow them."
-                );
-            }
+        _open = shared.IsOpen && _open?.Number == shared.Job ? _open : null;
+        _catalog.Take(shared, changed);
 
-            if (known is null || !Shared(known).Equals(job))
-            {
-                Hear(job);
-                Book.Take(job);
-            }
-        }
-
-        _results =
-        [
-            .. jobs.Where(j => !j.ModelHash.IsEmpty)
-                .Select(j => new LargeFile(j.Job.Number, LargeFileKind.State, j.Round, Field.Hash(j.ModelHash, "model_hash"))),
-        ];
-        uint current = jobs.LastOrDefault(j => j.Job.State == JobState.Running)?.Job.Number ?? 0;
-        foreach (uint old in _held.Keys.Where(n => n < current))
-        {
-            Forget(old);
-        }
+        // A change may bring the files that a job lacked.
+        _loaded.Forget(n => n != _open?.Number && (n == changed?.Number || Store.Find(n)?.State != JobState.Running));
     }
 
     public string? ObjectionTo(JobSubmission job)
     {
         try
         {
-            _desk.Make(job.Settings.AsReadOnly());
-            return null;
+            if (job.Inputs.Count == 0)
+            {
+                _desk.Make(job.Settings.AsReadOnly());
+                return null;
+            }
+
+            // The inputs arrive with the log entry, and the coordinator has validated them.
+            var missing = _desk.ServerResources(job.Settings).Where(r => r.Path is not null && !Path.Exists(r.Path));
+            return missing.Select(r => $"{r.Key}: there is no {r.Path}. Copy it to every server.").FirstOrDefault();
         }
         catch (JobRefusedException e)
         {
@@ -93,106 +85,38 @@ internal sealed class ClusterJobQueue : IClusterWork
         }
     }
 
-    public LargeFile? ResultOf(Hash256 hash) => _results.Select(r => (LargeFile?)r).FirstOrDefault(r => r!.Value.Hash == hash);
-
-    public async Task CatchUpAsync(ClusterFiles files, CancellationToken stop)
+    public LargeFile? FileOf(Hash256 hash)
     {
-        var lost = new HashSet<uint>();
-        while (true)
-        {
-            var change = Book.Change;
-            bool all = true;
-            foreach (var result in _results.Where(r => !IsHere(r) && !lost.Contains(r.Job)))
-            {
-                try
-                {
-                    JobOf(result.Job);
-                    all &= await files.TryFetchAsync(result, null);
-                }
-                catch (InvalidDataException)
-                {
-                    // The job's input files are gone, perhaps on every server. Its model remains on the servers that ran it.
-                    lost.Add(result.Job);
-                }
-
-                Forget(result.Job);
-            }
-
-            await Task.WhenAny(change, Task.Delay(all ? Timeout.InfiniteTimeSpan : LookAgain, _clock, stop));
-            stop.ThrowIfCancellationRequested();
-        }
+        string sha256 = hash.ToString();
+        var listed =
+            from job in Store.All
+            from file in JobStore.Listed(job)
+            where file.Sha256 == sha256 && File.Exists(Path.Combine(job.Folder, file.Name))
+            select LargeFile.Of(job.Number, file);
+        return listed.Concat(_catalog.SuspendedFiles).Concat(_catalog.FinalStates).Where(f => f.Hash == hash).Cast<LargeFile?>().FirstOrDefault();
     }
 
-    /// <summary>The jobs accepted while standalone, with the progress of the first unfinished one.</summary>
+    public JobEntry? Recall(uint number) => Store.Find(number) is { } job && JobStore.IsOver(job) ? JobCatalog.Shared(job) : null;
+
+    public Task CatchUpAsync(CancellationToken stop) => _catchUp.RunAsync(stop);
+
     public Arrival Bring()
     {
-        var jobs = Book.All;
-        var brought = new Arrival { GoesOn = jobs.Length > 0, Jobs = { jobs.Select(WithResult) } };
-        if (
-            Array.Find(jobs, j => !JobStore.IsOver(j)) is { } next
-            && Path.Combine(Book.FolderOf(next.Number), RunFiles.Journal) is var journal
-            && File.Exists(journal)
-        )
+        // Only this server has the files, and another may become the coordinator.
+        foreach (var adopted in Store.All.Select(new JobResults(Store, _desk).Adopt).OfType<JobEntry>())
         {
-            Hear(next);
-            brought.Run.AddRange(OneRun.RunIn(journal, JobOf(next.Number).Job));
+            Store.Take(adopted);
         }
 
-        return brought;
+        return _catalog.Bring();
     }
 
     public async Task ServeAsync(CoordinatorHost coordinatorHost, ClusterFollower follower, CancellationToken whileElected)
     {
-        while (true)
-        {
-            using var over = CancellationTokenSource.CreateLinkedTokenSource(whileElected, coordinatorHost.Leaving);
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(over.Token);
-            var entry = await Book.NextAsync(stop);
-            var (state, outcome) = await JobExecution.TakeAsync(
-                Book,
-                _desk,
-                entry,
-                observer => RunAsync(entry, coordinatorHost, follower, observer, stop.Token, whileElected),
-                over.Token
-            );
-            if (state == JobState.Waiting)
-            {
-                return;
-            }
-
-            await Book.LeaveAsync(entry.Number, state, outcome, _clock.GetUtcNow());
-            coordinatorHost.Close();
-        }
-    }
-
-    private async Task<JobOutcome> RunAsync(
-        JobEntry entry,
-        CoordinatorHost coordinatorHost,
-        ClusterFollower follower,
-        IRunObserver observer,
-        CancellationToken stop,
-        CancellationToken whileElected
-    )
-    {
-        Hear(entry);
-        var job = JobOf(entry.Number);
-        if (follower.Copy?.Job.Number != entry.Number)
-        {
-            await coordinatorHost.AgreeAsync(
-                new ClusterNote
-                {
-                    JobBegun = new JobBegun { Job = Shared(entry), Run = { OneRun.New(job) } },
-                }
-            );
-        }
-
-        var (succeeded, reason, isStopped) = await coordinatorHost.CoordinateAsync(job, follower.Progress!, observer, stop, whileElected);
-        return new JobOutcome(succeeded, reason, follower.Copy!.Folder.NewestCheckpoint)
-        {
-            IsStopped = isStopped || stop.IsCancellationRequested,
-            Rounds = RoundsOf(entry.Number, follower) ?? default,
-            Progress = ProgressOf(entry.Number, follower),
-        };
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(whileElected, coordinatorHost.Leaving);
+        var runner = new ClusterJobRunner(_replicator, _catalog, _loaded, coordinatorHost, follower, _clock, whileElected);
+        _replicator.Lead(whileElected);
+        await new JobLoop(_settings, Store, _desk, runner, _listener, _clock).RunAsync(over.Token);
     }
 
     /// <summary>Progress of a job from the committed state; null unless it is the current job.</summary>
@@ -203,58 +127,4 @@ internal sealed class ClusterJobQueue : IClusterWork
 
     private static ProgressCount? ProgressOf(uint job, ClusterFollower follower) =>
         follower.Copy?.Job.Number == job ? follower.Progress?.LastCommit?.Progress : null;
-
-    /// <summary>Releases a job, which holds its evaluation data in memory.</summary>
-    private void Forget(uint job)
-    {
-        _held.TryRemove(job, out _);
-        _heard.TryRemove(job, out _);
-    }
-
-    private bool IsHere(LargeFile result) =>
-        Path.Combine(Book.FolderOf(result.Job), RunFiles.Checkpoints) is var folder
-        && Directory.Exists(folder)
-        && Directory.EnumerateFiles(folder, Path.ChangeExtension(CheckpointSeries.NameOf(result.Round), ".*")).Any();
-
-    /// <summary>Pairs a job from standalone operation with its result.</summary>
-    private SharedJob WithResult(JobEntry job)
-    {
-        string journal = Path.Combine(Book.FolderOf(job.Number), RunFiles.Journal);
-        var last =
-            JobStore.IsOver(job) && File.Exists(journal) ? RunProgress.Replay(Journal.Peek(journal).Records, journal).LastCommit : null;
-        return new SharedJob
-        {
-            Job = Shared(job),
-            Round = last?.Round ?? 0,
-            ModelHash = last?.ModelHash ?? Google.Protobuf.ByteString.Empty,
-        };
-    }
-
-    /// <summary>Strips the server-local folder from a job for replication.</summary>
-    private static JobEntry Shared(JobEntry job) => new(job) { Folder = "" };
-
-    /// <exception cref="IOException">There is no room for another job.</exception>
-    private Task AgreeAsync(JobEntry job) =>
-        Book.Find(job.Number) is null
-        && Book.All.Where(j => !JobStore.IsOver(j)).Append(job).Sum(j => j.CalculateSize()) > ReplicatedRun.MaxJobsBytes / 2
-            ? throw new IOException("the cluster's job queue is full. Submit it again when some jobs have finished.")
-            : _council.AgreeAsync(new ClusterNote { Job = Shared(job) });
-
-    /// <exception cref="InvalidDataException">A file that the job needs is missing on this server.</exception>
-    private ReplicatedJob Make(uint number)
-    {
-        try
-        {
-            return new ReplicatedJob(
-                number,
-                _desk.Make((_heard.GetValueOrDefault(number) ?? Book.Find(number)!).Settings.AsReadOnly(), Book.FolderOf(number)),
-                Book.FolderOf(number),
-                _clock
-            );
-        }
-        catch (JobRefusedException e)
-        {
-            throw new InvalidDataException($"Job {number} cannot run here: {e.Message}", e);
-        }
-    }
 }

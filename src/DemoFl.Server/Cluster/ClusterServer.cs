@@ -99,7 +99,7 @@ public sealed class ClusterServer : IAsyncDisposable
                 Clip = purpose.Clip,
             }
         );
-        _files = new ClusterFiles(work, _host.Others, _fatal, _logger, _stop.Token);
+        _files = new ClusterFiles(work, new StagedFiles(settings.Server.Folder), _host.Others, _fatal, _logger, _stop.Token);
         var members = settings.Servers.Members;
         var rules = new ConsensusRules(
             settings.Self!.Id,
@@ -133,7 +133,7 @@ public sealed class ClusterServer : IAsyncDisposable
     public bool IsStopped => _follower.IsStopped;
 
     /// <summary>The run's id, the same at every server; null before it has begun.</summary>
-    public RunId? Run => _follower.Copy?.Folder.Run;
+    public RunId? Run => _follower.Progress?.Run;
 
     /// <summary>The newest checkpoint, or null before the first commit.</summary>
     public string? NewestCheckpoint => _follower.Copy?.Folder.NewestCheckpoint;
@@ -186,11 +186,10 @@ public sealed class ClusterServer : IAsyncDisposable
             time,
             services =>
                 services.AddSingleton(provider => new JobsService(
-                    jobs.Book,
+                    jobs.Store,
                     desk,
                     provider.GetRequiredService<KeepAlives>(),
-                    time,
-                    jobs.Council
+                    time
                 )),
             web => web.MapGrpcService<JobsService>()
         );
@@ -260,7 +259,7 @@ public sealed class ClusterServer : IAsyncDisposable
         _follower = new ClusterFollower(_settings, _work, _journal.Progress, _files, _facts, _coordinatorHost, observer, _logger);
         _arrival = _follower.HasBegun ? null : new ClusterBootstrap(_settings, new(_work.Bring()) { Tokens = { _listener.Tokens.All } });
         _listener.Tokens.Replicator = new TokenReplicator(_settings.Self!.Id, _loop, _follower, _listener);
-        _work.Meet(_loop, _host.Others, _follower, _listener.Current);
+        _work.Meet(_loop, _host.Others, _follower, _files, _listener);
         var watch = new ClusterWatch(_settings, _loop, _host.Others, _follower, _clock);
         (_host.Others.Agreement, _listener.Current.Servers, _meter) = (
             () => (_loop.Standing.Agreed, _loop.Standing.Counts),
@@ -280,10 +279,13 @@ public sealed class ClusterServer : IAsyncDisposable
                     _host.Others,
                     _loop,
                     Propose,
-                    hash => _files.Find(hash) ?? (_work.ResultOf(hash) is { } result ? _files.Read(result) : null),
+                    _files.Supply,
                     _stop.Token,
                     _work.ObjectionTo
-                ),
+                )
+                {
+                    FinishedJob = _work.Recall,
+                },
             logging
         );
         Completion = RunAsync();
@@ -294,7 +296,7 @@ public sealed class ClusterServer : IAsyncDisposable
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
         var agreeing = _loop.RunAsync(_follower, ending.Token);
         var arriving = _arrival?.TellAsync(_loop, _follower, _clock, ending.Token) ?? Task.CompletedTask;
-        var catching = _work.CatchUpAsync(_files, ending.Token);
+        var catching = _work.CatchUpAsync(ending.Token);
         _host.Others.Start();
         try
         {

@@ -1,6 +1,7 @@
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
 using DemoFl.V1;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
@@ -71,15 +72,17 @@ internal sealed class CoordinatorHost(
     /// <summary>
     /// Coordinates a run to its end. The run stays registered, to tell late nodes that it ended, until <see cref="Close"/> or the next run.
     /// </summary>
-    /// <param name="job">The job to run.</param>
+    /// <param name="job">The job's storage.</param>
+    /// <param name="announced">The job as nodes are to see it.</param>
     /// <param name="progress">The progress to resume from.</param>
     /// <param name="observer">Receives the run's events.</param>
     /// <param name="stop">Stops the run gracefully.</param>
     /// <param name="whileElected">Aborts the run immediately.</param>
     /// <returns>The outcome, including whether an operator stopped the run.</returns>
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
-    public async Task<(bool Succeeded, string Reason, bool IsStopped)> CoordinateAsync(
+    public async Task<JobOutcome> CoordinateAsync(
         ReplicatedJob job,
+        Job announced,
         RunProgress progress,
         IRunObserver observer,
         CancellationToken stop,
@@ -87,9 +90,9 @@ internal sealed class CoordinatorHost(
     )
     {
         Log.TookOffice(_logger, progress.LastRound.Next);
-        var loaded = await LoadAsync(job, progress, whileElected);
+        var loaded = await LoadAsync(job, progress, stop, whileElected);
         var durable = new ClusterRun(job, progress.Run, files, agree);
-        var held = job.Job with { Rules = job.Job.Rules with { Run = progress.Run }, Start = default };
+        var held = announced with { Rules = announced.Rules with { Run = progress.Run }, Start = default };
         var run = new LiveRun(
             settings with
             {
@@ -112,7 +115,7 @@ internal sealed class CoordinatorHost(
             await using var late = Leaving.Register(() => run.Stop(_patience));
             var (succeeded, reason) = await run.RunAsync(stop, whileElected);
             _finished = run;
-            return (succeeded, reason, run.Window.IsEnded);
+            return run.OutcomeOf(succeeded, reason);
         }
         catch
         {
@@ -182,7 +185,7 @@ internal sealed class CoordinatorHost(
     /// Retries until the latest files arrive. A reachable server has them, since the majority that acknowledged them overlaps the majority
     /// that elected this server.
     /// </summary>
-    private async Task<RunProgress> LoadAsync(ReplicatedJob job, RunProgress progress, CancellationToken whileElected)
+    private async Task<RunProgress> LoadAsync(ReplicatedJob job, RunProgress progress, CancellationToken stop, CancellationToken whileElected)
     {
         while (true)
         {
@@ -192,6 +195,10 @@ internal sealed class CoordinatorHost(
             }
 
             await Task.Delay(LookAround, clock, whileElected);
+            if (stop.IsCancellationRequested)
+            {
+                throw new IOException("stopped while no reachable server had its last checkpoint");
+            }
         }
     }
 }

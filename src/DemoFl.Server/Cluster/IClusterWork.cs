@@ -12,38 +12,49 @@ internal interface IClusterWork
     /// <summary>The identity that all servers must share.</summary>
     ClusterIdentity Purpose { get; }
 
-    /// <summary>Loads a job that this server knows.</summary>
-    /// <exception cref="InvalidDataException">The job cannot be loaded here; the message says why.</exception>
-    ReplicatedJob JobOf(uint number);
+    /// <summary>Loads the job of a run; null if the job is finished, or this server cannot load it now.</summary>
+    ReplicatedJob? JobOf(uint number, RunCreated run);
+
+    /// <summary>The job whose folder takes the large files of this number; null if they must be staged.</summary>
+    ReplicatedJob? StorageOf(uint number);
+
+    /// <summary>A job's run folder.</summary>
+    string FolderOf(uint number);
+
+    /// <summary>Whether a job is deleted, or finished with its results listed. It then needs no more files from the log.</summary>
+    bool IsSettled(uint number);
 
     /// <summary>Attaches the cluster's components. Called once, before consensus starts.</summary>
     /// <param name="loop">The consensus loop.</param>
     /// <param name="others">Connections to the other servers.</param>
     /// <param name="follower">Holds the committed state.</param>
-    /// <param name="here">The run exposed to nodes and operators.</param>
-    void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, CurrentRun here);
+    /// <param name="files">Replicates large files.</param>
+    /// <param name="listener">Serves nodes and operators.</param>
+    void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, ClusterFiles files, Listener listener);
 
     /// <summary>The initial state that this server proposes at bootstrap.</summary>
     /// <exception cref="IOException">The folder holds a run, but resuming was not requested.</exception>
     /// <exception cref="InvalidDataException">The stored run is corrupt or belongs to another job.</exception>
     Arrival Bring();
 
-    /// <summary>Registers a job, which may not be committed yet.</summary>
-    void Hear(JobEntry job);
-
-    /// <summary>Applies the committed list of jobs.</summary>
-    void Take(IReadOnlyCollection<SharedJob> jobs);
+    /// <summary>Applies the committed jobs.</summary>
+    /// <param name="shared">The committed state.</param>
+    /// <param name="changed">The job of the latest entry, which the state may have evicted at once, or null.</param>
+    void Take(ReplicatedRun shared, JobEntry? changed);
 
     /// <summary>Coordinates the workload, after bootstrap.</summary>
     /// <exception cref="OperationCanceledException">This server stepped down or is shutting down.</exception>
     Task ServeAsync(CoordinatorHost coordinatorHost, ClusterFollower follower, CancellationToken whileElected);
 
-    /// <summary>The result file of an earlier job with this hash, or null.</summary>
-    LargeFile? ResultOf(Hash256 hash);
+    /// <summary>A stored file of any job with this hash, or null.</summary>
+    LargeFile? FileOf(Hash256 hash);
+
+    /// <summary>The record of a finished job, or null.</summary>
+    JobEntry? Recall(uint number);
 
     /// <summary>The reason that this server cannot run a job, or null.</summary>
     string? ObjectionTo(JobSubmission job);
 
-    /// <summary>Fetches the results of jobs that finished without this server.</summary>
-    Task CatchUpAsync(ClusterFiles files, CancellationToken stop);
+    /// <summary>Keeps fetching the jobs and files that this server has missed.</summary>
+    Task CatchUpAsync(CancellationToken stop);
 }

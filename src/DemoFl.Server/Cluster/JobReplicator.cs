@@ -11,36 +11,63 @@ using Grpc.Core;
 namespace DemoFl.Relay.Cluster;
 
 /// <inheritdoc cref="IJobReplicator"/>
-internal sealed class JobReplicator(ClusterSettings settings) : IJobReplicator
+internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged, TimeProvider clock) : IJobReplicator
 {
     private volatile Group? _group;
+    private CancellationToken _whileElected = new(canceled: true);
 
     /// <summary>Time allowed for a server to load a job's files.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    public void RequireCoordinator()
-    {
-        if (_group is not { } group || group.Loop.Coordinator != settings.Self!.Id)
-        {
-            throw _group?.Here.Absence()
-                ?? new RpcException(new Status(StatusCode.Unavailable, "This server is still starting. Try again."));
-        }
+    /// <summary>Time allowed for a new coordinator to apply its predecessor's entries, and for a new cluster to bootstrap.</summary>
+    private static readonly TimeSpan Takeover = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(20);
 
-        if (!group.Follower.HasBegun)
+    public async Task RequireCoordinatorAsync(CancellationToken cancellation)
+    {
+        var group = _group ?? throw new RpcException(new Status(StatusCode.Unavailable, "This server is still starting. Try again."));
+        for (long began = clock.GetTimestamp(); _whileElected.IsCancellationRequested; await Task.Delay(LookAgain, clock, cancellation))
         {
-            throw new RpcException(
-                new Status(StatusCode.Unavailable, "The cluster's first start needs all servers connected. Start the remaining servers.")
-            );
+            bool isElected = group.Loop.Coordinator == settings.Self!.Id;
+            if (!isElected || clock.GetElapsedTime(began) > Takeover)
+            {
+                const string Incomplete = "The cluster's first start needs all servers connected. Start the remaining servers.";
+                throw isElected && !group.Follower.HasBegun ? new RpcException(new Status(StatusCode.Unavailable, Incomplete)) : group.Here.Absence();
+            }
         }
     }
 
     /// <summary>Attaches the cluster's components.</summary>
-    public void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, CurrentRun here) =>
-        _group = new Group(loop, others, follower, here);
+    public void Meet(Group group) => _group = group;
 
-    /// <summary>Proposes a log entry and completes when it is committed.</summary>
-    /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
-    public Task AgreeAsync(ClusterNote note) => _group!.Loop.AgreeAsync(new Agreement.Noted(note.ToByteArray()));
+    /// <summary>Accepts changes until the token is cancelled.</summary>
+    public void Lead(CancellationToken whileElected) => _whileElected = whileElected;
+
+    /// <exception cref="IOException">There is no room for another job, or a file cannot be staged.</exception>
+    public Task CommitAsync(JobEntry job, IReadOnlyList<JobFileInfo> files, string source)
+    {
+        var (store, whileElected) = (_group!.Store, _whileElected);
+        if (
+            store.Find(job.Number) is null
+            && store.All.Where(j => !JobStore.IsOver(j)).Append(job).Sum(j => j.CalculateSize()) > ReplicatedRun.MaxJobsBytes / 2
+        )
+        {
+            throw new IOException("the cluster's job queue is full. Submit it again when some jobs have finished.");
+        }
+
+        var changed = files.FirstOrDefault(file => !staged.TryCopy(LargeFile.Of(job.Number, file), source));
+
+        // Copying takes time, and after a failover the change would be based on a stale state.
+        whileElected.ThrowIfCancellationRequested();
+        return changed is null
+            ? AgreeAsync(new ClusterNote { Job = JobCatalog.Shared(job), Files = { files } })
+            : throw new IOException($"{Path.Combine(source, changed.Name)} changed while it was being stored.");
+    }
+
+    public Task DeleteAsync(uint number) => AgreeAsync(new ClusterNote { JobDeleted = number });
+
+    public Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> files, CancellationToken cancellation) =>
+        _group?.CatchUp.FetchAsync(job, files, cancellation) ?? Task.FromResult(false);
 
     public async Task<string?> ObjectionAsync(JobSubmission job, CancellationToken cancellation) =>
         (await Task.WhenAll(_group!.Others.Reached.Select(s => ObjectionAsync(s, job, cancellation)))).FirstOrDefault(o => o is not null);
@@ -60,5 +87,7 @@ internal sealed class JobReplicator(ClusterSettings settings) : IJobReplicator
         }
     }
 
-    private sealed record Group(ConsensusLoop Loop, PeerNetwork Others, ClusterFollower Follower, CurrentRun Here);
+    private Task AgreeAsync(ClusterNote note) => _group!.Loop.AgreeAsync(new Agreement.Noted(note.ToByteArray()));
+
+    internal sealed record Group(ConsensusLoop Loop, PeerNetwork Others, ClusterFollower Follower, CurrentRun Here, JobStore Store, JobCatchUp CatchUp);
 }

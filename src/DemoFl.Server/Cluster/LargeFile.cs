@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -15,6 +16,9 @@ internal enum LargeFileKind
 
     /// <summary>The sum of a closing round.</summary>
     Sum = 3,
+
+    /// <summary>An input or a result of a job, byte for byte.</summary>
+    JobFile = 4,
 }
 
 /// <summary>A large file referenced by a journal record.</summary>
@@ -24,6 +28,19 @@ internal enum LargeFileKind
 /// <param name="Hash">The content hash.</param>
 internal readonly record struct LargeFile(uint Job, LargeFileKind Kind, ulong Round, Hash256 Hash)
 {
+    /// <summary>The description of a <see cref="LargeFileKind.JobFile"/>; null for other kinds.</summary>
+    public JobFileInfo? Info { get; private init; }
+
+    /// <exception cref="InvalidDataException">The description is malformed.</exception>
+    public static LargeFile Of(uint job, JobFileInfo file) =>
+        JobFolder.IsValidName(file.Name) && file.Sha256.Length == 2 * Hash256.Size && file.Sha256.All(char.IsAsciiHexDigitLower)
+            ? new LargeFile(job, LargeFileKind.JobFile, 0, new Hash256(Convert.FromHexString(file.Sha256))) { Info = file }
+            : throw new InvalidDataException($"The record of job {job} lists a file with an invalid name or hash.");
+
+    /// <summary>The files of a commit; none for null.</summary>
+    public static IEnumerable<LargeFile> Of(uint job, RoundCommittedRecord? commit) =>
+        commit is null ? [] : Of(job, new JournalRecord { RoundCommitted = commit });
+
     /// <summary>The files that a server must persist before it acknowledges the record.</summary>
     public static IEnumerable<LargeFile> Of(uint job, JournalRecord record)
     {

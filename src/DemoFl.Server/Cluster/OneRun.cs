@@ -16,9 +16,15 @@ internal sealed class OneRun(ServerSettings settings, Job job, IRunObserver obse
 
     public ClusterIdentity Purpose => new(_job.Job.Text, _job.Start.Hash, _job.Job.Rules.Encoding.Clip);
 
-    public ReplicatedJob JobOf(uint number) => _job;
+    public ReplicatedJob JobOf(uint number, RunCreated run) => _job;
 
-    public void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, CurrentRun here) { }
+    public ReplicatedJob StorageOf(uint number) => _job;
+
+    public string FolderOf(uint number) => _job.Folder;
+
+    public bool IsSettled(uint number) => false;
+
+    public void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, ClusterFiles files, Listener listener) { }
 
     /// <summary>The run from standalone operation, or a fresh one.</summary>
     public Arrival Bring()
@@ -35,14 +41,13 @@ internal sealed class OneRun(ServerSettings settings, Job job, IRunObserver obse
         return new Arrival { Run = { resumes ? RunIn(path, _job.Job) : [New(_job)] }, GoesOn = resumes };
     }
 
-    public void Hear(JobEntry job) { }
-
-    public void Take(IReadOnlyCollection<SharedJob> jobs) { }
+    public void Take(ReplicatedRun shared, JobEntry? changed) { }
 
     public async Task ServeAsync(CoordinatorHost coordinatorHost, ClusterFollower follower, CancellationToken whileElected)
     {
-        var (succeeded, reason, isStopped) = await coordinatorHost.CoordinateAsync(
+        var outcome = await coordinatorHost.CoordinateAsync(
             _job,
+            _job.Job,
             follower.Progress!,
             observer,
             CancellationToken.None,
@@ -55,20 +60,22 @@ internal sealed class OneRun(ServerSettings settings, Job job, IRunObserver obse
                 {
                     Ended = new RunOutcome
                     {
-                        Succeeded = succeeded,
-                        Reason = reason,
-                        Stopped = isStopped,
+                        Succeeded = outcome.Succeeded,
+                        Reason = outcome.Reason,
+                        Stopped = outcome.IsStopped,
                     },
                 }
             );
         }
     }
 
-    public LargeFile? ResultOf(Hash256 hash) => null;
+    public LargeFile? FileOf(Hash256 hash) => null;
+
+    public JobEntry? Recall(uint number) => null;
 
     public string ObjectionTo(JobSubmission job) => "this server holds a single run";
 
-    public Task CatchUpAsync(ClusterFiles files, CancellationToken stop) => Task.CompletedTask;
+    public Task CatchUpAsync(CancellationToken stop) => Task.CompletedTask;
 
     /// <summary>The first journal record of a new run.</summary>
     public static JournalRecord New(ReplicatedJob job) =>
@@ -86,7 +93,7 @@ internal sealed class OneRun(ServerSettings settings, Job job, IRunObserver obse
 
     /// <summary>Validates and compacts the journal of a standalone run.</summary>
     /// <exception cref="InvalidDataException">The journal is corrupt or belongs to another job.</exception>
-    public static IReadOnlyList<JournalRecord> RunIn(string path, Job job)
+    private static IReadOnlyList<JournalRecord> RunIn(string path, Job job)
     {
         var records = Journal.Peek(path).Records;
         RunProgress.Replay(records, path, job);

@@ -12,9 +12,9 @@ namespace DemoFl.Relay.Cluster;
 /// a known name. Thread-safe.
 /// </summary>
 /// <param name="settings">The trust policy and join tokens that admissions update.</param>
-/// <param name="agree">Proposes a log entry and completes when it is committed.</param>
+/// <param name="agree">Proposes a log entry and completes when it is committed; null on a standalone service.</param>
 /// <param name="accessTokens">This server's copy of the named tokens.</param>
-internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote, Task> agree, TokenStore accessTokens)
+internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote, Task>? agree, TokenStore accessTokens)
 {
     /// <summary>
     /// Bounded because an attacker can invent names freely, and all admissions must fit in one log snapshot
@@ -38,7 +38,7 @@ internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote,
     /// <exception cref="OperationCanceledException">This server is no longer the coordinator.</exception>
     public async Task<string?> AdmitAsync(Credentials node, string token)
     {
-        if (settings.Tokens is null && settings.Trust is not FirstUseTrust)
+        if (agree is null || (settings.Tokens is null && settings.Trust is not FirstUseTrust))
         {
             return null;
         }
@@ -65,10 +65,10 @@ internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote,
     }
 
     /// <summary>Replicates a pause or resume.</summary>
-    public Task HoldAsync(bool hold) => agree(new ClusterNote { Fact = new RunFact { Held = hold } });
+    public Task HoldAsync(bool hold) => KeepAsync(new RunFact { Held = hold });
 
     /// <summary>Replicates the removal of a node.</summary>
-    public Task RemoveAsync(NodeId node) => agree(new ClusterNote { Fact = new RunFact { Removed = Field.Of(node) } });
+    public Task RemoveAsync(NodeId node) => KeepAsync(new RunFact { Removed = Field.Of(node) });
 
     /// <summary>Clears the previous run's pause and removals. Admissions are kept.</summary>
     public void Forget()
@@ -96,6 +96,8 @@ internal sealed class ReplicatedFacts(ServerSettings settings, Func<ClusterNote,
                 break;
         }
     }
+
+    private Task KeepAsync(RunFact fact) => agree?.Invoke(new ClusterNote { Fact = fact }) ?? Task.Run(() => Take(fact));
 
     private void Take(Admission admission)
     {

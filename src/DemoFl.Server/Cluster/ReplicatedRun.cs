@@ -36,6 +36,12 @@ internal sealed class ReplicatedRun
     /// <summary>All unfinished jobs and as many finished ones as fit, oldest first.</summary>
     public IReadOnlyCollection<SharedJob> Jobs => _jobs.Values;
 
+    /// <summary>The numbers of all jobs, including those that no longer fit into <see cref="Jobs"/>.</summary>
+    public JobNumbering Numbering { get; private set; } = new();
+
+    /// <summary>Whether the latest run may continue.</summary>
+    public bool IsOpen => Progress is not null && (Job == 0 || (_jobs.TryGetValue(Job, out var job) && !JobStore.IsOver(job.Job)));
+
     /// <summary>The compacted journal: a snapshot up to the last commit, then the later records.</summary>
     public IReadOnlyList<JournalRecord> Journal => _records;
 
@@ -65,6 +71,8 @@ internal sealed class ReplicatedRun
             run._facts[KeyOf(fact)] = fact;
         }
 
+        run.Numbering = state.Numbering ?? new JobNumbering { Last = state.Jobs.LastOrDefault()?.Job.Number ?? 0 };
+        run.Job = state.Of;
         foreach (var job in state.Jobs)
         {
             run._jobs[job.Job.Number] = job;
@@ -119,6 +127,10 @@ internal sealed class ReplicatedRun
             case ClusterNote.NoteOneofCase.Job when HasBegun:
                 Take(note.Job);
                 break;
+            case ClusterNote.NoteOneofCase.JobDeleted when HasBegun:
+                _jobs.Remove(note.JobDeleted);
+                Numbering.Delete(note.JobDeleted);
+                break;
             case ClusterNote.NoteOneofCase.JobBegun when HasBegun:
                 Take(note.JobBegun.Job);
                 Begin(note.JobBegun.Run, note.JobBegun.Job.Number);
@@ -136,6 +148,7 @@ internal sealed class ReplicatedRun
             HasBegun = HasBegun,
             Of = Job,
             Jobs = { _jobs.Values },
+            Numbering = Numbering,
         }.ToByteArray();
 
     /// <summary>Bootstraps from the most advanced existing state proposed, or else from the first fresh one.</summary>
@@ -155,6 +168,7 @@ internal sealed class ReplicatedRun
             Take(job);
         }
 
+        Numbering = first.Numbering ?? Numbering;
         Begin(first.Run, first.Jobs.FirstOrDefault(j => !JobStore.IsOver(j.Job))?.Job.Number ?? 0);
         _arrivals.Clear();
     }
@@ -168,33 +182,56 @@ internal sealed class ReplicatedRun
 
         if (job != Job)
         {
-            // Admissions outlive a job; removals and other facts apply to one job only.
-            foreach (string old in _facts.Where(f => f.Value.FactCase != RunFact.FactOneofCase.Admission).Select(f => f.Key).ToArray())
-            {
-                _facts.Remove(old);
-            }
+            SwitchTo(job);
         }
 
         (_records, Job) = ([.. run], job);
         Progress = RunProgress.Replay(_records, Source);
     }
 
+    /// <summary>Stores the open run with its job, and restores the next job's facts. Only admissions apply to all jobs.</summary>
+    private void SwitchTo(uint job)
+    {
+        if (IsOpen && _jobs.TryGetValue(Job, out var suspended))
+        {
+            _jobs[Job] = new SharedJob
+            {
+                Job = suspended.Job,
+                Run = { _records[0], JournalSnapshot.Of(Progress!) },
+                Facts = { _facts.Values.Where(f => f.FactCase is RunFact.FactOneofCase.Removed or RunFact.FactOneofCase.Held) },
+            };
+        }
+
+        foreach (string old in _facts.Where(f => f.Value.FactCase != RunFact.FactOneofCase.Admission).Select(f => f.Key).ToArray())
+        {
+            _facts.Remove(old);
+        }
+
+        if (_jobs.TryGetValue(job, out var resumed))
+        {
+            _jobs[job] = new SharedJob { Job = resumed.Job };
+            foreach (var fact in resumed.Facts)
+            {
+                _facts[KeyOf(fact)] = fact;
+            }
+        }
+    }
+
     private void Take(JobEntry job)
     {
-        var last = JobStore.IsOver(job) && job.Number == Job ? Progress?.LastCommit : null;
+        var known = _jobs.GetValueOrDefault(job.Number) ?? new SharedJob();
+        var last = job.Number == Job ? Progress?.LastCommit : null;
         Take(
-            new SharedJob
-            {
-                Job = job,
-                Round = last?.Round ?? 0,
-                ModelHash = last?.ModelHash ?? ByteString.Empty,
-            }
+            JobStore.IsOver(job)
+                ? new SharedJob { Job = job, Round = last?.Round ?? known.Round, ModelHash = last?.ModelHash ?? known.ModelHash }
+                : new SharedJob(known) { Job = job }
         );
     }
 
     private void Take(SharedJob job)
     {
         _jobs[job.Job.Number] = job;
+        Numbering.Last = Math.Max(Numbering.Last, job.Job.Number);
         for (
             int length = _jobs.Values.Sum(j => j.CalculateSize());
             length > MaxJobsBytes && _jobs.Values.FirstOrDefault(j => JobStore.IsOver(j.Job)) is { } oldest;

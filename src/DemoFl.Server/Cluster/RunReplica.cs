@@ -14,7 +14,6 @@ internal sealed class RunReplica : IDisposable
 {
     private readonly ClusterFiles _files;
     private Task _savingBest = Task.CompletedTask;
-    private ulong _beforeLast;
 
     private RunReplica(ReplicatedJob job, RunFolder folder, ClusterFiles files) => (Job, Folder, _files) = (job, folder, files);
 
@@ -26,34 +25,22 @@ internal sealed class RunReplica : IDisposable
     /// <param name="job">The run's job.</param>
     /// <param name="shared">The committed state.</param>
     /// <param name="longest">The highest round in the local log, committed or not.</param>
-    /// <param name="files">Fetches missing files.</param>
+    /// <param name="files">Supplies the models.</param>
     /// <param name="retention">Retention policy for earlier rounds.</param>
     /// <exception cref="InvalidDataException">The folder holds a different run, or this server continued the run standalone.</exception>
     public static RunReplica Of(ReplicatedJob job, ReplicatedRun shared, Round longest, ClusterFiles files, Retention retention)
     {
-        RequireNothingOfItsOwn(job.Folder, shared.Progress!, longest);
-        var copy = new RunReplica(job, RunFolder.Follow(job.Folder, job.Job, shared.Journal, retention), files);
-        copy.FetchLast(shared.Progress!);
-        return copy;
+        RequireNothingOfItsOwn(job, shared.Progress!, longest);
+        return new RunReplica(job, RunFolder.Follow(job.Folder, job.Job, shared.Journal, retention), files);
     }
 
     /// <summary>Applies a committed record.</summary>
-    /// <param name="record">The next record.</param>
-    /// <param name="after">The run's progress after the record.</param>
-    public void Take(JournalRecord record, RunProgress after)
+    public void Take(JournalRecord record)
     {
         Folder.Take(record);
         if (record.RoundOpened is not null)
         {
             Job.Report.GoOn();
-        }
-
-        // The model of a round committed without this server must be fetched from a peer.
-        FetchLast(after);
-        if (record.RoundCommitted is { } commit)
-        {
-            _files.ForgetBefore(Job.Number, _beforeLast);
-            _beforeLast = commit.Round;
         }
     }
 
@@ -90,21 +77,23 @@ internal sealed class RunReplica : IDisposable
     /// <summary>Waits for a pending write of the best model.</summary>
     public Task FinishAsync() => _savingBest;
 
-    public void Dispose() => Folder.Dispose();
-
-    private void FetchLast(RunProgress progress)
+    /// <summary>Completes all pending writes, so that the folder can be sealed or deleted.</summary>
+    public void Flush()
     {
-        _files.Last =
-        [
-            .. progress.LastCommit is { } commit ? LargeFile.Of(Job.Number, new JournalRecord { RoundCommitted = commit }) : [],
-            .. progress.Closing is { } closing ? LargeFile.Of(Job.Number, new JournalRecord { RoundClosing = closing }) : [],
-        ];
-        _files.FetchLast();
+        Task.WaitAny(_savingBest);
+        Job.Report.Flush();
+    }
+
+    public void Dispose()
+    {
+        Flush();
+        Folder.Dispose();
     }
 
     /// <summary>Refuses to overwrite rounds that this server committed standalone.</summary>
-    private static void RequireNothingOfItsOwn(string path, RunProgress agreed, Round longest)
+    private static void RequireNothingOfItsOwn(ReplicatedJob job, RunProgress agreed, Round longest)
     {
+        string path = job.Folder;
         string journal = Path.Combine(path, RunFiles.Journal);
         if (!File.Exists(journal))
         {
@@ -112,6 +101,12 @@ internal sealed class RunReplica : IDisposable
         }
 
         var here = RunProgress.Replay(Journal.Peek(journal).Records, journal);
+        if (job.Number > 0 && here.LastCommit is null)
+        {
+            // Nothing is lost. A coordinator of release 2 starts a suspended job afresh.
+            return;
+        }
+
         if (here.Run != agreed.Run)
         {
             throw new InvalidDataException(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using DemoFl.Coordinator;
 using DemoFl.Coordinator.Sessions;
@@ -7,6 +8,7 @@ using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Cluster;
+using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
 using DemoFl.Relay.Services;
 using DemoFl.Relay.Telemetry;
@@ -68,6 +70,8 @@ internal sealed class LiveRun : IDisposable
             new JoinHandshake(settings with { Trust = removed }, durable.Run, clock)
             {
                 Needs = NeedsOf(job),
+                Sites = job.Sites,
+                Meets = (node, name) => Contacts[node] = name,
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 Dataset = job.Dataset,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
@@ -115,6 +119,9 @@ internal sealed class LiveRun : IDisposable
     /// <summary>The progress in the task's own unit, or null.</summary>
     internal V1.ProgressCount? Progress => Loop.Status.Progress;
 
+    /// <summary>The names of the authenticated nodes that have asked to join, admitted or not.</summary>
+    public ConcurrentDictionary<NodeId, string> Contacts { get; } = new();
+
     public CoordinatorService Coordinator { get; }
 
     public RelayService Relay { get; }
@@ -131,6 +138,16 @@ internal sealed class LiveRun : IDisposable
 
     /// <inheritdoc cref="CoordinatedRun.Stop"/>
     public void Stop(TimeSpan patience) => _run.Stop(patience);
+
+    /// <summary>The outcome of a queued job's turn, once <see cref="RunAsync"/> has returned.</summary>
+    public JobOutcome OutcomeOf(bool succeeded, string reason) =>
+        new(succeeded, reason, Checkpoint: null)
+        {
+            IsStopped = Window.IsEnded,
+            IsSuspended = Loop.LastWord?.RunSuspended is not null,
+            Rounds = Rounds,
+            Progress = Progress,
+        };
 
     public void Dispose()
     {

@@ -11,6 +11,17 @@ public interface IJobDesk
     /// <exception cref="JobRefusedException">The settings do not make a job here.</exception>
     Job Make(IReadOnlyDictionary<string, string> settings, string folder) => Make(settings);
 
+    /// <summary>Adds the defaults of all other keys, so that a later release reads the same job. Opens no file.</summary>
+    /// <exception cref="JobRefusedException">The settings are invalid.</exception>
+    internal IReadOnlyDictionary<string, string> Complete(IReadOnlyDictionary<string, string> settings) => settings;
+
+    /// <summary>The path on this machine of a file that the settings name.</summary>
+    internal string PathOf(string setting) => setting;
+
+    /// <summary>The keys, apart from inputs, that make the server open a path or an address; each with its path, if it has one.</summary>
+    /// <exception cref="JobRefusedException">The settings are invalid.</exception>
+    internal IReadOnlyList<(string Key, string? Path)> ServerResources(IReadOnlyDictionary<string, string> settings) => [];
+
     /// <summary>Writes what happens in a run as JSON objects, one a line, each at once.</summary>
     IRunObserver Observe(TextWriter events);
 

@@ -12,6 +12,9 @@ public sealed record JobOutcome(bool Succeeded, string Reason, string? Checkpoin
     /// <summary>How far it has come; zeros where it never began.</summary>
     public (int Committed, int Wanted) Rounds { get; init; }
 
+    /// <summary>Whether the run was asked to stop before its end, and could resume.</summary>
+    internal bool IsSuspended { get; init; }
+
     /// <summary>The job's settings, which name its task.</summary>
     internal IReadOnlyDictionary<string, string> Settings { get; init; } = System.Collections.Immutable.ImmutableDictionary<string, string>.Empty;
 

@@ -1,9 +1,6 @@
-using DemoFl.Relay.Backups;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Pages;
-using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
-using DemoFl.V1;
 using DemoFl.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,18 +14,15 @@ namespace DemoFl.Relay.Jobs;
 /// </summary>
 public sealed class JobServer : IAsyncDisposable
 {
-    private readonly ServerSettings _settings;
-    private readonly IJobDesk _desk;
-    private readonly JobStore _book;
     private readonly Listener _listener;
-    private readonly TimeProvider _clock;
     private readonly CancellationTokenSource _stop = new();
 
     private JobServer(ServerSettings settings, IJobDesk desk, JobStore book, Listener listener, TimeProvider clock)
     {
-        (_settings, _desk, _book, _listener, _clock) = (settings, desk, book, listener, clock);
+        _listener = listener;
         listener.Current.Jobs = new JobsView(book, _ => listener.Current.Run?.Rounds, _ => listener.Current.Run?.Progress);
-        Completion = Task.Run(WorkAsync);
+        var loop = new JobLoop(settings, book, desk, new StandaloneJobRunner(settings, book, desk, listener, clock), listener, clock);
+        Completion = Task.Run(() => loop.RunAsync(_stop.Token));
     }
 
     /// <summary>Where nodes and operators connect, as http or https URL with the real port.</summary>
@@ -77,66 +71,5 @@ public sealed class JobServer : IAsyncDisposable
         await Task.WhenAny(Completion);
         await _listener.DisposeAsync();
         _stop.Dispose();
-    }
-
-    private async Task WorkAsync()
-    {
-        while (!_stop.IsCancellationRequested)
-        {
-            using var stop = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            try
-            {
-                var entry = await _book.NextAsync(stop);
-                var (state, outcome) = await JobExecution.TakeAsync(_book, _desk, entry, observer => OutcomeAsync(entry, observer, stop.Token), _stop.Token);
-                await _book.LeaveAsync(entry.Number, state, outcome, _clock.GetUtcNow());
-            }
-            catch (OperationCanceledException) when (_stop.IsCancellationRequested)
-            {
-                return;
-            }
-        }
-    }
-
-    private async Task<JobOutcome> OutcomeAsync(JobEntry entry, IRunObserver observer, CancellationToken stop)
-    {
-        var job = _desk.Make(entry.Settings.AsReadOnly(), _book.FolderOf(entry.Number));
-        while (true)
-        {
-            try
-            {
-                return await RunAsync(_book.FolderOf(entry.Number), job, observer, stop);
-            }
-            catch (OutdatedRunException)
-            {
-                RunBackup.Renew(_book.FolderOf(entry.Number));
-            }
-        }
-    }
-
-    private async Task<JobOutcome> RunAsync(string path, Job job, IRunObserver observer, CancellationToken stop)
-    {
-        var settings = _settings with { Folder = path, Resume = File.Exists(Path.Combine(path, RunFiles.Journal)) };
-        var (folder, progress) = Server.OpenFolder(settings, job);
-        using (folder)
-        {
-            var begun = job with { Rules = job.Rules with { Run = folder.Run }, Start = default };
-            var report = new ReportFile(path, job.Settings, _clock);
-            using var run = new LiveRun(settings, begun, new JournaledRun(folder, begun), progress, report.And(observer), _listener, _clock);
-            _listener.Current.Run = run;
-            try
-            {
-                var (succeeded, reason) = await report.UntilEndAsync(run.RunAsync(stop), folder);
-                return new JobOutcome(succeeded, reason, folder.NewestCheckpoint)
-                {
-                    IsStopped = stop.IsCancellationRequested || run.Window.IsEnded,
-                    Rounds = run.Rounds,
-                    Progress = run.Progress,
-                };
-            }
-            finally
-            {
-                _listener.Current.Run = null;
-            }
-        }
     }
 }

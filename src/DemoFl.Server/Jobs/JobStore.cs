@@ -1,4 +1,5 @@
-using System.Threading.Channels;
+using System.Text;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Storage;
 using DemoFl.V1;
 using Google.Protobuf;
@@ -9,26 +10,29 @@ namespace DemoFl.Relay.Jobs;
 /// Stores accepted jobs in submission order, each in its own folder with its run: <c>jobs/0001/job.json</c>. Every visible state is durable
 /// and, in a cluster, committed. Thread-safe.
 /// </summary>
-internal sealed class JobStore
+internal sealed partial class JobStore
 {
-    private const string RecordFile = "job.json";
-    private const string EventsFile = "events.jsonl";
+    private const string Scratch = ".scratch";
 
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithIndentation());
+    private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     private readonly Lock _gate = new();
     private readonly string _folder;
     private readonly SortedDictionary<uint, JobEntry> _jobs;
-    private readonly Func<JobEntry, Task> _keep;
-
-    /// <summary>An async mutex for changes which, unlike a semaphore, needs no disposal.</summary>
-    private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
-
-    private CancellationTokenSource? _running;
     private TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private JobStore(string folder, SortedDictionary<uint, JobEntry> jobs, Func<JobEntry, Task>? agree) =>
-        (_folder, _jobs, _keep) = (folder, jobs, agree ?? KeepAsync);
+    private JobStore(string folder, SortedDictionary<uint, JobEntry> jobs, IJobReplicator? cluster)
+    {
+        (_folder, _jobs, Cluster, LastNumber) = (folder, jobs, cluster, JobFolder.LastNumberIn(folder));
+        Reserve(jobs.Keys.LastOrDefault());
+    }
+
+    /// <summary>Null on a standalone server.</summary>
+    public IJobReplicator? Cluster { get; }
+
+    /// <summary>The highest number that a job ever had.</summary>
+    public uint LastNumber { get; private set; }
 
     /// <summary>Oldest first.</summary>
     public JobEntry[] All
@@ -58,18 +62,19 @@ internal sealed class JobStore
     public static bool IsOver(JobEntry job) => job.State is JobState.Succeeded or JobState.Failed or JobState.Stopped;
 
     /// <param name="folder">The server's folder.</param>
-    /// <param name="agree">
-    /// Replicates a job's new state, and calls <see cref="Take"/> once it is committed; null on a standalone server.
-    /// </param>
+    /// <param name="cluster">Replicates changes; null on a standalone server.</param>
     /// <exception cref="IOException">The folder cannot be read or made.</exception>
     /// <exception cref="InvalidDataException">A job record is invalid; the message names the file.</exception>
-    public static JobStore Open(string folder, Func<JobEntry, Task>? agree = null)
+    public static JobStore Open(string folder, IJobReplicator? cluster = null)
     {
-        string jobs = Path.Combine(folder, "jobs");
-        Directory.CreateDirectory(jobs);
-        var found = Directory.EnumerateDirectories(jobs).Select(f => Path.Combine(f, RecordFile)).Where(File.Exists).Select(Read);
-        return new JobStore(jobs, new SortedDictionary<uint, JobEntry>(found.ToDictionary(j => j.Number)), agree);
+        string jobs = Directory.CreateDirectory(Path.Combine(folder, "jobs")).FullName;
+        ScratchFolder.Delete(Path.Combine(jobs, Scratch));
+        var found = Directory.EnumerateDirectories(jobs).Select(f => Path.Combine(f, JobFolder.Record)).Where(File.Exists).Select(Read);
+        return new JobStore(jobs, new SortedDictionary<uint, JobEntry>(found.ToDictionary(j => j.Number)), cluster);
     }
+
+    /// <summary>The inputs and results in a job's record.</summary>
+    public static IEnumerable<JobFileInfo> Listed(JobEntry? job) => job?.Inputs.Concat(job.Results) ?? [];
 
     public JobEntry? Find(uint number)
     {
@@ -83,88 +88,123 @@ internal sealed class JobStore
     public string FolderOf(uint number) => Path.Combine(_folder, $"{number:0000}");
 
     /// <summary>Path of a job's event log, one event per line. The file is created when the job starts.</summary>
-    public string EventsOf(uint number) => Path.Combine(FolderOf(number), EventsFile);
+    public string EventsOf(uint number) => Path.Combine(FolderOf(number), JobFolder.Events);
 
-    /// <summary>Appends a job to the queue.</summary>
-    public Task<JobEntry> AddAsync(string name, IDictionary<string, string> settings, DateTimeOffset now) =>
-        ChangeAsync(0, () => new JobEntry
-            {
-                Number = All.LastOrDefault()?.Number + 1 ?? 1,
-                Name = name,
-                Settings = { settings },
-                State = JobState.Waiting,
-                SubmittedUnixMs = now.ToUnixTimeMilliseconds(),
-            });
+    public ScratchFolder NewScratch() => new(Path.Combine(_folder, Scratch));
 
-    /// <summary>Waits for the next job and marks it as running.</summary>
-    /// <param name="stop">Cancels the wait. Until <see cref="LeaveAsync"/>, it is also cancelled when an operator stops the job.</param>
-    public async Task<JobEntry> NextAsync(CancellationTokenSource stop)
+    /// <summary>The files that clients may download. A job of an earlier release may have no list, and is taken as found.</summary>
+    public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job)
     {
-        while (true)
+        string folder = FolderOf(job.Number);
+        var found = IsOver(job) && job.Results.Count == 0 && Directory.Exists(folder)
+            ? JobFolder.ResultsIn(folder, JobFolder.LastCheckpoint(folder, job.RoundsCommitted))
+            : [];
+        return [.. Listed(job).Concat(found.Select(name => JobFolder.Describe(folder, name))).Where(f => JobFolder.IsPublished(f.Name))];
+    }
+
+    /// <summary>Persists a job's state. Afterwards each file that it lists is either correct or absent.</summary>
+    /// <param name="job">The new state.</param>
+    /// <param name="sourceOf">Returns a verified copy of a new file, which is moved into place, or null.</param>
+    public void Take(JobEntry job, Func<JobFileInfo, string?>? sourceOf = null)
+    {
+        lock (_gate)
         {
-            var change = Change;
-            if (Array.Find(All, j => !IsOver(j)) is { } next)
+            Reserve(job.Number);
+            string folder = FolderOf(job.Number);
+            if (!Directory.Exists(folder))
             {
-                _running = stop;
-                var begun = await ChangeAsync(next.Number, () =>
-                    Find(next.Number) is { } job && !IsOver(job) ? new JobEntry(job) { State = JobState.Running } : null
-                );
-                if (begun.State == JobState.Running)
+                Directory.CreateDirectory(folder);
+                DurableFile.SyncDirectory(_folder);
+            }
+
+            foreach (var file in Listed(job).Except(Listed(Find(job.Number))))
+            {
+                string path = Path.Combine(folder, file.Name);
+                if (sourceOf?.Invoke(file) is { } source)
                 {
-                    return begun;
+                    Move(source, path);
+                }
+                else if (File.Exists(path) && !JobFolder.Holds(folder, file))
+                {
+                    File.Delete(path);
                 }
             }
 
-            await change.WaitAsync(stop.Token);
+            var kept = new JobEntry(job) { Folder = folder };
+            Write(Path.Combine(folder, JobFolder.Record), Formatter.Format(kept));
+            _jobs[job.Number] = kept;
+            Signal();
         }
     }
 
-    /// <summary>Records the running job's outcome: finished, or queued again for the server's next start.</summary>
-    public Task LeaveAsync(uint number, JobState state, JobOutcome outcome, DateTimeOffset now)
+    /// <summary>Moves a verified file into place, unless its job was deleted meanwhile.</summary>
+    public void Restore(uint number, JobFileInfo file, string source)
     {
-        _running = null;
-        var (committed, wanted) = outcome.Rounds;
-        return ChangeAsync(number, () =>
+        lock (_gate)
         {
-            var left = Ended(Find(number)!, state, outcome.Reason, now);
-            return wanted == 0
-                ? left
-                : new JobEntry(left)
-                {
-                    RoundsCommitted = (uint)committed,
-                    RoundsWanted = (uint)wanted,
-                    Progress = outcome.Progress,
-                };
-        });
-    }
-
-    /// <summary>Cancels a queued job or gracefully stops a running one. A finished job is unchanged.</summary>
-    public async Task<JobEntry> StopAsync(uint number, DateTimeOffset now)
-    {
-        var job = await ChangeAsync(number, () =>
-            Find(number) is { State: JobState.Waiting } waiting ? Ended(waiting, JobState.Stopped, "taken off the list", now) : null
-        );
-        if (job.State == JobState.Running)
-        {
-            _running?.Cancel();
+            if (Listed(Find(number)).Contains(file))
+            {
+                Move(source, Path.Combine(FolderOf(number), file.Name));
+            }
         }
-
-        return job;
     }
 
-    private static JobEntry Ended(JobEntry job, JobState state, string reason, DateTimeOffset now) =>
-        new(job)
+    /// <summary>Deletes a job and its folder, atomically.</summary>
+    public void Remove(uint number)
+    {
+        using var trash = NewScratch();
+        lock (_gate)
         {
-            State = state,
-            Reason = reason,
-            EndedUnixMs = state == JobState.Waiting ? 0 : now.ToUnixTimeMilliseconds(),
-        };
+            if (Directory.Exists(FolderOf(number)))
+            {
+                Directory.Move(FolderOf(number), Path.Combine(trash.Path, "job"));
+                DurableFile.SyncDirectory(_folder);
+            }
+
+            Hide(number);
+        }
+    }
+
+    /// <summary>Forgets a stale record until the next <see cref="Take"/>, and keeps its folder.</summary>
+    public void Hide(uint number)
+    {
+        lock (_gate)
+        {
+            _jobs.Remove(number);
+            Signal();
+        }
+    }
+
+    /// <summary>Makes sure that no new job gets a number up to this one.</summary>
+    public void Reserve(uint number)
+    {
+        lock (_gate)
+        {
+            if (number > LastNumber)
+            {
+                Write(Path.Combine(_folder, JobFolder.LastNumber), $"{number}\n");
+                LastNumber = number;
+            }
+        }
+    }
+
+    private static void Write(string path, string text) => DurableFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
+
+    private static void Move(string source, string path)
+    {
+        if (source != path)
+        {
+            string folder = Directory.CreateDirectory(Path.GetDirectoryName(path)!).FullName;
+            File.Move(source, path, overwrite: true);
+            DurableFile.SyncDirectory(folder);
+        }
+    }
 
     private static JobEntry Read(string path)
     {
         try
         {
-            var job = JobEntry.Parser.ParseJson(File.ReadAllText(path));
+            var job = Parser.Parse<JobEntry>(File.ReadAllText(path));
             string folder = Path.GetDirectoryName(path)!;
 
             // Trust the location over the record: the folder may have been moved or restored from a backup.
@@ -180,51 +220,9 @@ internal sealed class JobStore
         }
     }
 
-    /// <summary>Persists a job's state.</summary>
-    public void Take(JobEntry job)
+    private void Signal()
     {
-        lock (_gate)
-        {
-            string folder = FolderOf(job.Number);
-            if (!Directory.Exists(folder))
-            {
-                Directory.CreateDirectory(folder);
-                DurableFile.SyncDirectory(_folder);
-            }
-
-            var kept = new JobEntry(job) { Folder = folder };
-            DurableFile.Write(Path.Combine(folder, RecordFile), stream =>
-                stream.Write(System.Text.Encoding.UTF8.GetBytes(Formatter.Format(kept)))
-            );
-            _jobs[job.Number] = kept;
-            _change.SetResult();
-            _change = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        }
-    }
-
-    /// <summary>Serialises changes, so that each sees the previous one's result. A null change leaves the job as it is.</summary>
-    private async Task<JobEntry> ChangeAsync(uint number, Func<JobEntry?> change)
-    {
-        await _turn.Writer.WriteAsync(true);
-        try
-        {
-            if (change() is { } changed)
-            {
-                number = changed.Number;
-                await _keep(changed);
-            }
-
-            return Find(number)!;
-        }
-        finally
-        {
-            _turn.Reader.TryRead(out _);
-        }
-    }
-
-    private Task KeepAsync(JobEntry job)
-    {
-        Take(job);
-        return Task.CompletedTask;
+        _change.SetResult();
+        _change = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

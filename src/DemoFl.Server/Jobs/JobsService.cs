@@ -1,3 +1,5 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Access;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -6,9 +8,10 @@ namespace DemoFl.Relay.Jobs;
 
 /// <summary>An operator's side of a server that takes jobs. Only operators get here.</summary>
 [BindServiceMethod(typeof(JobsService), nameof(Bind))]
-internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepAlives, TimeProvider clock, IJobReplicator? others = null) : V1.Jobs.JobsBase
+internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepAlives, TimeProvider clock) : V1.Jobs.JobsBase
 {
-    private const int MaxNameLength = 100;
+    /// <summary>For a follower to learn of a finished job and fetch its files.</summary>
+    private static readonly TimeSpan CatchUp = TimeSpan.FromSeconds(10);
 
     /// <summary>Between two looks at the events of a job that runs.</summary>
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
@@ -16,80 +19,75 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     /// <summary>Found by the host, by these parameters.</summary>
     public static void Bind(ServiceBinderBase binder, V1.Jobs.JobsBase? service) => V1.Jobs.BindService(new GuardedBinder(binder), service);
 
-    public override async Task<JobEntry> Submit(JobSubmission request, ServerCallContext context)
+    public override Task<JobEntry> Submit(JobSubmission request, ServerCallContext context) =>
+        QueueAsync(context, "submit", "", _ => Task.FromResult(request));
+
+    public override Task<JobEntry> Upload(IAsyncStreamReader<JobUpload> requestStream, ServerCallContext context) =>
+        QueueAsync(context, "submit", "", intake => intake.ReceiveAsync(requestStream, context.CancellationToken));
+
+    public override Task<JobEntry> Retry(JobNumber request, ServerCallContext context) =>
+        QueueAsync(context, "retry", $"repeats job {request.Number}", async intake =>
+        {
+            var job = Finished(await RequireAsync(request.Number, context));
+            await FetchAsync(job, job.Inputs, context);
+            return intake.Repeat(job);
+        });
+
+    public override async Task<JobList> List(JobListRequest request, ServerCallContext context)
     {
-        others?.RequireCoordinator();
-        if (request.Name.Length is 0 or > MaxNameLength || request.Name.Any(char.IsControl))
-        {
-            throw Refused(StatusCode.InvalidArgument, $"A job's name has 1 to {MaxNameLength} characters, all of them printable.");
-        }
-
-        try
-        {
-            // Now, while somebody is there to mend it.
-            desk.Make(request.Settings.AsReadOnly());
-            if (others is not null && await others.ObjectionAsync(request, context.CancellationToken) is { } objection)
-            {
-                throw Refused(StatusCode.InvalidArgument, objection);
-            }
-
-            return await book.AddAsync(request.Name, request.Settings, clock.GetUtcNow());
-        }
-        catch (JobRefusedException e)
-        {
-            throw Refused(StatusCode.InvalidArgument, e.Message);
-        }
-        catch (IOException e)
-        {
-            throw Refused(StatusCode.ResourceExhausted, $"The job cannot be stored: {e.Message}");
-        }
-        catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
-        {
-            throw Refused(StatusCode.Unavailable, "The coordinator changed, and the job may or may not be stored. Check with `demofl job list`.");
-        }
+        await RequireCoordinatorAsync(context);
+        var jobs = Array.FindAll(book.All, j => request.Before == 0 || j.Number < request.Before);
+        int room = WireLimits.MaxMessageBytes * 3 / 4;
+        int fitting = Enumerable.Reverse(jobs).TakeWhile((job, i) => (room -= job.CalculateSize()) > 0 || i == 0).Count();
+        return new JobList { Jobs = { jobs[^fitting..] }, HasOlder = fitting < jobs.Length };
     }
 
-    public override Task<JobList> List(JobListRequest request, ServerCallContext context)
-    {
-        others?.RequireCoordinator();
-        return Task.FromResult(new JobList { Jobs = { book.All } });
-    }
+    public override Task<JobEntry> Show(JobNumber request, ServerCallContext context) => RequireAsync(request.Number, context);
 
-    public override Task<JobEntry> Show(JobNumber request, ServerCallContext context) => Task.FromResult(Require(request));
-
-    public override Task<JobEntry> Stop(JobNumber request, ServerCallContext context)
+    public override Task<JobEntry> Stop(JobNumber request, ServerCallContext context) => ChangeAsync(context, async caller =>
     {
-        Require(request);
-        return book.StopAsync(request.Number, clock.GetUtcNow());
-    }
+        var job = Own(await RequireAsync(request.Number, context), caller, "stop");
+        if (!JobStore.IsOver(job))
+        {
+            job = await book.StopAsync(job.Number, clock.GetUtcNow(), new JobResults(book, desk).Conclude) ?? job;
+            caller.Audit("stop", job);
+        }
+
+        return job;
+    });
+
+    public override Task<JobEntry> Delete(JobNumber request, ServerCallContext context) => ChangeAsync(context, async caller =>
+    {
+        var job = Finished(Own(await RequireAsync(request.Number, context), caller, "delete"));
+        if (await book.DeleteAsync(job.Number))
+        {
+            caller.Audit("delete", job);
+        }
+
+        return job;
+    });
 
     public override async Task Follow(JobNumber request, IServerStreamWriter<JobEventLine> responseStream, ServerCallContext context)
     {
-        Require(request);
         await using var lines = new KeptStream<JobEventLine>(request.KeepAlive ? keepAlives : null, responseStream, _ => { }, context.CancellationToken);
-        while (!File.Exists(book.EventsOf(request.Number)))
-        {
-            if (JobStore.IsOver(Require(request)))
-            {
-                return;
-            }
-
-            await Task.Delay(LookAgain, clock, context.CancellationToken);
-        }
-
-        using var events = new StreamReader(
-            new FileStream(book.EventsOf(request.Number), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        while (true)
+        for (long offset = 0; ; context.CancellationToken.ThrowIfCancellationRequested())
         {
             // Asked for before the last lines are read: nothing comes after the end.
             var change = book.Change;
-            bool over = JobStore.IsOver(Require(request));
-            while (await events.ReadLineAsync(context.CancellationToken) is { } line)
+            var job = await RequireAsync(request.Number, context);
+            await FetchAsync(job, [.. job.Results.Where(file => file.Name == JobFolder.Events)], context);
+            foreach (var (line, end) in JobEventLog.Read(book.EventsOf(job.Number), offset))
             {
-                await lines.WriteAsync(new JobEventLine { Json = line }, context.CancellationToken);
+                // A result too large for a message can still be downloaded.
+                if (new JobEventLine { Json = line } is var message && message.CalculateSize() is > 0 and < WireLimits.MaxMessageBytes)
+                {
+                    await lines.WriteAsync(message, context.CancellationToken);
+                }
+
+                offset = end;
             }
 
-            if (over)
+            if (JobStore.IsOver(job))
             {
                 return;
             }
@@ -98,11 +96,111 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         }
     }
 
-    private JobEntry Require(JobNumber request)
+    public override async Task Download(JobDownloadRequest request, IServerStreamWriter<JobFilePart> responseStream, ServerCallContext context)
     {
-        others?.RequireCoordinator();
-        return book.Find(request.Number) ?? throw Refused(StatusCode.NotFound, $"There is no job {request.Number}. `demofl job list` shows them.");
+        var (job, cancellation) = (Finished(await CatchUpAsync(request.Number, context)), context.CancellationToken);
+        JobFileInfo[] files = [.. book.FilesOf(job).Where(file => request.Names.Count == 0 || request.Names.Contains(file.Name))];
+        await FetchAsync(job, files, context);
+        Caller.Of(context).Audit("download", job, request.Names.Count == 0 ? "" : string.Join(", ", files.Select(file => file.Name)));
+        foreach (var file in files)
+        {
+            await using var content = Open(job, file);
+            await responseStream.WriteInTimeAsync(new JobFilePart { File = file }, cancellation);
+            await JobFileStream.SendAsync(content, piece => responseStream.WriteInTimeAsync(new() { Piece = piece }, cancellation), cancellation);
+        }
     }
+
+    private static JobEntry Finished(JobEntry job) => JobStore.IsOver(job)
+        ? job
+        : throw Refused(StatusCode.InvalidArgument, $"Job {job.Number} is not finished. Wait with `demofl job logs {job.Number}`, or stop it.");
+
+    private static JobEntry Own(JobEntry job, Caller caller, string verb) => caller.IsAdministrator || caller.Name == job.Author
+        ? job
+        : throw Refused(StatusCode.PermissionDenied, $"Only its author or an administrator may {verb} job {job.Number}.");
+
+    private FileStream Open(JobEntry job, JobFileInfo file)
+    {
+        try
+        {
+            return JobFolder.OpenRead(Path.Combine(book.FolderOf(job.Number), file.Name));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Refused(StatusCode.NotFound, $"The server cannot read {file.Name} of job {job.Number}. Restore it from a backup.");
+        }
+    }
+
+    private Task<JobEntry> QueueAsync(ServerCallContext context, string verb, string detail, Func<JobIntake, Task<JobSubmission>> read) =>
+        ChangeAsync(context, async caller =>
+        {
+            using var intake = new JobIntake(book, desk, caller, clock);
+            var job = await intake.QueueAsync(await read(intake), context.CancellationToken);
+            caller.Audit(verb, job, detail);
+            return job;
+        });
+
+    private async Task<JobEntry> ChangeAsync(ServerCallContext context, Func<Caller, Task<JobEntry>> change)
+    {
+        await RequireCoordinatorAsync(context);
+        try
+        {
+            return await change(Caller.Of(context));
+        }
+        catch (JobRefusedException e)
+        {
+            throw Refused(StatusCode.InvalidArgument, e.Message);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Refused(StatusCode.ResourceExhausted, $"The job cannot be stored: {e.Message}");
+        }
+        catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
+        {
+            throw Refused(StatusCode.Unavailable, "The coordinator changed, and the change may or may not be stored. Check `demofl job list`.");
+        }
+    }
+
+    /// <summary>Any server answers for a finished job, since that no longer changes. For others, only the coordinator does.</summary>
+    private async Task<JobEntry> RequireAsync(uint number, ServerCallContext context)
+    {
+        if (book.Find(number) is { } job && JobStore.IsOver(job))
+        {
+            return job;
+        }
+
+        await RequireCoordinatorAsync(context);
+        return book.Find(number) ?? throw Refused(StatusCode.NotFound, $"There is no job {number}. `demofl job list` shows them.");
+    }
+
+    private async Task<JobEntry> CatchUpAsync(uint number, ServerCallContext context)
+    {
+        for (long began = clock.GetTimestamp(); ; await Task.Delay(LookAgain, clock, context.CancellationToken))
+        {
+            try
+            {
+                return await RequireAsync(number, context);
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.Unavailable && clock.GetElapsedTime(began) < CatchUp)
+            {
+                // This follower may be about to learn of the job's end.
+            }
+        }
+    }
+
+    private async Task FetchAsync(JobEntry job, IReadOnlyList<JobFileInfo> files, ServerCallContext context)
+    {
+        for (long began = clock.GetTimestamp(); book.Cluster is { } cluster && !await cluster.FetchAsync(job, files, context.CancellationToken);)
+        {
+            if (clock.GetElapsedTime(began) > CatchUp)
+            {
+                throw Refused(StatusCode.Unavailable, $"No reachable server has all files of job {job.Number}. Start the other servers.");
+            }
+
+            await Task.Delay(LookAgain, clock, context.CancellationToken);
+        }
+    }
+
+    private Task RequireCoordinatorAsync(ServerCallContext context) => book.Cluster?.RequireCoordinatorAsync(context.CancellationToken) ?? Task.CompletedTask;
 
     private static RpcException Refused(StatusCode code, string reason) => new(new Status(code, reason));
 }

@@ -30,6 +30,9 @@ public sealed class AgreementService(
     Func<JobSubmission, string?>? objection = null
 ) : PeerService(keys, greeting, others, closing)
 {
+    /// <summary>Looks up a finished job's record by its number.</summary>
+    internal Func<uint, JobEntry?>? FinishedJob { get; init; }
+
     /// <summary>Binds the service; the gRPC host finds this method by its signature.</summary>
     public static void Bind(ServiceBinderBase binder, V1.Institution.InstitutionBase? service) =>
         V1.Institution.BindService(new GuardedBinder(binder), service);
@@ -41,6 +44,15 @@ public sealed class AgreementService(
         return objection is null
             ? base.Consider(request, context)
             : Task.Run(() => new JobObjection { Reason = objection(request) ?? "" }, context.CancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override Task<JobEntry> Recall(JobNumber request, ServerCallContext context)
+    {
+        Caller(context);
+        return Task.FromResult(
+            FinishedJob?.Invoke(request.Number) ?? throw new RpcException(new Status(StatusCode.Unavailable, "This server lacks that job."))
+        );
     }
 
     /// <inheritdoc/>

@@ -30,6 +30,12 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
     /// <summary>What the run does that nodes of the first release do not know, as in "the run ..."; else null.</summary>
     public string? Needs { get; init; }
 
+    /// <summary>The names of the nodes that may join; empty for any.</summary>
+    public IReadOnlyList<string> Sites { get; init; } = [];
+
+    /// <summary>Told the id and name of each authenticated node.</summary>
+    public Action<NodeId, string>? Meets { get; init; }
+
     /// <inheritdoc cref="TrainingOptions.NeedsDetails"/>
     public bool NeedsDetails { get; init; }
 
@@ -83,6 +89,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             session.Previews = proof.Preview;
             proven(session);
             Judge(session, request.Token);
+            RequireSite(session);
             RequireKnowledge(session, request);
             await KeepAsync(session, request.Token);
             session.Head = RunHeads.FromWire(proof.Head, run, IsWordOfAServer);
@@ -156,6 +163,16 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             throw Refused(
                 StatusCode.PermissionDenied, "TOKEN_REFUSED",
                 "the join token is not known, has expired, or was used by another node; ask the server's operator for one and pass it by --token");
+        }
+    }
+
+    private void RequireSite(Session session)
+    {
+        string name = session.Credentials.Name;
+        Meets?.Invoke(session.Node, name);
+        if (Sites.Count > 0 && !Sites.Contains(name))
+        {
+            throw Refused(StatusCode.FailedPrecondition, "NOT_A_SITE", $"{name} is not one of the job's sites");
         }
     }
 

@@ -39,6 +39,8 @@ internal static class CasesOfInstitutions
         ["layout is ledger, where all institutions see this one's gradients, with their noise; give --allow-ledger to accept that."] = f => Run(f, "--name", "a", "--set", "layout=ledger"),
         ["garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."] = f => Ledger(f, "--set", "garbage=1"),
         ["parties is {n}, and the peers file has {n} institutions. Leave it out."] = f => Run(f, "--name", "a", "--set", "parties=8"),
+        ["sites is set, and without a server the peers file names the parties. Leave it out."] =
+            f => Run(f, "--name", "a", "--set", "sites=a,b,c"),
         ["election is appointed, and without a server leaders are elected by votes. Leave it out."] = f => Run(f, "--name", "a", "--set", "election=appointed"),
         ["The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy."] = f => Run(f, "--name", "a", "--set", "model=trees", "--set", "schema=schema.json"),
     };

@@ -37,6 +37,8 @@ internal static class CasesOfRuns
             f => [.. RunLine(f, f["run"]), "--http-port", "65536"],
         ["--http-port is {n}; it must be 0 to 65535 and differ from --port."] =
             f => [.. ServerLine(f, port: "7000"), "--http-port", "7000"],
+        ["--keep-jobs requires --service, and a number of at least 1."] =
+            f => [.. ServerLine(f), "--keep-jobs", "5"],
         ["--service takes its jobs by `demofl job submit`, and resumes them automatically. Leave out the job file, --set and --resume."] =
             f => [.. ServerLine(f), "--service"],
         ["--cluster-port and --begin-with-majority require a cluster. Pass its peers file with --cluster."] =

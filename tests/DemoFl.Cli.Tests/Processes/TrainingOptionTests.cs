@@ -24,6 +24,11 @@ public sealed class TrainingOptionTests : FolderTests
         // The file is another model now, under the same name.
         File.Copy(report.Text("best"), start, overwrite: true);
         var resumed = await Demofl.RunAsync("run --json --resume", ["--folder", Folder["second"], .. Small.Job(settings)]);
+        Assert.Equal(ExitCode.Success, resumed.ExitCode);
+
+        // Without its own copy, as an earlier release left it, the run notices.
+        Directory.Delete(Folder["second", "inputs"], recursive: true);
+        resumed = await Demofl.RunAsync("run --json --resume", ["--folder", Folder["second"], .. Small.Job(settings)]);
         Assert.Equal(ExitCode.Usage, resumed.ExitCode);
         Assert.Contains("belongs to another job", resumed.Error, StringComparison.Ordinal);
     }

@@ -1,4 +1,8 @@
 using DemoFl.Coordinator.Storage;
+using DemoFl.Hosting.Runs;
+using DemoFl.Jobs;
+using DemoFl.Relay.Backups;
+using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Cli.Tests.Runs;
 
@@ -19,6 +23,46 @@ public sealed class StoredJobTests : FolderTests
         Assert.Equal(stored, TextOf(model, $"'unit': 'g', 'decimalChar': '{mark}'"));
         Assert.NotEqual(stored, TextOf(model, "'unit': 'kg', 'decimalChar': ','"));
     }
+
+    [Fact]
+    public void Make_RestoredRunWhoseSchemaIsGone_ResumesWithItsCopy()
+    {
+        string text = TextOf("linear", "'unit': 'g'");
+        var values = JobFile.Read(null, ["model=linear", $"schema={Folder["schema.json"]}"]);
+        Begin(Folder["run"], StoredJob.Make(Folder["run"], values, JobFactory.Make));
+        File.Delete(values.Schema);
+        RunBackup.Create(Folder["run"], Folder["backup.tar"]);
+        RunBackup.Restore(Folder["backup.tar"], Folder["again"]);
+        Assert.Equal(text, StoredJob.Make(Folder["again"], values, JobFactory.Make).Text);
+    }
+
+    [Theory]
+    [InlineData("g", 1)]
+    [InlineData("kg", 0)]
+    [InlineData(null, 0)]
+    public async Task Adopt_JobOfRelease2_TakesItsSchemaOnlyIfUnchanged(string? unitNow, int inputs)
+    {
+        TextOf("linear", "'unit': 'g'");
+        var (store, desk) = (JobStore.Open(Folder["hub"]), new JobDesk());
+        var job = await store.AddAsync("old", new Dictionary<string, string> { ["schema"] = Folder["schema.json"] }, default);
+        Begin(job.Folder, desk.Make(job.Settings));
+        File.Delete(Folder["schema.json"]);
+        _ = unitNow is null ? null : TextOf("linear", $"'unit': '{unitNow}'");
+        Assert.Equal(inputs, (await store.ChangeAsync(1, new JobResults(store, desk).Adopt))!.Inputs.Count);
+    }
+
+    [Fact]
+    public void Bundle_OfAnOrdinaryJob_HasNoKeyThatEarlierReleasesReject() =>
+        Assert.Equal(
+            new Dictionary<string, string> { ["model"] = "trees", ["rounds"] = "5", ["schema"] = "on-the-server.json" },
+            new JobBundle(JobFile.Read(null, ["task=trees", "rounds=5", "schema=on-the-server.json"]), "job").Submission.Settings.ToDictionary()
+        );
+
+    [Fact]
+    public void Bundle_TableNamedAsSchema_IsNotSent() =>
+        Assert.Throws<InvalidDataException>(() => new JobBundle(JobFile.Read(null, [$"schema={Folder.Write("t.csv", "a,b\n1,2")}"]), "job"));
+
+    private static void Begin(string folder, Relay.Job job) => RunFolder.Create(folder, job, ModelSnapshot.StartOf(job), clip: 1).Dispose();
 
     private string TextOf(string model, string properties)
     {

@@ -96,6 +96,54 @@ public sealed class ServiceClusterTests
         await UntilAsync(() => StateOf(cluster.Alone(2).Folder, 2) == JobState.Running);
     }
 
+    [Fact]
+    public async Task Jobs_TooManyForALogSnapshot_ReachEveryServerWithTheirFiles()
+    {
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        var store = JobStore.Open(cluster.Alone(1).Folder);
+        for (uint number = 1; number <= 5; number++)
+        {
+            store.Take(new JobEntry { Number = number, State = JobState.Succeeded, Reason = new string('x', ReplicatedRun.MaxJobsBytes / 2) });
+            await File.WriteAllTextAsync(Path.Combine(store.FolderOf(number), "result.txt"), $"result {number}");
+        }
+
+        store.Remove(5);
+        await cluster.StartAllAsync();
+        int coordinator = await CoordinatorAsync(cluster);
+        foreach (var server in cluster.Servers)
+        {
+            await Task.WhenAll(Enumerable.Range(1, 4).Select(number => HasAsync(server, $"jobs/000{number}/result.txt")));
+            Assert.Equal("result 1", await File.ReadAllTextAsync(Path.Combine(server.Folder, "jobs/0001/result.txt")));
+        }
+
+        await cluster.AskAsync(cluster.Servers[coordinator].Address!, (c, o) => c.DeleteAsync(new JobNumber { Number = 1 }, o));
+        await UntilAsync(() => !cluster.Servers.Any(server => Directory.Exists(Path.Combine(server.Folder, "jobs/0001"))));
+        Assert.Equal(6u, (await SubmitAsync(cluster, coordinator, "next", rounds: 1)).Number);
+    }
+
+    [Fact]
+    public async Task Server_ThatCannotLoadTheRunningJob_StartsAndKeepsTheMajority()
+    {
+        using var folder = new TemporaryFolder();
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        await cluster.StartAllAsync();
+        int coordinator = await CoordinatorAsync(cluster);
+        var (restarted, lost) = ((coordinator + 1) % 3, (coordinator + 2) % 3);
+        await SubmitAsync(cluster, coordinator, "job", rounds: 3, folder.Write("data", ""));
+        await Task.WhenAll(cluster.Servers.Select(server => HasAsync(server, "jobs/0001/journal")));
+        File.Delete(folder["data"]);
+        await cluster.Servers[restarted].StopAsync();
+        await cluster.StartAsync(restarted);
+        await SubmitAsync(cluster, coordinator, "shows that it has caught up", rounds: 1);
+        await HasAsync(cluster.Servers[restarted], "jobs/0002/job.json");
+        await cluster.AskAsync(cluster.Servers[coordinator].Address!, (c, o) => c.StopAsync(new JobNumber { Number = 2 }, o));
+        await cluster.Servers[lost].StopAsync();
+
+        cluster.Join(3);
+        await EndedAsync(cluster, restarted, 1);
+        await HasAsync(cluster.Servers[restarted], "jobs/0001/checkpoints/round-000003.safetensors");
+    }
+
     /// <summary>Waits for a coordinator and returns its index.</summary>
     private static async Task<int> CoordinatorAsync(ServerCluster cluster)
     {

@@ -54,6 +54,7 @@ internal static class BenchCommand
         new MarketCallsSuite(),
         new KeysSuite(),
         new ServersSuite(),
+        new QueueSuite(),
     ];
 
     /// <summary>The values of <c>--only</c>.</summary>

@@ -142,6 +142,40 @@ public sealed class ReplicatedRunTests
     }
 
     [Fact]
+    public void JobBegun_WhileAnotherIsUnfinished_KeepsItsRunAndRemovalsForLater()
+    {
+        var run = ReplicatedRun.Read(default, 1);
+        var rounds = Round(1).Concat(Round(2)).Select(n => new ClusterNote(n) { Of = 1 });
+        ClusterNote[] notes = [Arrival(1), Begun(1), .. rounds, Fact(new RunFact { Removed = Id(7) }), Job(1, JobState.Waiting), Begun(2)];
+        Array.ForEach(notes, run.Take);
+        Assert.Empty(run.Facts);
+
+        run = ReplicatedRun.Read(run.Write(), 1);
+        run.Take(Job(1, JobState.Running));
+        run.Take(new ClusterNote { JobBegun = new JobBegun { Job = run.Jobs.First().Job, Run = { run.Jobs.First().Run } } });
+        Assert.Equal((new RunId(1), 2), (run.Progress!.Run, run.Progress.CommittedRounds));
+        Assert.Equal(Id(7), Assert.Single(run.Facts).Removed);
+    }
+
+    [Fact]
+    public void JobDeleted_InAnyOrder_LeavesTheOthersAndTheLastNumber()
+    {
+        var run = ReplicatedRun.Read(default, 1);
+        List<uint> left = [1, 2, 3, 4, 5, 6];
+        run.Take(Arrival(1));
+        left.ForEach(number => run.Take(Job(number, JobState.Succeeded)));
+        foreach (uint number in (uint[])[6, 2, 4, 4, 9, 3, 1, 5])
+        {
+            run.Take(new ClusterNote { JobDeleted = number });
+            run = ReplicatedRun.Read(run.Write(), 1);
+            left.Remove(number);
+            Assert.Equal(left, run.Numbering.Existing());
+        }
+
+        Assert.Equal(new JobNumbering { Last = 6, Deleted = { 1, 7 } }, run.Numbering);
+    }
+
+    [Fact]
     public void Facts_OfTheSameNode_TheLastOneHolds()
     {
         var run = ReplicatedRun.Read(default, Servers);

@@ -32,14 +32,14 @@ public sealed class JobStoreTests : FolderTests
         using var first = new CancellationTokenSource();
         await store.NextAsync(first);
 
-        Assert.Equal(JobState.Running, (await store.StopAsync(1, Now)).State);
+        Assert.Equal(JobState.Running, (await store.StopAsync(1, Now))!.State);
         Assert.True(first.IsCancellationRequested);
-        Assert.Equal(JobState.Stopped, (await store.StopAsync(2, Now)).State);
+        Assert.Equal(JobState.Stopped, (await store.StopAsync(2, Now))!.State);
         await store.LeaveAsync(1, JobState.Stopped, Ended("stopped on request"), Now);
 
         using var second = new CancellationTokenSource();
         Assert.Equal("third", (await store.NextAsync(second)).Name);
-        Assert.Equal("stopped on request", (await store.StopAsync(1, Now)).Reason);
+        Assert.Equal("stopped on request", (await store.StopAsync(1, Now))!.Reason);
         Assert.False(second.IsCancellationRequested);
     }
 
@@ -51,6 +51,43 @@ public sealed class JobStoreTests : FolderTests
         string record = Path.Combine(store.FolderOf(1), "job.json");
         File.WriteAllText(record, "{ \"number\": ");
         Assert.Contains(record, Assert.Throws<InvalidDataException>(() => JobStore.Open(Folder.Path)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Add_AfterTheNewestJobsAreGone_UsesNoNumberAgain()
+    {
+        var store = JobStore.Open(Folder.Path);
+        await AddAsync(store, "deleted", "removed by hand");
+        Assert.False(await store.DeleteAsync(1));
+        await store.StopAsync(1, Now);
+        Assert.True(await store.DeleteAsync(1));
+        Directory.Delete(store.FolderOf(2), recursive: true);
+
+        var again = JobStore.Open(Folder.Path);
+        await AddAsync(again, "new");
+        Assert.Equal(3u, Assert.Single(again.All).Number);
+    }
+
+    [Fact]
+    public async Task Add_RepeatedRequest_QueuesOneJob()
+    {
+        var store = JobStore.Open(Folder.Path);
+        foreach (string request in (string[])["a", "b", "a", "", ""])
+        {
+            await store.AddAsync(new JobEntry { Request = request }, source: null, Now);
+        }
+
+        Assert.Equal(["a", "b", "", ""], store.All.Select(j => j.Request));
+    }
+
+    [Fact]
+    public void Events_AfterATornLine_HaveWholeLinesOnly()
+    {
+        string path = Folder.Write("events.jsonl", "{}\n{\"event\":\"rou");
+        Assert.Equal([("{}", 3L)], JobEventLog.Read(path, 0));
+        using var log = new JobEventLog(Folder.Path);
+        log.Write("next", []);
+        Assert.Equal("""{"event":"next"}""", Assert.Single(JobEventLog.Read(path, 3)).Line);
     }
 
     private static JobOutcome Ended(string reason) => new(Succeeded: false, reason, Checkpoint: null);

@@ -9,9 +9,10 @@ internal static class JobCommand
         Submit and manage jobs on a server started with `demofl server --service`.
 
         Examples:
-          demofl job submit job.yaml --set rounds=20
+          demofl job submit job.yaml --set rounds=20 --wait
           demofl job list
           demofl job logs 3
+          demofl job download 3
         """)
     {
         JobSubmit.Create(),
@@ -19,7 +20,13 @@ internal static class JobCommand
         JobShow.Create(),
         JobStop.Create(),
         JobLogs.Create(),
+        JobDownload.Create(),
+        JobRetry.Create(),
+        JobDelete.Create(),
     };
+
+    public static Option<bool> Wait() =>
+        new("--wait") { Description = "Wait for the job, print its result, and exit with 1 unless it succeeded." };
 
     /// <summary>Which job.</summary>
     public static Argument<uint> Number() => new("NUMBER") { Description = "The job's number, as `demofl job list` shows it." };

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DemoFl.V1;
 
 namespace DemoFl.Cli.Commands.Job;
 
@@ -19,25 +18,25 @@ internal static class JobList
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var list = await Server.AskAsync(parsed, (jobs, options) => jobs.ListAsync(new JobListRequest(), options).ResponseAsync, cancellation);
+        var list = await Server.Connect(parsed, cancellation).ListAsync();
         var output = parsed.InvocationConfiguration.Output;
         if (parsed.GetValue(Json))
         {
-            foreach (var job in list.Jobs)
+            foreach (var job in list)
             {
                 await output.WriteLineAsync(JobText.JsonOf(job));
             }
         }
-        else if (list.Jobs.Count == 0)
+        else if (list.Count == 0)
         {
             await output.WriteLineAsync("There are no jobs yet. Submit one by `demofl job submit`.");
         }
         else
         {
-            var table = new TextTable("job", "name", "state", "submitted", "ended", "reason");
-            foreach (var job in list.Jobs)
+            var table = new TextTable("job", "name", "state", "submitted", "ended", "author", "reason");
+            foreach (var job in list)
             {
-                table.Add($"{job.Number}", job.Name, JobText.StateOf(job), JobText.Time(job.SubmittedUnixMs), JobText.Time(job.EndedUnixMs), job.Reason);
+                table.Add($"{job.Number}", job.Name, JobText.StateOf(job), JobText.Time(job.SubmittedUnixMs), JobText.Time(job.EndedUnixMs), job.Author, JobText.ReasonOf(job));
             }
 
             table.Write(output);

@@ -1,11 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using DemoFl.Cli.Output;
-using DemoFl.Coordinator.Reports;
-using DemoFl.Hosting.Runs;
-using DemoFl.V1;
-using DemoFl.Wire;
 
 namespace DemoFl.Cli.Commands.Job;
 
@@ -24,41 +17,6 @@ internal static class JobLogs
         return command;
     }
 
-    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
-    {
-        var (number, json) = (new JobNumber { Number = parsed.GetValue(Number), KeepAlive = true }, parsed.GetValue(Json));
-        var display = new LineDisplay(parsed.InvocationConfiguration.Output, json);
-        return Server.AskAsync(
-            parsed, async (jobs, options) =>
-            {
-                using var call = jobs.Follow(number, options);
-                int exitCode = ExitCode.Failed;
-                while (await call.ResponseStream.MoveNext(cancellation))
-                {
-                    var line = call.ResponseStream.Current;
-                    exitCode = line.IsKeepAlive() ? exitCode : Show(display, line.Json) ?? exitCode;
-                }
-
-                return exitCode;
-            }, cancellation);
-    }
-
-    /// <summary>How the job ended, if the event says so.</summary>
-    private static int? Show(LineDisplay display, string line)
-    {
-        var happened = JsonNode.Parse(line)!.AsObject();
-        string kind = happened["event"]!.GetValue<string>();
-        switch (kind)
-        {
-            case "round":
-                display.Round(happened.Deserialize<ReportedRound>()!, line);
-                return null;
-            case "finished":
-                display.Event(kind, TextTable.Printable($"{happened["reason"]}. Model: {happened["checkpoint"] ?? "none committed"}"), line);
-                return (bool)happened["succeeded"]! ? ExitCode.Success : ExitCode.Failed;
-            default:
-                display.Event(kind, TextTable.Printable(EventText.Of(kind, happened)), line);
-                return null;
-        }
-    }
+    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation) => JobOutput.ExitCodeOf(
+        await new JobOutput(parsed, Server.Connect(parsed, cancellation), parsed.GetValue(Json)).LogAsync(parsed.GetValue(Number)));
 }

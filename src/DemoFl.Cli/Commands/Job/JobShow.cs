@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DemoFl.V1;
 
 namespace DemoFl.Cli.Commands.Job;
 
@@ -12,7 +11,7 @@ internal static class JobShow
 
     public static Command Create()
     {
-        var command = new Command("show", "Show a job's settings, state and outcome.") { Number, Json };
+        var command = new Command("show", "Show a job's settings, state and outcome, and a query's result.") { Number, Json };
         Server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
@@ -20,9 +19,8 @@ internal static class JobShow
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        var number = new JobNumber { Number = parsed.GetValue(Number) };
-        var job = await Server.AskAsync(parsed, (jobs, options) => jobs.ShowAsync(number, options).ResponseAsync, cancellation);
-        await parsed.InvocationConfiguration.Output.WriteLineAsync(parsed.GetValue(Json) ? JobText.JsonOf(job) : JobText.Of(job));
+        var client = Server.Connect(parsed, cancellation);
+        await new JobOutput(parsed, client, parsed.GetValue(Json)).ShowAsync(await client.ShowAsync(parsed.GetValue(Number)));
         return ExitCode.Success;
     }
 }

@@ -13,13 +13,17 @@ internal static class JobText
 
     public static string StateOf(JobEntry job) => job.State.ToString().ToLowerInvariant();
 
+    /// <summary>Why the job ended, or why it waits.</summary>
+    public static string ReasonOf(JobEntry job) => job.Reason.Length > 0 ? job.Reason : job.Waiting;
+
     /// <summary>The server's time in UTC; a dash for what has not happened.</summary>
     public static string Time(long unixMs) =>
         unixMs == 0 ? "-" : DateTimeOffset.FromUnixTimeMilliseconds(unixMs).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     public static string Of(JobEntry job) => $"""
         job        {job.Number}, {TextTable.Printable(job.Name)}
-        state      {StateOf(job)}{(job.Reason.Length > 0 ? $": {TextTable.Printable(job.Reason)}" : "")}
+        state      {StateOf(job)}{(ReasonOf(job) is { Length: > 0 } reason ? $": {TextTable.Printable(reason)}" : "")}
+        author     {(job.Author.Length > 0 ? TextTable.Printable(job.Author) : "-")}
         submitted  {Time(job.SubmittedUnixMs)}
         ended      {Time(job.EndedUnixMs)}
         folder     {TextTable.Printable(job.Folder)} (on the server)

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
+using DemoFl.Cli.Commands.Job;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Commands.Stats;
@@ -17,6 +19,8 @@ internal sealed class QueryOptions(string task)
     private readonly Option<FileInfo?> _page = new("--page") { Description = "Also write an HTML report to this file." };
     private readonly ServerOptions _server = new();
 
+    private OperatorOptions Service => field ??= new(_server.Tls);
+
     public void AddTo(Command command)
     {
         foreach (var option in (Option[])[_parties, _set, _page])
@@ -25,14 +29,27 @@ internal sealed class QueryOptions(string task)
         }
 
         _server.AddTo(command);
+        Service.AddTo(command);
     }
 
     /// <summary>Runs the query and prints its result. Keys without a value keep their defaults.</summary>
     public Task<int> RunAsync(ParseResult parsed, params (string Key, object? Value)[] keys)
     {
-        keys = [(TaskRegistry.Key, task), ("parties", OwnData.InRange(parsed, _parties, 1, 10_000)), .. keys];
+        bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
+        bool isRemote = Service.HasServer(parsed);
+        if ((isRemote ? _server.ServingOptions : Service.ClientOptions).FirstOrDefault(IsGiven) is { } unused)
+        {
+            throw new CliException($"{unused.Name} applies only {(isRemote ? "without" : "with")} --server. Leave it out.");
+        }
+
+        keys = [(TaskRegistry.Key, task), ("parties", IsGiven(_parties) ? OwnData.InRange(parsed, _parties, 1, 10_000) : null), .. keys];
         var settings = keys.Where(k => k.Value is not (null or "")).Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
         var values = JobFile.Read(path: null, [.. settings, .. parsed.GetValue(_set)!]);
+
+        if (isRemote)
+        {
+            return Termination.RunAsync(cancellation => SubmitAsync(parsed, values, cancellation));
+        }
 
         // Refuse a wrong query before anything is created. A stored run decides how its schema is read.
         if (!_server.MayResume(parsed))
@@ -51,5 +68,19 @@ internal sealed class QueryOptions(string task)
 
             return exitCode;
         });
+    }
+
+    private async Task<int> SubmitAsync(ParseResult parsed, JobValues values, CancellationToken cancellation)
+    {
+        var client = Service.Connect(parsed, cancellation);
+        var (output, json) = (new JobOutput(parsed, client, _server.IsJson(parsed)), _server.IsJson(parsed));
+        var job = await client.SubmitAsync(values, task);
+        job = await (json ? output.LogAsync(job.Number) : output.WaitAsync(job));
+        if (parsed.GetValue(_page) is { } page && await client.ReadAsync(job, RunResults.Page) is { } html)
+        {
+            WholeFile.Write(page.FullName, stream => stream.Write(Encoding.UTF8.GetBytes(html)));
+        }
+
+        return JobOutput.ExitCodeOf(job);
     }
 }

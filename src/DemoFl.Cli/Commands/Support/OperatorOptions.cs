@@ -20,6 +20,7 @@ internal sealed class OperatorOptions
 
     private const string OwnToken = "runs/server/admin.token";
 
+    private readonly bool _sharesTls;
     private readonly Option<Uri[]> _servers = SharedOptions.Servers(required: false);
     private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
     private readonly Option<FileInfo?> _authority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
@@ -29,13 +30,39 @@ internal sealed class OperatorOptions
         Description = $"File with your access token or the admin token. Default for a local server: {OwnToken}.",
     };
 
+    /// <param name="tls">The certificate options of a command that also runs a server; null to add a client's.</param>
+    public OperatorOptions(TlsOptions? tls = null)
+    {
+        if (tls is not null)
+        {
+            (_tls, _sharesTls, _servers.DefaultValueFactory) = (tls, true, null);
+            _servers.Description = "Submit to this service and wait for the result, instead of starting a server. For a cluster: URL,URL,URL.";
+        }
+    }
+
+    /// <summary>The options that apply only with <c>--server</c>.</summary>
+    public IEnumerable<Option> ClientOptions => [_proxy, _authority, _token];
+
+    public bool HasServer(ParseResult parsed) => parsed.GetValue(_servers) is { Length: > 0 };
+
+    public JobClient Connect(ParseResult parsed, CancellationToken cancellation) => new(
+        call => AskAsync(parsed, async (jobs, options) =>
+        {
+            await call(jobs, options);
+            return true;
+        }, cancellation),
+        parsed.GetValue(_servers)!.Length > 1, parsed.InvocationConfiguration.Error, cancellation);
+
     public void AddTo(Command command)
     {
         command.Add(_servers);
         command.Add(_proxy);
         command.Add(_authority);
         command.Add(_token);
-        _tls.AddTo(command);
+        if (!_sharesTls)
+        {
+            _tls.AddTo(command);
+        }
     }
 
     /// <summary>Asks the server about its jobs, or of several the one that coordinates.</summary>

@@ -1,0 +1,108 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using DemoFl.Cli.Output;
+using DemoFl.Coordinator.Reports;
+using DemoFl.Jobs;
+using DemoFl.V1;
+
+namespace DemoFl.Cli.Commands.Job;
+
+/// <summary>Prints a service's job, its events and its result, as text or JSON.</summary>
+internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
+{
+    private TextWriter Output => parsed.InvocationConfiguration.Output;
+
+    private TextWriter Error => parsed.InvocationConfiguration.Error;
+
+    public static int ExitCodeOf(JobEntry finished) => finished.State == JobState.Succeeded ? ExitCode.Success : ExitCode.Failed;
+
+    /// <summary>Confirms a submission, or waits for its end. Returns the exit code.</summary>
+    public async Task<int> SubmittedAsync(JobEntry job, bool wait)
+    {
+        if (wait)
+        {
+            return ExitCodeOf(await WaitAsync(job));
+        }
+
+        await Output.WriteLineAsync(json ? JobText.JsonOf(job) : $"Job {job.Number} is submitted. Follow it with `demofl job logs {job.Number}`.");
+        return ExitCode.Success;
+    }
+
+    /// <summary>Waits for a job's end. For a query or JSON, standard output has the result alone.</summary>
+    public async Task<JobEntry> WaitAsync(JobEntry job)
+    {
+        await Error.WriteLineAsync($"Job {job.Number} is submitted. Waiting for it; Ctrl-C does not stop the job.");
+        if (!json && !job.IsQuery)
+        {
+            return await LogAsync(job.Number);
+        }
+
+        job = await client.FollowAsync(job.Number, (happened, _) =>
+        {
+            if ($"{happened["event"]}" == "waiting")
+            {
+                Error.WriteLine($"  {TextTable.Printable(EventText.Of("waiting", happened))}");
+            }
+        });
+        await (json ? ShowAsync(job) : WriteResultAsync(job));
+        if (job.State != JobState.Succeeded)
+        {
+            await Error.WriteLineAsync($"Job {job.Number} {JobText.StateOf(job)}: {TextTable.Printable(job.Reason).TrimEnd('.')}.");
+        }
+
+        return job;
+    }
+
+    /// <summary>Prints every event until the job ends.</summary>
+    public async Task<JobEntry> LogAsync(uint number)
+    {
+        var display = new LineDisplay(Output, json);
+        var checkpoint = default(JsonNode);
+        var job = await client.FollowAsync(number, (happened, line) =>
+        {
+            string kind = $"{happened["event"]}";
+            checkpoint = happened["checkpoint"];
+            if (kind == "round")
+            {
+                display.Round(happened.Deserialize<ReportedRound>()!, line);
+            }
+            else
+            {
+                display.Event(kind, TextTable.Printable(EventText.Of(kind, happened)), line);
+            }
+        });
+        if (!json)
+        {
+            await WriteResultAsync(job);
+            string where = checkpoint is null ? "" : job.Results.Count > 0 ? $" Results: `demofl job download {number}`." : $" Model: {checkpoint}";
+            await Output.WriteLineAsync(TextTable.Printable($"  {job.Reason.TrimEnd('.')}.{where}"));
+        }
+
+        return job;
+    }
+
+    /// <summary>Prints the job's record, and a query's result.</summary>
+    public async Task ShowAsync(JobEntry job)
+    {
+        if (!json)
+        {
+            await Output.WriteLineAsync(JobText.Of(job));
+            await WriteResultAsync(job, before: Environment.NewLine);
+            return;
+        }
+
+        // The record keeps the released spacing of its JSON, which scripts may match.
+        string result = await client.ReadAsync(job, RunResults.Json) is { } text ? JsonNode.Parse(text)!.ToJsonString() : "null";
+        await Output.WriteLineAsync($"{JobText.JsonOf(job)[..^1].TrimEnd()}, \"result\": {result} }}");
+    }
+
+    private async Task WriteResultAsync(JobEntry job, string before = "")
+    {
+        if (await client.ReadAsync(job, RunResults.Text) is { } text)
+        {
+            var lines = text.ReplaceLineEndings("\n").Split('\n').Select(TextTable.Printable);
+            await Output.WriteAsync(before + string.Join(Environment.NewLine, lines));
+        }
+    }
+}

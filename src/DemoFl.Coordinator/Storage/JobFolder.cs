@@ -1,0 +1,92 @@
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using DemoFl.V1;
+
+namespace DemoFl.Coordinator.Storage;
+
+/// <summary>The files that make up a job: its inputs and its results. Names are relative to its run folder, with slashes.</summary>
+internal static partial class JobFolder
+{
+    public const string Record = "job.json";
+    public const string Events = "events.jsonl";
+
+    /// <summary>Beside the job folders: the highest number assigned, which outlives its job.</summary>
+    public const string LastNumber = "last-number";
+
+    /// <summary>Whether this is the name of an input or a result. No such name leaves the folder.</summary>
+    public static bool IsValidName(string name) => IsInput(name) || IsCheckpoint(name) || ResultName().IsMatch(name);
+
+    public static bool IsInput(string name) => JobInput.All.Any(input => input.Name == name);
+
+    public static bool IsCheckpoint(string name) => CheckpointName().IsMatch(name);
+
+    /// <summary>Whether clients may have the file. A task's raw state holds sums that its result may suppress.</summary>
+    public static bool IsPublished(string name) => !name.EndsWith(CheckpointSeries.States, StringComparison.Ordinal);
+
+    public static IEnumerable<string> InputsIn(string folder) => JobInput.All.Where(i => i.CopyIn(folder) is not null).Select(i => i.Name);
+
+    /// <summary>The results in a folder, with the given checkpoint.</summary>
+    public static IEnumerable<string> ResultsIn(string folder, string? checkpoint) =>
+        Directory
+            .GetFiles(folder)
+            .Select(path => Path.GetFileName(path))
+            .Where(name => ResultName().IsMatch(name))
+            .Concat(checkpoint is null ? [] : [$"{RunFiles.Checkpoints}/{Path.GetFileName(checkpoint)}"])
+            .Order(StringComparer.Ordinal);
+
+    /// <summary>The path of the last committed checkpoint; null if there is none, or the folder lags behind the job's record.</summary>
+    public static string? LastCheckpoint(string folder, uint committedRounds)
+    {
+        string checkpoints = Path.Combine(folder, RunFiles.Checkpoints);
+        if (ProgressIn(folder) is { } progress && progress.CommittedRounds >= committedRounds)
+        {
+            return progress.Checkpoint is { } name && Path.Combine(checkpoints, name) is var path && File.Exists(path) ? path : null;
+        }
+
+        // A server that missed the run has fetched only its last checkpoint.
+        var newest = new CheckpointSeries(checkpoints).Newest ?? new CheckpointSeries(checkpoints, CheckpointSeries.States).Newest;
+        return newest?.Round >= committedRounds ? newest?.Path : null;
+    }
+
+    /// <summary>The state of the folder's journal; null if that is missing or damaged.</summary>
+    public static RunProgress? ProgressIn(string folder)
+    {
+        try
+        {
+            string journal = Path.Combine(folder, RunFiles.Journal);
+            return File.Exists(journal) ? RunProgress.Replay(Journal.Peek(journal).Records, journal) : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    public static JobFileInfo Describe(string folder, string name)
+    {
+        using var file = OpenRead(Path.Combine(folder, name));
+        return Describe(file, name);
+    }
+
+    /// <summary>Hashes the stream from its start.</summary>
+    public static JobFileInfo Describe(Stream content, string name)
+    {
+        content.Position = 0;
+        return new JobFileInfo { Name = name, Sha256 = Convert.ToHexStringLower(SHA256.HashData(content)), Size = (ulong)content.Position };
+    }
+
+    /// <summary>Whether the folder has exactly this content under this name.</summary>
+    public static bool Holds(string folder, JobFileInfo file) =>
+        File.Exists(Path.Combine(folder, file.Name)) && Describe(folder, file.Name).Sha256 == file.Sha256;
+
+    public static FileStream OpenRead(string path) => new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+
+    public static uint LastNumberIn(string jobs) =>
+        Path.Combine(jobs, LastNumber) is var path && File.Exists(path) && uint.TryParse(File.ReadAllText(path), out uint last) ? last : 0;
+
+    [GeneratedRegex(@"\Acheckpoints/round-[0-9]+\.(safetensors|state)\z")]
+    private static partial Regex CheckpointName();
+
+    [GeneratedRegex(@"\A(best\.safetensors|report\.json|events\.jsonl|(model|result)(-[^/\\\p{C}]+)?\.(?!tmp)[a-z]+)\z")]
+    private static partial Regex ResultName();
+}

@@ -1,0 +1,218 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Jobs;
+using DemoFl.Relay.Jobs;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Grpc.Core;
+
+namespace DemoFl.Hosting;
+
+/// <summary>The client of a job service. Calls that are safe to repeat survive a restart or failover. Not thread-safe.</summary>
+/// <param name="connect">Finds the coordinator and makes a call to it. Reports failures as <see cref="CliException"/>.</param>
+/// <param name="isCluster">Whether there are several servers, one of which has answered by the time a call begins.</param>
+/// <param name="notices">Takes warnings.</param>
+/// <param name="cancellation">Ends the client's calls, but never a job.</param>
+internal sealed class JobClient(
+    Func<Func<V1.Jobs.JobsClient, CallOptions, Task>, Task> connect,
+    bool isCluster,
+    TextWriter notices,
+    CancellationToken cancellation
+)
+{
+    /// <summary>The local name of a job's last checkpoint.</summary>
+    public const string Model = "model.safetensors";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Time since the service was lost; not running while it answers.</summary>
+    private readonly Stopwatch _outage = new();
+    private bool _hasContact;
+
+    public async Task<JobEntry> SubmitAsync(JobValues values, string name)
+    {
+        var bundle = new JobBundle(values, name);
+        if (await RepeatAsync(bundle.UploadAsync) is { } uploaded)
+        {
+            return uploaded;
+        }
+
+        var job = await OnceAsync((jobs, options) => jobs.SubmitAsync(bundle.Submission, options).ResponseAsync);
+        if (bundle.Submission.Inputs.Count > 0)
+        {
+            await notices.WriteLineAsync("Warning: the server's release takes no uploads. It reads the job's files from its own disk.");
+        }
+
+        return job;
+    }
+
+    public Task<JobEntry> RetryAsync(uint number) =>
+        OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync));
+
+    public Task<JobEntry> DeleteAsync(uint number) =>
+        OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.DeleteAsync(new JobNumber { Number = number }, options).ResponseAsync));
+
+    public Task<JobEntry> ShowAsync(uint number) => RepeatAsync((jobs, options) => ShowAsync(jobs, options, number));
+
+    /// <summary>Every job, oldest first.</summary>
+    public Task<List<JobEntry>> ListAsync() =>
+        OnceAsync(async (jobs, options) =>
+        {
+            var all = new List<JobEntry>();
+            for (var page = new JobList { HasOlder = true }; page.HasOlder; all.InsertRange(0, page.Jobs))
+            {
+                page = await jobs.ListAsync(new JobListRequest { Before = all.FirstOrDefault()?.Number ?? 0 }, options);
+            }
+
+            return all;
+        });
+
+    /// <summary>Passes each of a job's events on once, parsed and as sent, and returns the finished job.</summary>
+    public Task<JobEntry> FollowAsync(uint number, Action<JsonObject, string> show)
+    {
+        var seen = new SeenEvents();
+        return RepeatAsync(async (jobs, options) =>
+        {
+            await ShowAsync(jobs, options, number);
+            _hasContact = true;
+            seen.Rewind();
+            string? end = null;
+            using var call = jobs.Follow(new JobNumber { Number = number, KeepAlive = true }, options);
+            while (await call.ResponseStream.MoveNext(cancellation))
+            {
+                _outage.Reset();
+
+                // The end counts only once it is committed, which the end of the stream tells.
+                string line = call.ResponseStream.Current.Json;
+                if (line.StartsWith("""{"event":"finished",""", StringComparison.Ordinal))
+                {
+                    end = line;
+                }
+                else if (line.Length > 0 && seen.Take(line) is { } happened)
+                {
+                    show(happened, line);
+                }
+            }
+
+            var job = await ShowAsync(jobs, options, number);
+            var last = end is null ? null : seen.Take(end);
+            last ??= new JsonObject { ["event"] = "finished", ["succeeded"] = job.State == JobState.Succeeded, ["reason"] = job.Reason };
+            show(last, last.ToJsonString());
+            return job;
+        });
+    }
+
+    /// <summary>One of a job's result files as text; null if it has none of that name, or this token may not download.</summary>
+    public async Task<string?> ReadAsync(JobEntry job, string name) =>
+        job.Results.All(file => file.Name != name)
+            ? null
+            : await RepeatAsync(async (jobs, options) =>
+            {
+                using var content = new MemoryStream();
+                using var call = jobs.Download(new JobDownloadRequest { Number = job.Number, Names = { name } }, options);
+                try
+                {
+                    while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+                    {
+                        call.ResponseStream.Current.Piece.WriteTo(content);
+                    }
+                }
+                catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+                {
+                    await notices.WriteLineAsync($"The result is not shown: {TextTable.Printable(e.Status.Detail)}");
+                    return null;
+                }
+
+                return Encoding.UTF8.GetString(content.ToArray());
+            });
+
+    /// <summary>Downloads a finished job into a new folder, whole or not at all, and returns its files under their local names.</summary>
+    /// <param name="number">The job.</param>
+    /// <param name="folder">A folder that is empty or does not exist.</param>
+    /// <param name="begins">Told of each file before its transfer.</param>
+    public Task<List<JobFileInfo>> DownloadAsync(uint number, string folder, Action<JobFileInfo> begins) =>
+        RepeatAsync(async (jobs, options) =>
+        {
+            var files = new List<JobFileInfo>();
+            await NewFolder.FillAsync(folder, async part =>
+            {
+                using var call = jobs.Download(new JobDownloadRequest { Number = number }, options);
+                while (await RecentAsync(jobs, options, NextAsync()) is { } header)
+                {
+                    _hasContact = true;
+                    var sent = header.File is { } described && JobFolder.IsValidName(described.Name) ? described : throw Damaged(number, "a file");
+                    var file = new JobFileInfo(sent) { Name = JobFolder.IsCheckpoint(sent.Name) ? Model : sent.Name };
+                    begins(file);
+                    bool isWhole = await JobFileStream.ReceiveAsync(file, Path.Combine(part, file.Name), async () => (await NextAsync())?.Piece);
+                    files.Add(isWhole ? file : throw Damaged(number, sent.Name));
+                }
+
+                async Task<JobFilePart?> NextAsync() => await call.ResponseStream.MoveNext(cancellation) ? call.ResponseStream.Current : null;
+            });
+            return files;
+        });
+
+    private static CliException Damaged(uint number, string name)
+    {
+        return new CliException($"Job {number}: {name} is damaged on the server. Download from another server, or restore a backup.", ExitCode.Failed);
+    }
+
+    private static Task<JobEntry> ShowAsync(V1.Jobs.JobsClient jobs, CallOptions options, uint number) =>
+        jobs.ShowAsync(new JobNumber { Number = number }, options.WithDeadline(DateTime.UtcNow + TimedStreams.Patience)).ResponseAsync;
+
+    /// <summary>Awaits a call that earlier releases lack.</summary>
+    private static async Task<T> RecentAsync<T>(V1.Jobs.JobsClient jobs, CallOptions options, Task<T> call)
+    {
+        try
+        {
+            return await call;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.Unimplemented)
+        {
+            // A server without a queue fails here, with its own message.
+            await jobs.ListAsync(new JobListRequest(), options);
+            throw new CliException("The server's release cannot download, retry or delete jobs. Upgrade the server.", ExitCode.Refused, e);
+        }
+    }
+
+    private static bool IsOutage(CliException e) =>
+        e.ExitCode == ExitCode.Unreachable || e.InnerException is RpcException { StatusCode: StatusCode.Unavailable };
+
+    private async Task<T> OnceAsync<T>(Func<V1.Jobs.JobsClient, CallOptions, Task<T>> call)
+    {
+        T result = default!;
+        await connect(async (jobs, options) =>
+        {
+            _hasContact |= isCluster;
+            result = await call(jobs, options);
+        });
+        _hasContact = true;
+        _outage.Reset();
+        return result;
+    }
+
+    /// <summary>Repeats a call through an outage. A service that never answered is reported at once.</summary>
+    private async Task<T> RepeatAsync<T>(Func<V1.Jobs.JobsClient, CallOptions, Task<T>> call)
+    {
+        while (true)
+        {
+            try
+            {
+                return await OnceAsync(call);
+            }
+            catch (CliException e) when (_hasContact && IsOutage(e) && _outage.Elapsed < Patience)
+            {
+                if (!_outage.IsRunning)
+                {
+                    await notices.WriteLineAsync($"The service is unavailable. Retrying for up to {Patience.TotalMinutes:0} minutes.");
+                }
+
+                _outage.Start();
+                await Task.Delay(Retry, cancellation);
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Jobs;
+using DemoFl.V1;
+using Google.Protobuf;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>Mirrors the committed jobs into the local store. Changed by the consensus loop, and readable from any thread.</summary>
+internal sealed class JobCatalog(JobStore store, StagedFiles staged)
+{
+    private readonly Lock _gate = new();
+    private volatile JobNumbering _numbering = new();
+    private volatile SharedJob[] _jobs = [];
+    private volatile TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the next entry about jobs has been applied.</summary>
+    public Task Change => _change.Task;
+
+    /// <summary>Finished jobs that this server has missed, and that the committed state no longer lists.</summary>
+    public IEnumerable<uint> Missed => _numbering.Existing().Except(_jobs.Select(j => j.Job.Number)).Where(n => store.Find(n) is null);
+
+    /// <summary>The files that suspended jobs resume from.</summary>
+    public IEnumerable<LargeFile> SuspendedFiles =>
+        _jobs.SelectMany(j => LargeFile.Of(j.Job.Number, j.Run.LastOrDefault()?.RunSnapshot?.LastCommit));
+
+    /// <summary>The final states of recent jobs, which servers of release 2 fetch instead of result files.</summary>
+    public IEnumerable<LargeFile> FinalStates =>
+        _jobs.Where(j => !j.ModelHash.IsEmpty)
+            .Select(j => new LargeFile(j.Job.Number, LargeFileKind.State, j.Round, Wire.Field.Hash(j.ModelHash, "model_hash")));
+
+    /// <summary>Strips the server-local folder from a job for replication.</summary>
+    public static JobEntry Shared(JobEntry job) => new(job) { Folder = "" };
+
+    /// <summary>The journal of a suspended job; empty for others.</summary>
+    public IReadOnlyList<JournalRecord> SuspendedRun(uint number) => Array.Find(_jobs, j => j.Job.Number == number)?.Run ?? [];
+
+    /// <inheritdoc cref="IClusterWork.IsSettled"/>
+    public bool IsSettled(uint number) => _numbering.IsDeleted(number) || store.Find(number) is { Results.Count: > 0 };
+
+    /// <inheritdoc cref="IClusterWork.Take"/>
+    /// <exception cref="InvalidDataException">This server accepted different jobs while standalone.</exception>
+    public void Take(ReplicatedRun shared, JobEntry? changed)
+    {
+        lock (_gate)
+        {
+            var unchanged = new HashSet<SharedJob>(_jobs, ReferenceEqualityComparer.Instance);
+            (_jobs, _numbering) = ([.. shared.Jobs], shared.Numbering.Clone());
+            foreach (var job in _jobs.Where(j => !unchanged.Contains(j)).Select(j => j.Job).Concat(changed is null ? [] : [changed]))
+            {
+                Take(job);
+            }
+
+            store.Reserve(_numbering.Last);
+            foreach (var job in store.All.Where(j => j.Number <= _numbering.Last))
+            {
+                if (_numbering.IsDeleted(job.Number))
+                {
+                    store.Remove(job.Number);
+                }
+                else if (!JobStore.IsOver(job) && !_jobs.Any(j => j.Job.Number == job.Number))
+                {
+                    // Only finished jobs are evicted, so this record is stale and must not run.
+                    store.Hide(job.Number);
+                }
+            }
+
+            staged.Sweep(IsSettled);
+            Interlocked.Exchange(ref _change, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        }
+    }
+
+    /// <summary>Stores a finished job that a peer has supplied, unless it was deleted meanwhile.</summary>
+    public void Restore(JobEntry job)
+    {
+        lock (_gate)
+        {
+            if (!_numbering.IsDeleted(job.Number))
+            {
+                Take(job);
+            }
+        }
+    }
+
+    /// <summary>The jobs accepted while standalone, with the runs of the unfinished ones.</summary>
+    public Arrival Bring()
+    {
+        var (jobs, room) = (store.All, ReplicatedRun.MaxJobsBytes);
+        var brought = new Arrival { GoesOn = store.LastNumber > 0, Numbering = new JobNumbering { Last = store.LastNumber } };
+        foreach (uint gone in brought.Numbering.Existing().Except(jobs.Select(j => j.Number)).ToArray())
+        {
+            brought.Numbering.Delete(gone);
+        }
+
+        var fitting = Enumerable.Reverse(jobs).Where(j => (room -= j.CalculateSize()) > 0 || !JobStore.IsOver(j));
+        brought.Jobs.AddRange(fitting.Reverse().Select(WithRun));
+        if (Array.Find(jobs, j => !JobStore.IsOver(j)) is { } first && JournalOf(first) is var journal && File.Exists(journal))
+        {
+            brought.Run.AddRange(JournalSnapshot.Compacted(Journal.Peek(journal).Records, journal));
+        }
+
+        return brought;
+    }
+
+    private string JournalOf(JobEntry job) => Path.Combine(store.FolderOf(job.Number), RunFiles.Journal);
+
+    private SharedJob WithRun(JobEntry job) =>
+        JobFolder.ProgressIn(store.FolderOf(job.Number)) is not { } progress ? new SharedJob { Job = Shared(job) }
+        : !JobStore.IsOver(job) ? new SharedJob { Job = Shared(job), Run = { Journal.Peek(JournalOf(job)).Records[0], JournalSnapshot.Of(progress) } }
+        : new SharedJob { Job = Shared(job), Round = progress.LastCommit?.Round ?? 0, ModelHash = progress.LastCommit?.ModelHash ?? ByteString.Empty };
+
+    private void Take(JobEntry job)
+    {
+        var known = store.Find(job.Number);
+        if (known is not null && known.SubmittedUnixMs != job.SubmittedUnixMs)
+        {
+            throw new InvalidDataException(
+                $"{known.Folder} differs from the cluster's job with this number. Start this one with an empty folder to follow them."
+            );
+        }
+
+        // A restart replays entries that were applied before. They must not reopen a job whose results are final.
+        if (known is null || (!Shared(known).Equals(job) && (known.Results.Count == 0 || job.Results.Count > 0)))
+        {
+            store.Take(job, file => staged.Find(LargeFile.Of(job.Number, file)));
+        }
+    }
+}

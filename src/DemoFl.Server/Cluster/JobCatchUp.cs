@@ -1,0 +1,124 @@
+using DemoFl.Mesh.Links;
+using DemoFl.Relay.Jobs;
+using DemoFl.Storage;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>Fetches the job records and files that were committed while this server was away, or before it lost its disk.</summary>
+internal sealed class JobCatchUp(JobStore store, JobCatalog catalog, ClusterFiles files, PeerNetwork others, ILogger logger, TimeProvider clock)
+{
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private const int MaxDoublings = 7;
+
+    /// <summary>The job records and suspended runs' files that need no further look.</summary>
+    private readonly HashSet<JobEntry> _complete = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<LargeFile> _resumable = [];
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await Task.Yield();
+        for (int failures = 0; ; stop.ThrowIfCancellationRequested())
+        {
+            var change = catalog.Change;
+            if (await PassAsync(stop))
+            {
+                failures = 0;
+                await change.WaitAsync(stop);
+            }
+            else
+            {
+                await Task.WhenAny(change, Task.Delay(FirstRetry * (1 << Math.Min(failures++, MaxDoublings)), clock, stop));
+            }
+        }
+    }
+
+    /// <summary>Fetches the missing ones of a job's files, and returns whether all are present. Thread-safe.</summary>
+    public async Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> wanted, CancellationToken cancellation)
+    {
+        bool hasAll = true;
+        foreach (var file in wanted.Where(f => !File.Exists(Path.Combine(store.FolderOf(job.Number), f.Name))))
+        {
+            if (await files.DownloadAsync(LargeFile.Of(job.Number, file), null).WaitAsync(cancellation) is not { } content)
+            {
+                hasAll = false;
+                continue;
+            }
+
+            using var scratch = store.NewScratch();
+            string path = Path.Combine(scratch.Path, file.Sha256);
+            DurableFile.Write(path, stream => stream.Write(content));
+            store.Restore(job.Number, file, path);
+        }
+
+        return hasAll;
+    }
+
+    private async Task<bool> PassAsync(CancellationToken stop)
+    {
+        bool hasAll = true;
+        foreach (uint number in catalog.Missed)
+        {
+            hasAll &= await TryAsync(number, () => RecallAsync(number, stop));
+        }
+
+        // Unfinished jobs first, since this server may have to resume them.
+        var jobs = store.All;
+        _complete.IntersectWith(jobs);
+        foreach (var job in jobs.Where(j => !_complete.Contains(j)).OrderBy(JobStore.IsOver).ThenByDescending(j => j.Number))
+        {
+            hasAll &= await TryAsync(job.Number, () => FetchAsync(job, JobStore.Listed(job), stop)) && _complete.Add(job);
+        }
+
+        LargeFile[] suspended = [.. catalog.SuspendedFiles];
+        _resumable.IntersectWith(suspended);
+        foreach (var file in suspended.Where(f => !_resumable.Contains(f)))
+        {
+            hasAll &= await files.TryFetchAsync(file, null) && _resumable.Add(file);
+        }
+
+        return hasAll;
+    }
+
+    private async Task<bool> TryAsync(uint job, Func<Task<bool>> fetch)
+    {
+        try
+        {
+            return await fetch();
+        }
+        catch (Exception e) when (JobResults.IsJobFault(e))
+        {
+            Log.JobFilesUnusable(logger, job, e.Message);
+            return false;
+        }
+    }
+
+    /// <summary>A finished job never changes, so any peer's record is as good as the log's.</summary>
+    private async Task<bool> RecallAsync(uint number, CancellationToken stop)
+    {
+        var records = new List<JobEntry>();
+        foreach (var peer in others.Reached)
+        {
+            try
+            {
+                var client = new V1.Institution.InstitutionClient(new GuardedInvoker(others.LinkTo(peer).Connection.Control));
+                records.Add(await client.RecallAsync(new JobNumber { Number = number }, null, DateTime.UtcNow + Patience, stop));
+            }
+            catch (RpcException)
+            {
+                stop.ThrowIfCancellationRequested();
+            }
+        }
+
+        if (records.MaxBy(job => job.Results.Count) is { } found)
+        {
+            catalog.Restore(found);
+        }
+
+        return records.Count > 0;
+    }
+}

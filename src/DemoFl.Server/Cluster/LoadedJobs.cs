@@ -1,0 +1,58 @@
+using System.Collections.Concurrent;
+using DemoFl.Relay.Jobs;
+using DemoFl.V1;
+using DemoFl.Wire;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>Caches the built jobs, which hold models and test data in memory, and the failures to build them. Thread-safe.</summary>
+internal sealed class LoadedJobs(JobStore store, IJobDesk desk, TimeProvider clock)
+{
+    private readonly ConcurrentDictionary<uint, Lazy<(ReplicatedJob? Job, string? Error)>> _loaded = new();
+
+    /// <summary>Told of each job that cannot be built.</summary>
+    public Action<uint, string>? Failed { get; set; }
+
+    /// <summary>Builds an unfinished job, or returns the reason that this is impossible.</summary>
+    /// <param name="number">The job.</param>
+    /// <param name="run">The run that it must match; null before it has one.</param>
+    public (ReplicatedJob? Job, string? Error) Load(uint number, RunCreated? run)
+    {
+        if (store.Find(number) is not { } entry || JobStore.IsOver(entry))
+        {
+            return (null, "the job is finished");
+        }
+
+        if (!entry.Inputs.All(file => File.Exists(Path.Combine(entry.Folder, file.Name))))
+        {
+            return (null, "no reachable server has the job's files");
+        }
+
+        var loaded = _loaded.GetOrAdd(number, _ => new(() => Make(entry))).Value;
+        return loaded.Job is { } job && run is not null && (job.Job.Text != run.Job || Field.Of(job.Start.Hash) != run.ModelHash)
+            ? (null, "the job's files on this server differ from those that its run began with")
+            : loaded;
+    }
+
+    /// <summary>Releases jobs, so that the next <see cref="Load"/> reads their files again.</summary>
+    public void Forget(Func<uint, bool> isUnused)
+    {
+        foreach (uint number in _loaded.Keys.Where(isUnused))
+        {
+            _loaded.TryRemove(number, out _);
+        }
+    }
+
+    private (ReplicatedJob?, string?) Make(JobEntry entry)
+    {
+        try
+        {
+            return (new ReplicatedJob(entry.Number, desk.Make(entry.Settings, entry.Folder), entry.Folder, clock), null);
+        }
+        catch (Exception e) when (JobResults.IsJobFault(e))
+        {
+            Failed?.Invoke(entry.Number, e.Message);
+            return (null, e.Message);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using DemoFl.Relay.Audit;
+using DemoFl.Relay.Hosting;
+using DemoFl.V1;
+using Microsoft.Extensions.Logging;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>The coordinator's background work on finished jobs.</summary>
+internal sealed class JobHousekeeping(int? keptJobs, JobStore store, JobResults results, Listener listener)
+{
+    private readonly ILogger _logger = listener.Loggers.CreateLogger<JobHousekeeping>();
+
+    /// <summary>Adopts the finished jobs of earlier releases, and then applies the retention limit after every change.</summary>
+    public async Task RunAsync(JobEntry[] finished, CancellationToken stop)
+    {
+        foreach (var job in finished)
+        {
+            await TryAsync(job, () => store.ChangeAsync(job.Number, results.Adopt));
+        }
+
+        while (keptJobs is { } kept)
+        {
+            var change = store.Change;
+            foreach (var job in store.All.Where(JobStore.IsOver).OrderBy(j => j.EndedUnixMs).SkipLast(kept))
+            {
+                await TryAsync(job, () => ExpireAsync(job));
+            }
+
+            await change.WaitAsync(stop);
+        }
+
+        async Task TryAsync(JobEntry job, Func<Task> work)
+        {
+            try
+            {
+                stop.ThrowIfCancellationRequested();
+                await work();
+            }
+            catch (Exception e) when (JobResults.IsJobFault(e))
+            {
+                Log.JobFilesUnusable(_logger, job.Number, e.Message);
+            }
+        }
+    }
+
+    private async Task ExpireAsync(JobEntry job)
+    {
+        if (await store.DeleteAsync(job.Number))
+        {
+            listener.Audit.RecordAction(new AuditedAction("(retention)", "delete", $"job {job.Number} ({job.Name})") { Job = job.Number });
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Access;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Grpc.Core;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>One submission: collects its inputs in a scratch folder, validates the job against them, and queues both.</summary>
+internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, TimeProvider clock) : IDisposable
+{
+    private const int MaxNameLength = 100;
+
+    private readonly ScratchFolder _scratch = store.NewScratch();
+
+    /// <summary>Reads a submission and its files, and completes its settings.</summary>
+    /// <exception cref="JobRefusedException">The upload is malformed.</exception>
+    public async Task<JobSubmission> ReceiveAsync(IAsyncStreamReader<JobUpload> parts, CancellationToken cancellation)
+    {
+        var sent = (await NextAsync())?.Submission ?? throw new JobRefusedException("An upload must begin with the job's settings.");
+        var job = new JobSubmission { Name = sent.Name, Request = sent.Request, Settings = { desk.Complete(sent.Settings).ToDictionary() } };
+        var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
+        foreach (var input in sent.Inputs)
+        {
+            if (!expected.Remove(input.Name) || input.Size > (ulong)Array.MaxLength)
+            {
+                throw new JobRefusedException("A job's files are its schema and its start model, each smaller than 2 GiB.");
+            }
+
+            if (!await JobFileStream.ReceiveAsync(input, Path.Combine(_scratch.Path, input.Name), async () => (await NextAsync())?.Piece))
+            {
+                throw new JobRefusedException($"The upload of {input.Name} is incomplete, or the file changed meanwhile. Submit it again.");
+            }
+        }
+
+        return job;
+
+        async Task<JobUpload?> NextAsync() => await parts.MoveNextInTimeAsync(cancellation) ? parts.Current : null;
+    }
+
+    /// <summary>The submission that repeats a finished job, with its stored inputs.</summary>
+    public JobSubmission Repeat(JobEntry job)
+    {
+        string folder = store.FolderOf(job.Number);
+        foreach (var (input, _) in JobInput.NamedBy(job.Settings))
+        {
+            if (job.Inputs.FirstOrDefault(file => file.Name == input.Name) is not { } stored || !JobFolder.Holds(folder, stored))
+            {
+                throw new JobRefusedException($"The server has no copy of job {job.Number}'s {input.Key} file. Submit the job again.");
+            }
+
+            input.Keep(Path.Combine(folder, input.Name), _scratch.Path);
+        }
+
+        return new JobSubmission { Name = job.Name, Settings = { job.Settings } };
+    }
+
+    /// <exception cref="JobRefusedException">The job cannot run here or on another server.</exception>
+    public async Task<JobEntry> QueueAsync(JobSubmission request, CancellationToken cancellation)
+    {
+        if (request.Name.Length is 0 or > MaxNameLength || request.Name.Any(char.IsControl) || request.Request.Length > MaxNameLength)
+        {
+            throw new JobRefusedException($"A job's name has 1 to {MaxNameLength} characters, all of them printable.");
+        }
+
+        TakeServerFiles(request.Settings);
+        var job = desk.Make(request.Settings, _scratch.Path);
+        var entry = new JobEntry
+        {
+            Name = request.Name,
+            Request = request.Request,
+            Settings = { request.Settings },
+            Inputs = { JobFolder.InputsIn(_scratch.Path).Select(name => JobFolder.Describe(_scratch.Path, name)) },
+            Author = caller.Name,
+            Purpose = job.Purpose,
+            IsQuery = job.IsQuery,
+            Parties = (uint)job.Rules.MinimumNodes,
+        };
+        var checkedJob = new JobSubmission { Name = entry.Name, Settings = { entry.Settings }, Inputs = { entry.Inputs } };
+        return store.Cluster is { } cluster && await cluster.ObjectionAsync(checkedJob, cancellation) is { } objection
+            ? throw new JobRefusedException(objection)
+            : await store.AddAsync(entry, _scratch.Path, clock.GetUtcNow());
+    }
+
+    public void Dispose() => _scratch.Dispose();
+
+    /// <summary>Copies the inputs that were not uploaded. Checks the role first, so that no error reveals the server's files.</summary>
+    private void TakeServerFiles(IReadOnlyDictionary<string, string> settings)
+    {
+        foreach (var (key, _) in desk.ServerResources(settings))
+        {
+            RequireAdministrator($"{key} refers to the server's machine, which needs the administrator role. Leave {key} out.");
+        }
+
+        foreach (var (input, path) in JobInput.NamedBy(settings).Where(n => n.Input.CopyIn(_scratch.Path) is null))
+        {
+            RequireAdministrator($"{input.Key}: {path} was not uploaded. Name a file on your machine.");
+            input.Keep(desk.PathOf(path), _scratch.Path);
+        }
+    }
+
+    private void RequireAdministrator(string refusal)
+    {
+        if (!caller.IsAdministrator)
+        {
+            throw new RpcException(new Status(StatusCode.PermissionDenied, refusal));
+        }
+    }
+}

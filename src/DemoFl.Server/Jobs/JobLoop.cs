@@ -1,0 +1,212 @@
+using System.Text.Json.Nodes;
+using DemoFl.Relay.Hosting;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>Runs a service's jobs in the turns that <see cref="JobSchedule"/> gives them, standalone or as a cluster's coordinator.</summary>
+internal sealed class JobLoop(ServerSettings settings, JobStore store, IJobDesk desk, IJobRunner runner, Listener listener, TimeProvider clock)
+{
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Longer than any round's deadlines, so that a suspension never aborts a round.</summary>
+    private static readonly TimeSpan WholeRound = TimeSpan.FromDays(7);
+
+    /// <summary>A resumed run's wait for its previous parties, before it continues with fewer. Less than the schedule's grace.</summary>
+    private static readonly TimeSpan Rejoining = TimeSpan.FromSeconds(8);
+
+    private readonly JobSchedule _schedule = new(clock);
+    private readonly KnownSites _sites = new(listener.Current.Presence, clock);
+    private readonly JobResults _results = new(store, desk);
+
+    /// <summary>The number of nodes that each suspended job had.</summary>
+    private readonly Dictionary<uint, int> _suspended = [];
+
+    /// <summary>Runs until shutdown or failover. The job that this interrupts resumes later.</summary>
+    /// <exception cref="IOException">A job's state cannot be stored.</exception>
+    public async Task RunAsync(CancellationToken leaving)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(leaving);
+        var jobs = store.All.ToLookup(JobStore.IsOver);
+        var keeper = new JobHousekeeping(settings.KeptJobs, store, _results, listener);
+        var housekeeping = Task.Run(() => keeper.RunAsync([.. jobs[true]], ended.Token), CancellationToken.None);
+        try
+        {
+            foreach (var job in jobs[false])
+            {
+                await store.ChangeAsync(job.Number, _results.Adopt);
+            }
+
+            while (true)
+            {
+                await TakeTurnAsync(leaving);
+            }
+        }
+        catch (OperationCanceledException) when (leaving.IsCancellationRequested)
+        {
+            // The orderly end.
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await housekeeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task TakeTurnAsync(CancellationToken leaving)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(leaving);
+        try
+        {
+            var entry = await store.NextAsync(stop, Choose);
+            var (state, outcome) = await OutcomeAsync(entry, stop.Token);
+            if (leaving.IsCancellationRequested && !outcome.Succeeded)
+            {
+                if (store.Cluster is null)
+                {
+                    await store.LeaveAsync(entry.Number, JobState.Waiting, outcome with { Reason = "" }, clock.GetUtcNow());
+                }
+
+                return;
+            }
+
+            await store.LeaveAsync(entry.Number, state, outcome, clock.GetUtcNow(), state == JobState.Waiting ? null : _results.Conclude);
+            if (state == JobState.Waiting && stop.IsCancellationRequested && !leaving.IsCancellationRequested)
+            {
+                // An operator stopped the job while it was being suspended.
+                await store.StopAsync(entry.Number, clock.GetUtcNow(), _results.Conclude);
+            }
+        }
+        finally
+        {
+            await store.ReleaseAsync();
+        }
+    }
+
+    private JobEntry Choose(JobEntry[] unfinished)
+    {
+        foreach (uint finished in _suspended.Keys.Where(n => !unfinished.Any(j => j.Number == n)))
+        {
+            _suspended.Remove(finished);
+        }
+
+        var next = _schedule.Choose(unfinished, _sites.Census);
+        return next.StartedUnixMs > 0 ? next : new JobEntry(next) { StartedUnixMs = clock.GetUtcNow().ToUnixTimeMilliseconds() };
+    }
+
+    private async Task<(JobState, JobOutcome)> OutcomeAsync(JobEntry entry, CancellationToken stop)
+    {
+        try
+        {
+            var job = await runner.LoadAsync(entry, stop) with { Number = entry.Number, Name = entry.Name, Author = entry.Author };
+            using var events = new JobEventLog(store.FolderOf(entry.Number));
+            if (!_suspended.TryGetValue(entry.Number, out int nodes))
+            {
+                events.AddMissedRounds();
+            }
+            else if (nodes > 0)
+            {
+                job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = Rejoining } };
+            }
+
+            var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock);
+            using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var running = runner.RunAsync(job, turn, abort.Token);
+            try
+            {
+                var verdict = await SuperviseAsync(entry, job, turn, events, running);
+                var outcome = await running;
+                return outcome.Succeeded ? (JobState.Succeeded, outcome)
+                    : outcome.IsStopped || stop.IsCancellationRequested ? (JobState.Stopped, outcome)
+                    : outcome.IsSuspended && verdict is var (state, reason) ? (state, outcome with { Reason = reason })
+                    : (JobState.Failed, outcome with { Reason = outcome.Reason + turn.Refusals });
+            }
+            finally
+            {
+                await abort.CancelAsync();
+                await Task.WhenAny(running);
+            }
+        }
+        catch (Exception e) when (JobResults.IsJobFault(e))
+        {
+            return (JobState.Failed, new JobOutcome(Succeeded: false, e.Message, Checkpoint: null));
+        }
+    }
+
+    /// <summary>Watches a run until it ends (null), or until it must stop: then returns the job's next state, with the reason.</summary>
+    private async Task<(JobState, string)?> SuperviseAsync(JobEntry entry, Job job, JobTurn turn, JobEventLog events, Task running)
+    {
+        for (var change = Task.CompletedTask; await Task.WhenAny(running, change, Task.Delay(Tick, clock)) != running; )
+        {
+            change = store.Change;
+            if (listener.Current.Run is not { } run)
+            {
+                continue;
+            }
+
+            // The census comes first, so that an approval during the look still counts as a change.
+            _sites.See(run.Contacts.Values);
+            var sites = _sites.Census;
+            var (state, waiting) = turn.Look(run);
+            if (waiting.Length > 0 || state.HasAdvanced)
+            {
+                await ExplainAsync(entry.Number, waiting, events);
+            }
+
+            if (waiting.Length > 0 && clock.GetUtcNow() >= state.Deadline)
+            {
+                // The job may have waited in the queue meanwhile, so its parties get a last chance.
+                if (state.Stalled >= JobSchedule.Grace || state.Stalled >= job.GatherDeadline)
+                {
+                    run.Stop(TimeSpan.Zero);
+                    return (JobState.Failed, $"gather-deadline passed: {waiting}");
+                }
+            }
+            else if (_schedule.Challenger(entry, state, Array.FindAll(store.All, j => j.State == JobState.Waiting), sites) is { } other)
+            {
+                await SuspendAsync(entry, run, state, other, running);
+                _schedule.Yield(entry, state, sites);
+                if (run.Loop.LastWord?.RunSuspended is not null)
+                {
+                    events.Write("suspended", new JsonObject { ["for"] = other.Number });
+                }
+
+                // A job that has not got further keeps its reason.
+                string reason = store.Find(entry.Number)?.Waiting ?? "";
+                return (JobState.Waiting, reason.Length > 0 ? reason : "suspended while queries run");
+            }
+        }
+
+        return null;
+    }
+
+    private async Task SuspendAsync(JobEntry entry, LiveRun run, TurnState state, JobEntry other, Task running)
+    {
+        run.Stop(WholeRound);
+        if (await Task.WhenAny(running, Task.Delay(JobTurn.Noticeable, clock)) != running)
+        {
+            await ExplainAsync(other.Number, $"job {entry.Number} is finishing a round", events: null);
+            await Task.WhenAny(running);
+        }
+
+        var status = run.Loop.Status;
+        int earlier = state.HasAdvanced || state.IsBlocked ? 0 : _suspended.GetValueOrDefault(entry.Number);
+        _suspended[entry.Number] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent);
+    }
+
+    private async Task ExplainAsync(uint number, string waiting, JobEventLog? events) =>
+        await store.ChangeAsync(number, job =>
+        {
+            if (job.Waiting == waiting || JobStore.IsOver(job))
+            {
+                return null;
+            }
+
+            if (waiting.Length > 0)
+            {
+                events?.Write("waiting", new JsonObject { ["reason"] = waiting });
+            }
+
+            return new JobEntry(job) { Waiting = waiting };
+        });
+}

@@ -1,0 +1,97 @@
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>
+/// Decides which job runs. Jobs go in order of submission, with two exceptions: a query runs between two rounds of other jobs, and a job
+/// that lacks parties is set aside and retried. Does no I/O, and a new coordinator starts it afresh. Not thread-safe.
+/// </summary>
+internal sealed class JobSchedule(TimeProvider clock)
+{
+    /// <summary>The wait for nodes that may still join. Those of earlier releases poll every 5 s at the slowest.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    /// <summary>Queries keep other jobs from their next round for at most this long, plus one query.</summary>
+    public static readonly TimeSpan QueryBurst = TimeSpan.FromMinutes(1);
+
+    public static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(30);
+    private const int MaxDoublings = 4;
+
+    private readonly Dictionary<uint, Setback> _setbacks = [];
+    private DateTimeOffset? _burstBegan;
+
+    private DateTimeOffset Now => clock.GetUtcNow();
+
+    private bool IsBurstOver => Now - _burstBegan >= QueryBurst;
+
+    /// <summary>Picks the next of the unfinished jobs, which are oldest first.</summary>
+    public JobEntry Choose(JobEntry[] jobs, SiteCensus sites)
+    {
+        foreach (uint finished in _setbacks.Keys.Where(n => !jobs.Any(j => j.Number == n)))
+        {
+            _setbacks.Remove(finished);
+        }
+
+        // A run that was interrupted goes first, since it may have a round to close.
+        var ready = Ready(jobs, sites);
+        var next = Array.Find(jobs, j => j.State == JobState.Running) ?? ready.FirstOrDefault() ?? jobs[0];
+        _burstBegan = ready.All(j => j.IsQuery) ? null : _burstBegan ?? (next.IsQuery ? Now : null);
+        return next;
+    }
+
+    /// <summary>The job that the running one should yield to, or null.</summary>
+    public JobEntry? Challenger(JobEntry running, TurnState turn, JobEntry[] waiting, SiteCensus sites)
+    {
+        if (!running.IsQuery && (turn.HasAdvanced || turn.IsBlocked))
+        {
+            _burstBegan = null;
+        }
+
+        var ready = Ready(waiting, sites);
+        if (!turn.IsBlocked)
+        {
+            return running.IsQuery || IsBurstOver ? null : Array.Find(ready, j => j.IsQuery);
+        }
+
+        // While there are too few nodes for any job, the oldest waits for them, so that it runs first.
+        return Array.Find(ready, j => j.IsQuery || Fits(j, sites) || turn.Stalled >= Grace)
+            ?? (Fits(running, sites) ? null : Array.Find(waiting, j => j.Number < running.Number));
+    }
+
+    /// <summary>Records that a job yields. A blocked one is retried with exponential backoff, or as soon as the sites change.</summary>
+    public void Yield(JobEntry job, TurnState turn, SiteCensus sites)
+    {
+        int misses = _setbacks.Remove(job.Number, out var last) && !turn.HasAdvanced ? last.Misses : 0;
+        if (turn.IsBlocked)
+        {
+            var retry = Now + (FirstRetry * (1 << Math.Min(misses, MaxDoublings)));
+            _setbacks[job.Number] = new Setback(misses + 1, retry, sites.Version, turn.Deadline);
+        }
+    }
+
+    private static bool Fits(JobEntry job, SiteCensus sites) => job.RoundsCommitted > 0 || job.Parties <= sites.Count;
+
+    private JobEntry[] Ready(JobEntry[] jobs, SiteCensus sites) =>
+        [
+            .. jobs.Where(job =>
+                    !_setbacks.TryGetValue(job.Number, out var last)
+                    || Now >= last.Deadline
+                    || (Fits(job, sites) && (Now >= last.Retry || sites.Version != last.Version))
+                )
+                .OrderBy(job => job.IsQuery == IsBurstOver),
+        ];
+
+    private sealed record Setback(int Misses, DateTimeOffset Retry, long Version, DateTimeOffset? Deadline);
+}
+
+/// <summary>The running job, as the schedule sees it.</summary>
+/// <param name="HasAdvanced">Whether a round has opened in this turn, or an operator has paused the job.</param>
+/// <param name="Stalled">The time for which it has lacked parties.</param>
+/// <param name="IsBlocked">Whether they are not expected soon.</param>
+/// <param name="Deadline">The time at which it fails without them, or null.</param>
+internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBlocked, DateTimeOffset? Deadline);
+
+/// <summary>The nodes that the server knows to be online.</summary>
+/// <param name="Count">Their number.</param>
+/// <param name="Version">Changes when a node comes online or withdraws a refusal.</param>
+internal readonly record struct SiteCensus(int Count, long Version);

@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using DemoFl.Protocol;
+using DemoFl.Relay.Hosting;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>Watches one turn of a job, from its start or resumption to its end or suspension, and explains a lack of parties.</summary>
+internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, CurrentRun current, IRunObserver next, TimeProvider clock) : IRunObserver
+{
+    /// <summary>A shorter wait is the ordinary start of a run.</summary>
+    public static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(1);
+
+    private const int NamesShown = 10;
+    private const int ReasonsShown = 5;
+    private const int MaxReasonLength = 300;
+
+    private readonly ConcurrentDictionary<string, string> _refusals = new();
+    private volatile CoordinatorEvent? _lack;
+    private volatile bool _hasAdvanced;
+    private long _lastProgress = clock.GetTimestamp();
+
+    /// <summary>The refusals that the run has heard since its last commit, as clauses to append to a reason.</summary>
+    public string Refusals => Clauses(_refusals);
+
+    public void On(RoundReport report) => next.On(report);
+
+    public void On(CoordinatorEvent happened)
+    {
+        switch (happened)
+        {
+            case CoordinatorEvent.RoundStarted or CoordinatorEvent.Held:
+                _hasAdvanced = true;
+                break;
+            case CoordinatorEvent.WaitingForNodes or CoordinatorEvent.WaitingForCandidates or CoordinatorEvent.WaitingForParties:
+                _lack = happened;
+                break;
+            case CoordinatorEvent.Committed:
+                _refusals.Clear();
+                break;
+            case CoordinatorEvent.Refused refused:
+                _refusals[NameOf(refused.Node)] = $"refused: {refused.Reason}";
+                break;
+            case CoordinatorEvent.TurnedAway rejected:
+                _refusals[rejected.Name] = $"rejected: {rejected.Reason}";
+                break;
+        }
+
+        next.On(happened);
+    }
+
+    /// <summary>The turn's state, and the reason that the job waits; empty while it makes progress.</summary>
+    public (TurnState State, string Waiting) Look(LiveRun run)
+    {
+        var status = run.Loop.Status;
+        if (status.Phase is not (nameof(CoordinatorPhase.Gathering) or nameof(CoordinatorPhase.Awaiting)))
+        {
+            _lastProgress = clock.GetTimestamp();
+        }
+
+        // Training that has committed rounds is worth keeping, however long its parties are away.
+        var deadline = job.GatherDeadline > TimeSpan.Zero && (job.IsQuery || status.RoundsCommitted == 0)
+            ? DateTimeOffset.FromUnixTimeMilliseconds(entry.StartedUnixMs) + job.GatherDeadline
+            : (DateTimeOffset?)null;
+        var state = new TurnState(_hasAdvanced, clock.GetElapsedTime(_lastProgress), IsBlocked: false, deadline);
+        if (state.Stalled < Noticeable)
+        {
+            return (state, "");
+        }
+
+        var present = run.Sessions.All.Select(s => s.Credentials.Name).ToHashSet();
+        var online = sites.Names.ToHashSet();
+        var holds = sites.HoldsOf(job.Number);
+        var absent = (job.Sites.Count > 0 ? job.Sites : online.Union(holds.Keys)).Except(present).ToArray();
+
+        // A resumed run starts by itself when its wait for the previous parties ends.
+        bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
+        string waiting = Lack(present.Count) + Clauses(absent.ToDictionary(name => name, ReasonOf));
+        return (state with { IsBlocked = !expectsMore || state.Stalled >= JobSchedule.Grace }, waiting);
+
+        bool MayJoin(string name) =>
+            holds.TryGetValue(name, out var hold) ? hold.Kind == HoldKind.Loading : online.Contains(name) && !_refusals.ContainsKey(name);
+
+        string ReasonOf(string name) =>
+            holds.TryGetValue(name, out var hold) ? (hold.Kind == HoldKind.Refused ? $"refused: {hold.Reason}" : hold.Reason)
+            : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : "offline");
+    }
+
+    private static string Clauses(IEnumerable<KeyValuePair<string, string>> reasons)
+    {
+        var groups = reasons.OrderBy(r => r.Key, StringComparer.Ordinal).GroupBy(r => r.Value, r => r.Key).ToArray();
+        var shown = groups.Take(ReasonsShown).Select(g => $"; {Some([.. g])} ({Shortened(g.Key.TrimEnd('.'))})");
+        int others = groups.Skip(ReasonsShown).Sum(g => g.Count());
+        return string.Concat(shown) + (others > 0 ? $"; {others} more for other reasons" : "");
+    }
+
+    private static string Shortened(string text) =>
+        text.Length <= MaxReasonLength ? text : $"{string.Concat(text.EnumerateRunes().Take(MaxReasonLength))}...";
+
+    private static string Some(string[] names) =>
+        string.Join(", ", names.Take(NamesShown)) + (names.Length > NamesShown ? $" and {names.Length - NamesShown} more" : "");
+
+    private string NameOf(NodeId node) => current.Run?.Contacts.GetValueOrDefault(node) ?? node.ToString();
+
+    private string Lack(int present) =>
+        _lack switch
+        {
+            CoordinatorEvent.WaitingForParties(var missing) => $"the next round needs {Some([.. missing.Select(NameOf)])}",
+            CoordinatorEvent.WaitingForCandidates(var processes, var needed) => $"{processes} processes can lead, and {needed} are needed",
+            CoordinatorEvent.WaitingForNodes(_, var needed) => $"{present} of {needed} parties joined",
+            _ => $"{present} of {job.Rules.MinimumNodes} parties joined",
+        };
+}

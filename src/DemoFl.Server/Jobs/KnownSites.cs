@@ -1,0 +1,40 @@
+using DemoFl.Relay.Presence;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>The nodes that are online: those that say so, and those of earlier releases that joined a run lately. Not thread-safe.</summary>
+internal sealed class KnownSites(NodePresence presence, TimeProvider clock)
+{
+    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<string, long> _seen = [];
+
+    /// <summary>Nodes that report their presence, so that their absence is known, too.</summary>
+    private readonly HashSet<string> _reporting = [];
+    private long _arrivals;
+
+    public IEnumerable<string> Names => presence.Online.Select(node => node.Name).Union(_seen.Keys.Except(_reporting));
+
+    public SiteCensus Census => new(Version: _arrivals + presence.Openings, Count: Names.Count());
+
+    /// <summary>The reasons that nodes give for not having joined a job, by name.</summary>
+    public Dictionary<string, JobHold> HoldsOf(uint job) => presence.HoldsOf(job).DistinctBy(hold => hold.Name).ToDictionary();
+
+    /// <summary>Notes the nodes that have contacted a run.</summary>
+    public void See(IEnumerable<string> names)
+    {
+        _reporting.IntersectWith(_seen.Keys);
+        _reporting.UnionWith(presence.Online.Select(node => node.Name));
+        foreach (string name in names)
+        {
+            _arrivals += _seen.ContainsKey(name) || _reporting.Contains(name) ? 0 : 1;
+            _seen[name] = clock.GetTimestamp();
+        }
+
+        foreach (var (name, _) in _seen.Where(s => clock.GetElapsedTime(s.Value) > Memory))
+        {
+            _seen.Remove(name);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Backups;
+using DemoFl.Relay.Cluster;
+using DemoFl.Relay.Hosting;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>Runs each job on the journal in its folder.</summary>
+internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store, IJobDesk desk, Listener listener, TimeProvider clock) : IJobRunner
+{
+    /// <summary>An operator's pause and removals, which must outlast a suspension.</summary>
+    private readonly Dictionary<uint, ReplicatedFacts> _facts = [];
+
+    public Task<Job> LoadAsync(JobEntry entry, CancellationToken stop) =>
+        entry.Inputs.FirstOrDefault(file => !JobFolder.Holds(entry.Folder, file)) is { } lost
+            ? throw new JobRefusedException($"the job's copy of {lost.Name} is missing or damaged; submit the job again")
+            : Task.FromResult(desk.Make(entry.Settings, entry.Folder));
+
+    public async Task<JobOutcome> RunAsync(Job job, IRunObserver observer, CancellationToken stop)
+    {
+        foreach (uint finished in _facts.Keys.Where(n => store.Find(n) is not { } known || JobStore.IsOver(known)))
+        {
+            _facts.Remove(finished);
+        }
+
+        _facts.TryAdd(job.Number, new ReplicatedFacts(server, agree: null, listener.Tokens));
+        while (true)
+        {
+            try
+            {
+                return await RunAsync(store.FolderOf(job.Number), job, observer, stop);
+            }
+            catch (OutdatedRunException)
+            {
+                RunBackup.Renew(store.FolderOf(job.Number));
+            }
+        }
+    }
+
+    private async Task<JobOutcome> RunAsync(string path, Job job, IRunObserver observer, CancellationToken stop)
+    {
+        var settings = server with { Folder = path, Resume = File.Exists(Path.Combine(path, RunFiles.Journal)) };
+        var (folder, progress) = Server.OpenFolder(settings, job);
+        using (folder)
+        {
+            var begun = job with { Rules = job.Rules with { Run = folder.Run }, Start = default };
+            var (report, durable) = (new ReportFile(path, job.Settings, clock), new JournaledRun(folder, begun));
+            using var run = new LiveRun(settings, begun, durable, progress, report.And(observer), listener, clock, _facts[job.Number]);
+            listener.Current.Run = run;
+            try
+            {
+                var (succeeded, reason) = await report.UntilEndAsync(run.RunAsync(stop), folder);
+                return run.OutcomeOf(succeeded, reason);
+            }
+            finally
+            {
+                listener.Current.Run = null;
+            }
+        }
+    }
+}

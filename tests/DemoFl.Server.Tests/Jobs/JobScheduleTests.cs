@@ -1,0 +1,72 @@
+using DemoFl.Relay.Jobs;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DemoFl.Relay.Tests.Jobs;
+
+public sealed class JobScheduleTests
+{
+    private static readonly SiteCensus Three = new(3, 0);
+    private static readonly TurnState Starting = new(HasAdvanced: false, TimeSpan.Zero, IsBlocked: false, Deadline: null);
+    private static readonly TurnState Advancing = Starting with { HasAdvanced = true };
+    private static readonly TurnState Blocked = Starting with { IsBlocked = true };
+    private static readonly JobEntry First = new() { Number = 1, Parties = 3 };
+    private static readonly JobEntry Second = new(First) { Number = 2 };
+    private static readonly JobEntry Query = new(First) { Number = 3, IsQuery = true };
+
+    private readonly FakeTimeProvider _clock = Some.Clock();
+    private readonly JobSchedule _schedule;
+
+    public JobScheduleTests() => _schedule = new JobSchedule(_clock);
+
+    [Fact]
+    public void Challenger_OfAJobThatAdvances_IsOnlyAQuery()
+    {
+        Assert.Null(_schedule.Challenger(First, Advancing, [Second], Three));
+        Assert.Same(Query, _schedule.Challenger(First, Advancing, [Second, Query], Three));
+        Assert.Same(Query, _schedule.Choose([First, Second, Query], Three));
+        Assert.Null(_schedule.Challenger(Query, Advancing, [First, new(Query) { Number = 4 }], Three));
+        Assert.Equal(2u, _schedule.Choose([First, new(Second) { State = JobState.Running }, Query], Three).Number);
+    }
+
+    [Fact]
+    public void Choose_EndlessQueries_LeaveTrainingARoundPerBurst()
+    {
+        Assert.Same(Query, _schedule.Choose([First, Query], Three));
+        _clock.Advance(JobSchedule.QueryBurst);
+        Assert.Same(First, _schedule.Choose([First, Query], Three));
+        Assert.Null(_schedule.Challenger(First, Starting, [Query], Three));
+        Assert.Same(Query, _schedule.Challenger(First, Advancing, [Query], Three));
+    }
+
+    [Fact]
+    public void Yield_BlockedQuery_InterruptsEverMoreRarelyUntilTheSitesChange()
+    {
+        foreach (int periods in (int[])[1, 2, 4, 8, 16, 16])
+        {
+            _schedule.Yield(Query, Blocked, Three);
+            _clock.Advance((periods - 0.5) * JobSchedule.FirstRetry);
+            Assert.Null(_schedule.Challenger(First, Advancing, [Query], Three));
+            Assert.Same(Query, _schedule.Challenger(First, Advancing, [Query], Three with { Version = 1 }));
+            _clock.Advance(0.5 * JobSchedule.FirstRetry);
+            Assert.Same(Query, _schedule.Challenger(First, Advancing, [Query], Three));
+        }
+    }
+
+    [Fact]
+    public void Challenger_TooFewNodesForAnyJob_KeepsTheOrderAndEveryDeadline()
+    {
+        var (two, stalled) = (new SiteCensus(2, 0), Blocked with { Stalled = JobSchedule.Grace });
+        Assert.Same(Second, _schedule.Challenger(First, Blocked, [Second], Three));
+        Assert.Null(_schedule.Challenger(First, Blocked, [Second], two));
+        Assert.Same(Second, _schedule.Challenger(First, stalled, [Second], two));
+        _schedule.Yield(First, stalled, two);
+        Assert.Same(First, _schedule.Challenger(Second, Blocked, [First], two));
+        _schedule.Yield(Second, Blocked with { Deadline = _clock.GetUtcNow().AddHours(2) }, two);
+
+        _clock.Advance(TimeSpan.FromHours(1));
+        Assert.Same(First, _schedule.Choose([First, Second], two));
+        Assert.Null(_schedule.Challenger(First, stalled, [Second], two));
+        _clock.Advance(TimeSpan.FromHours(1));
+        Assert.Same(Second, _schedule.Challenger(First, stalled, [Second], two));
+    }
+}
