@@ -46,6 +46,32 @@ tests:
         values: 0x40 1x3 0x17
       - series: 'demofl_servers{instance="well", demofl_server_state="reached"}'
         values: 3x60
+      - series: 'demofl_disk_available_bytes{instance="ill"}'
+        values: 400000000x60
+      - series: 'demofl_disk_size_bytes{instance="ill"}'
+        values: 5000000000x60
+      - series: 'demofl_disk_available_bytes{instance="well"}'
+        values: 50000000000x60
+      - series: 'demofl_disk_size_bytes{instance="well"}'
+        values: 1000000000000x60
+      - series: 'demofl_job_failure_age_seconds{instance="ill"}'
+        values: _x30 0+60x30
+      - series: 'demofl_job_failure_age_seconds{instance="follower"}'
+        values: _x30 0+60x30
+      - series: 'demofl_job_failure_age_seconds{instance="well"}'
+        values: 600+60x60
+      - series: 'demofl_jobs{instance="ill", demofl_job_state="stalled"}'
+        values: 1x60
+      - series: 'demofl_jobs{instance="follower", demofl_job_state="stalled"}'
+        values: 1x60
+      - series: 'demofl_jobs{instance="well", demofl_job_state="stalled"}'
+        values: 0x55 1x5
+      - series: 'demofl_server_coordinates{instance="follower"}'
+        values: 0x60
+      - series: 'demofl_server_votes{instance="ill"}'
+        values: 0x60
+      - series: 'demofl_server_votes{instance="well"}'
+        values: 1x58 0x2
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 60m
@@ -63,6 +89,14 @@ tests:
           - labels: '{alertname="DemoflRoundsFail", instance="ill"}'
             value: 1
           - labels: '{alertname="DemoflServersMissing", instance="ill"}'
+            value: 1
+          - labels: '{alertname="DemoflDiskLow", instance="ill"}'
+            value: 1
+          - labels: '{alertname="DemoflJobFailed", instance="ill"}'
+            value: 1
+          - labels: '{alertname="DemoflJobStalled", instance="ill"}'
+            value: 1
+          - labels: '{alertname="DemoflServerNotVoting", instance="ill"}'
             value: 1
   # Federations that are well, with k_min 3: nothing fires at any time, and nothing is about to.
   - interval: 1m

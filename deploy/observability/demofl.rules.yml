@@ -70,3 +70,39 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has not reached {{ $value }} of the run's servers for 5 minutes"
           action: "Ask any server by demofl status: it says which is missing and what to do. Without a majority the run stalls."
+
+      - alert: DemoflDiskLow
+        expr: demofl_disk_available_bytes < 0.1 * demofl_disk_size_bytes and demofl_disk_available_bytes < 10 * 1024 ^ 3
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left"
+          action: "Delete old jobs (demofl job delete) or enlarge the volume. A server that cannot write its journal stops."
+
+      - alert: DemoflJobFailed
+        # Every server of a cluster knows the jobs; only the coordinator alerts.
+        expr: demofl_job_failure_age_seconds < 3600 unless on (instance) demofl_server_coordinates == 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A job of {{ $labels.instance }} failed {{ $value | humanizeDuration }} ago"
+          action: "Read the reason in demofl job list or the console, fix it, and run demofl job retry."
+
+      - alert: DemoflJobStalled
+        expr: demofl_jobs{demofl_job_state="stalled"} > 0 unless on (instance) demofl_server_coordinates == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} jobs of {{ $labels.instance }} have lacked parties for 15 minutes"
+          action: "demofl job show says which nodes are missing, refused or await approval. Contact their owners, or stop the job."
+
+      - alert: DemoflServerNotVoting
+        expr: demofl_server_votes == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has not counted towards a majority for 10 minutes"
+          action: "Its folder was empty or restored. demofl status says what it waits for. Until then, stop no other server."

@@ -48,6 +48,26 @@ public sealed class PlotTests(Chromium chromium)
         await page.Page.WaitForFunctionAsync("() => document.getElementById('drawing').naturalWidth === 40");
     }
 
+    [BrowserFact]
+    public async Task Console_FromAnotherMachine_WithholdsPlotAndDrawingUntilSignIn()
+    {
+        string token = new('t', 32);
+        await using var federation = await Federation.StartAsync(
+            Job.Of("tally", new Tally(judges: true), new SubjectState(new byte[1]), 2, Rules.Of(nodes: 3, rounds: 1)),
+            s => s with { HttpPort = 0, AdminToken = new(token) }
+        );
+        await using var page = await chromium.OpenAsync(federation.Server.Pages!, new() { ExtraHTTPHeaders = [StoredService.ProxyHeader] });
+        federation.JoinAll(3, (o, _) => o with { Subjects = new Dictionary<string, IPartySubject> { ["tally"] = new Voice() } });
+        await SaysAsync(page.Page.Locator("#loss"), "0.25");
+        string state = await page.Page.EvaluateAsync<string>("fetch('console.json').then(response => response.text())");
+        Assert.DoesNotContain("Who said", state, StringComparison.Ordinal);
+
+        await page.Page.GetByLabel("Access token").FillAsync(token);
+        await page.Page.Keyboard.PressAsync("Enter");
+        await CountsAsync(page.Page.Locator("#plot li"), 2);
+        await page.Page.WaitForFunctionAsync("() => document.getElementById('drawing').naturalWidth === 40");
+    }
+
     private sealed class Tally(bool judges = false) : IRoundSubject
     {
         public string Name => "tally";

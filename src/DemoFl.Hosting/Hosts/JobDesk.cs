@@ -4,6 +4,8 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
+using DemoFl.Relay.Pages;
+using DemoFl.Trees;
 
 namespace DemoFl.Hosting;
 
@@ -54,6 +56,10 @@ internal sealed class JobDesk : IJobDesk
             throw new JobRefusedException(line, e);
         }
     }
+
+    bool IJobDesk.IsDefault(string key, string value) => JobSettings.All.Any(s => s.Key == key && s.Default == value);
+
+    TreeOutline? IJobDesk.Tree(string folder, int index) => TreeOutlines.Of(TreesFile.Read(Path.Combine(folder, TreesFile.Json)), index);
 
     public IRunObserver Observe(TextWriter events) => new EventLines(events);
 

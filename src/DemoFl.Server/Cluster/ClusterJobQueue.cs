@@ -42,7 +42,7 @@ internal sealed class ClusterJobQueue : IClusterWork
         _loaded.Failed = (job, reason) => Log.JobFilesUnusable(logger, job, reason);
         _loaded.Forget(number => number != _open?.Number);
         _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catchUp));
-        listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower));
+        listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower)) { Desk = _desk };
     }
 
     public ReplicatedJob? JobOf(uint number, RunCreated run) => _open = _loaded.Load(number, run).Job;

@@ -18,6 +18,10 @@ export function follow(changed) {
     merge(state.rounds, frame.rounds.sort(byNumber), row => row.number, MOST.rounds)
     merge(state.log, frame.log.sort(byNumber), row => row.number, MOST.log)
     merge(state.jobs, frame.jobs ?? [], row => row.number)
+    for (const number of state.jobs.keys()) {
+      if (frame.listed?.includes(number) === false) state.jobs.delete(number)
+    }
+    Object.assign(state, { listed: frame.listed, locked: frame.locked })
     Object.assign(state, { link, run: frame.run ?? null, load: frame.load ?? null, takesJobs: frame.jobs !== undefined, servers: frame.servers ?? [], advice: frame.advice ?? null, offset: frame.now - Date.now(), heard: Date.now() })
     changed(state)
   }

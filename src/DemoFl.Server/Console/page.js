@@ -3,15 +3,18 @@
 import { drawCurves } from './curves.js'
 import { html, keyed, set } from './draw.js'
 import { follow } from './feed.js'
+import { drawJobPage } from './job-page.js'
 import { drawJobs } from './jobs.js'
 import { drawLog } from './log.js'
 import { drawMap } from './map.js'
 import { drawNodes } from './nodes.js'
+import { drawOnline } from './online.js'
 import { drawOperations, listen, remove } from './operate.js'
 import { drawPlot } from './plot.js'
 import { drawReasons } from './reasons.js'
 import { drawRounds } from './rounds.js'
 import { drawServers } from './servers.js'
+import { drawSession, listenToSession, session } from './session.js'
 import { drawLoad } from './traffic.js'
 import { count, headline, openRound, REPAIR, stageOf, STEPS, progressOf } from './words.js'
 
@@ -38,12 +41,19 @@ function draw() {
   set($('headline'), { text: title })
   set($('detail'), { text: link === 'lost' && state.heard > 0 ? lost(run) : detail })
   document.title = run ? `${progressOf(run).done}/${progressOf(run).total} · DemoFl` : 'DemoFl'
+  drawSession(state)
+  if (drawJobPage(state, session.results)) {
+    set($('facts'), { hidden: true })
+    return
+  }
   speak(title)
   drawServers(state)
-  drawJobs(state.jobs)
+  drawJobs(state.jobs, session.results, schedule)
+  drawOnline(state, session.results)
   set($('run'), { hidden: !run })
   for (const id of ['progress', 'steps', 'facts']) set($(id), { hidden: !run })
   if (run) drawRun(run, now)
+  else for (const id of ['privacy', 'news']) set($(id), { hidden: true })
 }
 
 function lost(run) {
@@ -62,7 +72,7 @@ function drawRun(run, now) {
   drawNews(now)
   drawMap(state, now)
   drawReasons(state, now)
-  if (!drawPlot(state)) drawCurves(state)
+  if (!drawPlot(state, session.results)) drawCurves(state)
   drawRounds(state, now)
   drawLog(state)
   drawLoad(state)
@@ -104,11 +114,13 @@ function schedule() {
 // A table that nobody sees is not drawn.
 for (const details of document.querySelectorAll('details')) details.addEventListener('toggle', schedule)
 listen()
+listenToSession(schedule)
 follow(news => {
   state = news
   schedule()
 })
 addEventListener('resize', schedule)
+addEventListener('hashchange', schedule)
 
 // Time passes without news, too: who is late is late by the clock.
 setInterval(schedule, 1000)

@@ -1,35 +1,35 @@
 // The task's plot: labelled bars and a drawing.
 
 import { keyed, html, set } from './draw.js'
+import { request } from './session.js'
 import { figure } from './words.js'
 
+const $ = id => document.getElementById(id)
+
+let wanted = null
+let loading = false
+
 /** Keeps the previous image until the next has loaded, because a finished server exits before its last image is requested. */
-function show(drawing, address) {
-  if (drawing.dataset.next === address) return
-  drawing.dataset.next = address
-  const next = new Image()
-  next.onload = () => set(drawing, { src: address, alt: 'The run’s latest drawing', hidden: null })
-  next.src = address
+async function show(address) {
+  if (!address) {
+    wanted = null
+    set($('drawn'), { hidden: true })
+  }
+  if (wanted === address || loading) return
+  wanted = address
+  loading = true
+  const markup = await request(address).then(response => response.text()).catch(() => null)
+  loading = false
+  if (!markup || wanted !== address) return
+  const frame = $('drawing').parentElement
+  $('drawing').onload = () => (frame.scrollLeft ||= (frame.scrollWidth - frame.clientWidth) / 2)
+  set($('drawing'), { src: `data:image/svg+xml,${encodeURIComponent(markup)}` })
+  set($('drawn'), { hidden: false })
 }
 
-/** Draws the latest plot. Returns true if it replaces the curves, which are empty when no model is evaluated. */
-export function drawPlot(state) {
-  const rounds = [...state.rounds.values()]
-  const plot = rounds.findLast(r => r.plot)?.plot
-  const evaluated = rounds.some(r => r.loss !== undefined)
-  const drawn = rounds.findLast(r => r.isDrawn)
-  const $ = id => document.getElementById(id)
-  for (const curve of document.querySelectorAll('.curve')) set(curve, { hidden: Boolean(plot) && !evaluated })
-  set($('plot'), { hidden: !plot })
-  set($('plot-title'), { hidden: !plot || !evaluated, text: plot?.title ?? '' })
-  if (drawn) show($('drawing'), `console/drawing.svg?round=${drawn.number}`)
-  if (!plot) return false
-  const most = Math.max(...plot.bars.map(b => b.value), 0) || 1
-  if (!evaluated) {
-    set($('curves-title'), { text: plot.title })
-    set($('judged'), { text: state.run.reveals })
-  }
-  keyed($('plot'), plot.bars, b => b.label,
+export function drawBars(list, bars) {
+  const most = Math.max(...bars.map(b => b.value), 0) || 1
+  keyed(list, bars, b => b.label,
     () => html('li', {}, html('span'), html('div', { 'aria-hidden': 'true' }, html('div')), html('b')),
     (row, bar) => {
       const [label, groove, value] = row.children
@@ -37,5 +37,20 @@ export function drawPlot(state) {
       groove.firstChild.style.width = `${100 * Math.max(0, bar.value) / most}%`
       set(value, { text: figure(bar.value) })
     })
-  return !evaluated
+}
+
+/** Draws the latest plot. Returns true if it replaces the curves, which are empty when no model is evaluated. */
+export function drawPlot(state, results) {
+  const rounds = [...state.rounds.values()]
+  const plot = state.locked ? results?.plot : rounds.findLast(r => r.plot)?.plot
+  const replaces = Boolean(plot) && !rounds.some(r => r.loss !== undefined)
+  const drawn = (!state.locked || results) && rounds.findLast(r => r.isDrawn)
+  for (const curve of document.querySelectorAll('.curve')) set(curve, { hidden: replaces })
+  set($('plot'), { hidden: !plot })
+  set($('plot-title'), { hidden: !plot || replaces, text: plot?.title ?? '' })
+  set($('curves-title'), { text: replaces ? plot.title : 'Model quality' })
+  if (replaces) set($('judged'), { text: state.run.reveals })
+  show(drawn ? `console/drawing.svg?run=${state.run.id}&round=${drawn.number}` : null)
+  drawBars($('plot'), plot?.bars ?? [])
+  return replaces
 }

@@ -15,7 +15,9 @@ namespace DemoFl.Relay.Hosting;
 /// The HTTP/1.1 pages, on a port of their own: is the process alive, can nodes come, and what is the federation doing, as text, as JSON and as the console.
 /// Read-only but for <see cref="Operations"/>: a request with a body is refused and its connection closed, so that nothing in it can pass for a request.
 /// </summary>
-internal sealed class HttpPages(CurrentRun current, HostLimits limits, LiveUpdates updates, Operations operations, MetricsText metrics, Readiness readiness)
+internal sealed class HttpPages(
+    CurrentRun current, HostLimits limits, LiveUpdates updates, Operations operations, MetricsText metrics, Readiness readiness,
+    ResultPages results)
 {
     private readonly MinDataRate _pace = new(limits.MinBytesPerSecond, limits.RateGrace);
 
@@ -82,11 +84,11 @@ internal sealed class HttpPages(CurrentRun current, HostLimits limits, LiveUpdat
             case "/metrics":
                 return WriteAsync(http, StatusCodes.Status200OK, MetricsText.ContentType, metrics.Read());
             case "/console.json":
-                return WriteAsync(http, StatusCodes.Status200OK, "application/json", updates.Everything());
+                return WriteAsync(http, StatusCodes.Status200OK, "application/json", updates.Everything(http));
             case "/console/events":
                 return updates.RunAsync(http, connection.Address);
-            case ConsoleFiles.Drawing when current.Run?.Window.Drawing is { } drawing:
-                return ConsoleFiles.WriteAsync(http, path, System.Text.Encoding.UTF8.GetBytes(drawing));
+            case var _ when ResultPages.Has(path):
+                return results.RunAsync(http, path);
             default:
                 return ConsoleFiles.Has(path)
                     ? ConsoleFiles.WriteAsync(http, path)
@@ -94,7 +96,7 @@ internal sealed class HttpPages(CurrentRun current, HostLimits limits, LiveUpdat
         }
     }
 
-    private static Task WriteAsync(HttpContext http, int status, string type, string text) => WriteAsync(http, status, type, System.Text.Encoding.UTF8.GetBytes(text));
+    public static Task WriteAsync(HttpContext http, int status, string type, string text) => WriteAsync(http, status, type, System.Text.Encoding.UTF8.GetBytes(text));
 
     private static Task WriteAsync(HttpContext http, int status, string type, byte[] content)
     {

@@ -26,6 +26,7 @@ public sealed class Listener : IAsyncDisposable
     private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
 
     private readonly WebApplication _web;
+    private readonly ServerMeter _meter;
 
     private Listener(WebApplication web, ServerSettings settings)
     {
@@ -36,6 +37,10 @@ public sealed class Listener : IAsyncDisposable
         var addresses = web.Urls.Select(url => new Uri(url)).ToArray();
         Address = addresses[0];
         Pages = settings.HttpPort is null ? null : addresses[1];
+
+        // Peers pin each other's keys, so the expiry of their self-signed certificates does not matter.
+        var expiry = settings.ClientKeys is null ? CertificateEnds : null;
+        _meter = new ServerMeter(settings.Folder, Current, expiry, web.Services.GetRequiredService<TimeProvider>());
     }
 
     /// <summary>Where nodes connect, as http or https URL with the real port.</summary>
@@ -53,7 +58,7 @@ public sealed class Listener : IAsyncDisposable
     internal AuditLog Audit => _web.Services.GetRequiredService<AuditLog>();
 
     /// <summary>When the TLS certificate expires that new connections are shown; null without TLS.</summary>
-    internal Func<DateTimeOffset>? CertificateEnds
+    private Func<DateTimeOffset>? CertificateEnds
     {
         get
         {
@@ -135,6 +140,7 @@ public sealed class Listener : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        _meter.Dispose();
         await _web.StopAsync();
         await _web.DisposeAsync();
     }
@@ -153,6 +159,7 @@ public sealed class Listener : IAsyncDisposable
             .AddSingleton(settings).AddSingleton<CertificateWatch>().AddSingleton<ServerHandshake>()
             .AddSingleton<ConnectionGate>().AddSingleton<AccessGate>().AddSingleton<CallWatch>().AddSingleton<CurrentRun>().AddSingleton<HttpPages>()
             .AddSingleton<TokenStore>().AddSingleton<Authenticator>().AddSingleton<TokenService>()
+            .AddSingleton<PageAccess>().AddSingleton<ResultPages>()
             .AddSingleton<LiveUpdates>().AddSingleton<Operations>().AddSingleton<MetricsText>().AddSingleton<Readiness>();
 
         // For a service that is not named here, gRPC would load a compiler of expressions to make one for each call.

@@ -103,7 +103,7 @@ internal sealed class LiveRun : IDisposable
         _roster = settings.Trust is RosterTrust roster
             ? new RosterWatch(roster, sessions, audit, clock, (node, why) => feed.SendAway(node, RejectionCause.Unlisted, why))
             : null;
-        _meter.Watch(_run, listener.CertificateEnds, clock);
+        _meter.Watch(_run);
     }
 
     /// <inheritdoc cref="CoordinatedRun.Sessions"/>

@@ -22,6 +22,13 @@ public interface IJobDesk
     /// <exception cref="JobRefusedException">The settings are invalid.</exception>
     internal IReadOnlyList<(string Key, string? Path)> ServerResources(IReadOnlyDictionary<string, string> settings) => [];
 
+    /// <summary>Whether a key has its default value.</summary>
+    internal bool IsDefault(string key, string value) => false;
+
+    /// <summary>A tree of the model in a job's folder, by its zero-based index; null if there is no such tree.</summary>
+    /// <exception cref="IOException">The folder has no tree model.</exception>
+    internal Pages.TreeOutline? Tree(string folder, int index) => null;
+
     /// <summary>Writes what happens in a run as JSON objects, one a line, each at once.</summary>
     IRunObserver Observe(TextWriter events);
 

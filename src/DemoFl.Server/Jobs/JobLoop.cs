@@ -173,7 +173,7 @@ internal sealed class JobLoop(ServerSettings settings, JobStore store, IJobDesk 
 
                 // A job that has not got further keeps its reason.
                 string reason = store.Find(entry.Number)?.Waiting ?? "";
-                return (JobState.Waiting, reason.Length > 0 ? reason : "suspended while queries run");
+                return (JobState.Waiting, reason.Length > 0 ? reason : JobStore.Suspended);
             }
         }
 

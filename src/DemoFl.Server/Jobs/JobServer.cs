@@ -20,7 +20,7 @@ public sealed class JobServer : IAsyncDisposable
     private JobServer(ServerSettings settings, IJobDesk desk, JobStore book, Listener listener, TimeProvider clock)
     {
         _listener = listener;
-        listener.Current.Jobs = new JobsView(book, _ => listener.Current.Run?.Rounds, _ => listener.Current.Run?.Progress);
+        listener.Current.Jobs = new JobsView(book, _ => listener.Current.Run?.Rounds, _ => listener.Current.Run?.Progress) { Desk = desk };
         var loop = new JobLoop(settings, book, desk, new StandaloneJobRunner(settings, book, desk, listener, clock), listener, clock);
         Completion = Task.Run(() => loop.RunAsync(_stop.Token));
     }

@@ -12,6 +12,9 @@ namespace DemoFl.Relay.Jobs;
 /// </summary>
 internal sealed partial class JobStore
 {
+    /// <summary>The waiting text of a job that could continue, but gave its turn to another.</summary>
+    public const string Suspended = "suspended while queries run";
+
     private const string Scratch = ".scratch";
 
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithIndentation());
@@ -57,6 +60,9 @@ internal sealed partial class JobStore
             }
         }
     }
+
+    /// <summary>Whether an unfinished job lacks parties.</summary>
+    public static bool IsStalled(JobEntry job) => !IsOver(job) && job.Waiting is not ("" or Suspended);
 
     /// <summary>Whether a job will never run again.</summary>
     public static bool IsOver(JobEntry job) => job.State is JobState.Succeeded or JobState.Failed or JobState.Stopped;

@@ -21,6 +21,12 @@ internal sealed record ConsoleFrame(
     /// <summary>The jobs of a server that takes them, oldest first; null where it takes none.</summary>
     public IReadOnlyList<JobRow>? Jobs { get; init; }
 
+    /// <summary>The numbers of all listed jobs, so that a client can drop deleted ones; null as <see cref="Jobs"/> is.</summary>
+    public IReadOnlyList<uint>? Listed { get; init; }
+
+    /// <summary>True if results are withheld because the request has no valid token; otherwise null.</summary>
+    public bool? Locked { get; init; }
+
     /// <summary>All servers that hold the run; null where this one is alone.</summary>
     public IReadOnlyList<ServerRow>? Servers { get; init; }
 

@@ -24,4 +24,10 @@ internal sealed record JobRow(
 {
     /// <summary>The progress in the task's own unit, or null.</summary>
     public Learning.TaskProgress? Progress { get; init; }
+
+    /// <summary>The task, if the settings name it.</summary>
+    public string? Task { get; init; }
+
+    /// <summary>Whether it is a query, whose number of rounds means nothing to a user.</summary>
+    public bool Query { get; init; }
 }

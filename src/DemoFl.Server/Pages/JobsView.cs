@@ -26,6 +26,19 @@ internal sealed class JobsView
 
     public JobStore Store => _store;
 
+    /// <summary>Knows the defaults of job keys, and reads a model's trees.</summary>
+    public IJobDesk? Desk { get; init; }
+
+    /// <summary>The jobs in the list.</summary>
+    public IReadOnlyList<JobEntry> Listed
+    {
+        get
+        {
+            var byEnd = _store.All.ToLookup(JobStore.IsOver);
+            return [.. byEnd[true].TakeLast(MaxOver), .. byEnd[false]];
+        }
+    }
+
     /// <summary>Sequence number of the latest change to any job.</summary>
     public long LastChange => Since(long.MaxValue).Last;
 
@@ -34,25 +47,22 @@ internal sealed class JobsView
     {
         lock (_gate)
         {
-            var jobs = _store.All;
-            int old = jobs.Count(JobStore.IsOver) - MaxOver;
+            var jobs = Listed;
+            foreach (uint gone in _rows.Rows.Select(r => r.Number).Except(jobs.Select(j => j.Number)).ToArray())
+            {
+                _rows.Remove(gone);
+            }
+
             foreach (var job in jobs)
             {
-                if (JobStore.IsOver(job) && old-- > 0)
-                {
-                    _rows.Remove(job.Number);
-                }
-                else
-                {
-                    _rows.Put(job.Number, RowOf(job));
-                }
+                _rows.Put(job.Number, RowOf(job));
             }
 
             return ([.. _rows.Since(change).OrderBy(r => r.Number)], _changes.Last);
         }
     }
 
-    private JobRow RowOf(JobEntry job)
+    public JobRow RowOf(JobEntry job)
     {
         var (committed, wanted) = RoundsOf(job);
         return new JobRow(
@@ -67,6 +77,8 @@ internal sealed class JobsView
             job.Reason.Length == 0 ? null : job.Reason
         )
         {
+            Task = job.Settings.GetValueOrDefault("task"),
+            Query = job.IsQuery,
             Progress = StatusFigures.FromWire(job.State == JobState.Running ? _progress?.Invoke(job.Number) : job.Progress),
         };
     }

@@ -13,7 +13,8 @@ namespace DemoFl.Relay.Pages;
 /// What the console shows, once as JSON or from then on as Server-Sent Events. Nothing is queued for anybody: a watcher that has taken one frame gets what has
 /// changed since, however much that is, and one that takes nothing is cut off by the pages' pace.
 /// </summary>
-internal sealed class LiveUpdates(CurrentRun current, ServerSettings settings, HostLimits limits, TimeProvider clock, IHostApplicationLifetime lifetime)
+internal sealed class LiveUpdates(
+    CurrentRun current, ServerSettings settings, HostLimits limits, TimeProvider clock, IHostApplicationLifetime lifetime, PageAccess access)
 {
     /// <summary>The cursor where there is no run.</summary>
     private const string NoRun = "none";
@@ -26,7 +27,7 @@ internal sealed class LiveUpdates(CurrentRun current, ServerSettings settings, H
     private string Cursor => CursorOf(current.Run?.Window.LatestCursor() ?? NoRun, current.Jobs?.LastChange);
 
     /// <summary>Everything there is to see.</summary>
-    public byte[] Everything() => Json(Since(null));
+    public byte[] Everything(HttpContext http) => Json(http, Since(null));
 
     /// <summary>Sends frames until the watcher has gone or the server stops; then the last one.</summary>
     public async Task RunAsync(HttpContext http, string address)
@@ -79,7 +80,7 @@ internal sealed class LiveUpdates(CurrentRun current, ServerSettings settings, H
     private async Task<string> SendFrameAsync(HttpContext http, string? cursor)
     {
         var frame = Since(cursor);
-        byte[] content = [.. Encoding.ASCII.GetBytes($"id: {frame.Cursor}\ndata: "), .. Json(frame), .. "\n\n"u8];
+        byte[] content = [.. Encoding.ASCII.GetBytes($"id: {frame.Cursor}\ndata: "), .. Json(http, frame), .. "\n\n"u8];
         await http.Response.Body.WriteAsync(content, http.RequestAborted);
         await http.Response.Body.FlushAsync(http.RequestAborted);
         return frame.Cursor;
@@ -97,7 +98,7 @@ internal sealed class LiveUpdates(CurrentRun current, ServerSettings settings, H
             // A cursor of another run may be of another process, whose changes had other numbers.
             long change = !frame.Whole && long.TryParse(seen.ElementAtOrDefault(1), NumberStyles.None, CultureInfo.InvariantCulture, out long known) ? known : 0;
             var (rows, last) = jobs.Since(change);
-            frame = frame with { Cursor = CursorOf(frame.Cursor, last), Jobs = rows };
+            frame = frame with { Cursor = CursorOf(frame.Cursor, last), Jobs = rows, Listed = [.. jobs.Listed.Select(j => j.Number)] };
         }
 
         return current.Servers?.Look() is { } servers ? frame with { Servers = servers, Advice = ClusterAdvice.For(servers) } : frame;
@@ -107,7 +108,9 @@ internal sealed class LiveUpdates(CurrentRun current, ServerSettings settings, H
         current.Run?.Window.Since(cursor, settings.AdminToken is not null)
         ?? new ConsoleFrame(NoRun, Whole: true, clock.GetUtcNow().ToUnixTimeMilliseconds(), Run: null, Load: null, [], [], []);
 
-    private static byte[] Json(ConsoleFrame frame) => JsonSerializer.SerializeToUtf8Bytes(frame, ConsoleJson.Default.ConsoleFrame);
+    private byte[] Json(HttpContext http, ConsoleFrame frame) => JsonSerializer.SerializeToUtf8Bytes(
+        access.MayView(http) ? frame : frame with { Locked = true, Rounds = [.. frame.Rounds.Select(r => r with { Plot = null })] },
+        ConsoleJson.Default.ConsoleFrame);
 
     private static async Task<bool> NextAsync(PeriodicTimer pace, CancellationToken ended)
     {

@@ -36,6 +36,9 @@ internal sealed class RunFeed(TimeProvider clock) : IRunObserver
     /// <summary>The newest drawing (SVG) of the run's subject, or null.</summary>
     public string? Drawing { get; private set; }
 
+    /// <summary>The task's latest plot, or null.</summary>
+    public Learning.Plot? Plot { get; private set; }
+
     /// <summary>The run is over.</summary>
     public bool IsOver
     {
@@ -60,7 +63,7 @@ internal sealed class RunFeed(TimeProvider clock) : IRunObserver
     {
         lock (_gate)
         {
-            Drawing = report.Drawing ?? Drawing;
+            (Drawing, Plot) = (report.Drawing ?? Drawing, report.Plot ?? Plot);
             _view.On(report);
         }
     }

@@ -18,6 +18,9 @@ internal sealed class RunWindow(Job job, RunFeed feed, CoordinatedRun run, Remov
     /// <inheritdoc cref="RunFeed.Drawing"/>
     public string? Drawing => feed.Drawing;
 
+    /// <inheritdoc cref="RunFeed.Plot"/>
+    public Learning.Plot? Plot => feed.Plot;
+
     /// <summary>Names what there is to see now.</summary>
     public string LatestCursor()
     {

@@ -24,6 +24,12 @@ internal sealed class ClusterMeter : IDisposable
             "Replication lag: committed log entries that this server lacks."
         );
         _meter.CreateObservableGauge(
+            "demofl.server.votes",
+            () => look().Count(s => s is { Self: true, Counts: true }),
+            "{server}",
+            "1 if this server counts towards a majority; 0 while it recovers from an empty or restored folder."
+        );
+        _meter.CreateObservableGauge(
             "demofl.servers",
             () => new[] { Of(look().Count(s => s.Reached), "reached"), Of(look().Count(s => !s.Reached), "missing") },
             "{server}",

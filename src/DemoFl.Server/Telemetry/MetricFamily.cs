@@ -20,6 +20,8 @@ internal sealed class MetricFamily(string name, Instrument instrument)
 
     public string Name => name;
 
+    public bool IsObservable { get; } = instrument.IsObservable;
+
     public void Take(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         string labels = Labels(tags);

@@ -30,10 +30,12 @@ public sealed class MetricsText : IDisposable
                 listener.EnableMeasurementEvents(instrument, _families.GetOrAdd(MetricName.Of(instrument), name => new MetricFamily(name, instrument)));
             }
         };
-        _listener.MeasurementsCompleted = (_, family) => ((MetricFamily)family!).Retire();
-        _listener.SetMeasurementEventCallback<double>((_, value, tags, family) => ((MetricFamily)family!).Take(value, tags));
-        _listener.SetMeasurementEventCallback<long>((_, value, tags, family) => ((MetricFamily)family!).Take(value, tags));
-        _listener.SetMeasurementEventCallback<int>((_, value, tags, family) => ((MetricFamily)family!).Take(value, tags));
+
+        // The state is null for a meter that is disposed during a scrape, as when a job ends.
+        _listener.MeasurementsCompleted = (_, family) => (family as MetricFamily)?.Retire();
+        _listener.SetMeasurementEventCallback<double>((_, value, tags, family) => (family as MetricFamily)?.Take(value, tags));
+        _listener.SetMeasurementEventCallback<long>((_, value, tags, family) => (family as MetricFamily)?.Take(value, tags));
+        _listener.SetMeasurementEventCallback<int>((_, value, tags, family) => (family as MetricFamily)?.Take(value, tags));
         _listener.Start();
     }
 
@@ -43,6 +45,13 @@ public sealed class MetricsText : IDisposable
         lock (_reading)
         {
             var text = new StringBuilder();
+
+            // An observable gauge that reports nothing must not keep its last value.
+            foreach (var family in _families.Values.Where(f => f.IsObservable))
+            {
+                family.Retire();
+            }
+
             _listener.RecordObservableInstruments();
             foreach (var family in _families.Values.OrderBy(f => f.Name, StringComparer.Ordinal))
             {

@@ -82,7 +82,7 @@ internal sealed class RelayMeter(Meter meter) : IDisposable
         meter.CreateGauge<double>("demofl.model.accuracy", "1", "Accuracy of the latest evaluated model.");
 
     /// <summary>Registers the observable instruments, which are read at each collection.</summary>
-    public void Watch(CoordinatedRun run, Func<DateTimeOffset>? certificateEnds, TimeProvider clock)
+    public void Watch(CoordinatedRun run)
     {
         meter.CreateObservableGauge(
             "demofl.nodes",
@@ -111,15 +111,6 @@ internal sealed class RelayMeter(Meter meter) : IDisposable
             "By",
             "Bytes of gRPC messages, by traffic category and direction."
         );
-        if (certificateEnds is { } ends)
-        {
-            meter.CreateObservableGauge(
-                "demofl.tls.certificate.expiry",
-                () => (ends() - clock.GetUtcNow()).TotalSeconds,
-                "s",
-                "Time until the server's TLS certificate expires; negative once expired."
-            );
-        }
     }
 
     public void Dispose() => meter.Dispose();

@@ -55,4 +55,15 @@ public sealed class TreesModelTests : FolderTests
         Assert.Contains(texts, t => t.StartsWith("<dose> < ", StringComparison.Ordinal));
         Assert.Contains(texts, t => t.StartsWith("ward is not ", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void Outline_ForTheConsole_HasTheSplitsOfThePicture()
+    {
+        var model = Trees.TreesFile.Read(Grove.Write(Folder));
+        var picture = XDocument.Parse(Trees.TreePicture.Draw(model, 0)).Descendants().Select(e => e.Value).ToArray();
+        var splits = TreeOutlines.Of(model, 0)!.Nodes.Where(n => n.Condition is not null).ToArray();
+        Assert.All(splits, split => Assert.Contains(split.Condition, picture));
+        Assert.Equal(picture.Where(t => t is "yes" or "yes or missing"), splits.Select(s => s.MissingIsYes ? "yes or missing" : "yes"));
+        Assert.Null(TreeOutlines.Of(model, model.Trees.Length));
+    }
 }

@@ -2,6 +2,9 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
 using DemoFl.Node.Tests.Federations;
 using DemoFl.Relay;
+using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
+using DemoFl.Relay.Pages;
 using DemoFl.Relay.Telemetry;
 
 namespace DemoFl.Node.Tests.Telemetry;
@@ -69,6 +72,10 @@ public sealed partial class EmittedTests
         await stricken.Federation.CompleteAsync();
         await stricken.Federation.Reports.WhenAsync<RoundReport>();
         await using var several = await ThreeServers.StartAsync(Rules.JobOf(Rules.Of(3, 1)));
+        using var folder = new TemporaryFolder();
+        var jobs = JobStore.Open(folder.Path);
+        jobs.Take(new V1.JobEntry { Number = 1, State = V1.JobState.Failed });
+        using var service = new ServerMeter(folder.Path, new CurrentRun { Jobs = new JobsView(jobs, _ => null) }, null, TimeProvider.System);
         return read();
     }
 

@@ -11,8 +11,8 @@ internal static class MetricsPage
         [Monitoring](../operate/monitoring.md) shows how to collect these. In Prometheus, dots become underscores, and the unit and (for
         counters) `total` are appended: `demofl.round.duration` is `demofl_round_duration_seconds`.
 
-        - A server emits the meter `DemoFl.Relay` while it is the coordinator. Every server of a cluster emits `demofl.server.*` and
-          `demofl.servers`, which counts the server itself as reached.
+        - Servers emit the meter `DemoFl.Relay`. Disk, certificate and online nodes are always reported, jobs by every server of a service,
+          and `demofl.server.*` and `demofl.servers` by every server of a cluster. The rest needs a run that is coordinated there.
         - Nodes and institutions emit the meter `DemoFl.Node`, for all parties of the process together.
         - `demofl.model.*` is measured on the server's held-out data or, without any, by the parties.
         - `demofl.tls.certificate.expiry` exists only with TLS.
@@ -33,6 +33,7 @@ internal static class MetricsPage
         ["demofl.nodes"] = "`demofl.node.state`: present, keyed",
         ["demofl.relay.io"] = "`demofl.account`: vectors, sums, relay, control, models; `network.io.direction`: receive, transmit",
         ["demofl.relay.mailbox.depth"] = "`demofl.mailbox`: short, bulk",
+        ["demofl.jobs"] = "`demofl.job.state`: waiting, running, stalled, succeeded, failed, stopped",
         ["demofl.servers"] = "`demofl.server.state`: reached, missing",
         ["demofl.node.rounds"] = "`demofl.outcome`: committed, aborted, declined",
         ["demofl.node.step.duration"] = "`demofl.step`: fetch, train, mask, send, sum; `error.type` on failure",

@@ -1,0 +1,86 @@
+// Signing in, and the requests that may need a token. The token stays in this tab and is sent only in a header.
+
+import { set } from './draw.js'
+
+const POLL = 2000
+const KEY = 'demofl-token'
+
+const $ = id => document.getElementById(id)
+
+/** `results` is the latest results.json, or null while the server withholds it. */
+export const session = { results: null }
+
+let token = sessionStorage.getItem(KEY)
+let prompt = ''
+let polled = 0
+let polling = false
+let changed = () => {}
+
+/** Fetches a route with the token. Throws an error whose message is for the user. */
+export async function request(path) {
+  const sent = token
+  const response = await fetch(path, { headers: sent ? { Authorization: `Bearer ${sent}` } : {} }).catch(() => {
+    throw new Error('The server does not answer.')
+  })
+  if (response.ok) return response
+  const reason = (await response.text()).trim()
+  if (response.status === 401 && sent && sent === token) useToken(null, reason)
+  throw new Error(reason)
+}
+
+export function askForToken(reason) {
+  prompt = reason
+  set($('sign-in'), { hidden: false })
+  $('access-token').focus()
+  changed()
+}
+
+function useToken(next, reason = '') {
+  if (next) sessionStorage.setItem(KEY, next)
+  else sessionStorage.removeItem(KEY)
+  token = next
+  prompt = reason
+  polled = 0
+  session.results = null
+  changed()
+}
+
+async function poll() {
+  const sent = token
+  polling = true
+  polled = Date.now()
+  try {
+    const results = await (await request('results.json')).json()
+    if (sent === token) {
+      if (token && !session.results) prompt = ''
+      session.results = results
+    }
+  } catch (error) {
+    if (token && !session.results) prompt = error.message
+  }
+  polling = false
+  changed()
+}
+
+export function listenToSession(redraw) {
+  changed = redraw
+  $('sign-out').addEventListener('click', () => useToken(null))
+  $('sign-in').addEventListener('submit', event => {
+    event.preventDefault()
+    const typed = $('access-token').value.trim()
+    $('access-token').value = ''
+    if (/^[ -~]+$/.test(typed)) useToken(typed)
+    else askForToken('Paste the content of your token file.')
+  })
+}
+
+/** Also refreshes the results when they are due. A hidden page is not drawn, so it does not poll. */
+export function drawSession({ locked, listed, link }) {
+  if ((locked ? token : listed) && link !== 'lost' && !polling && Date.now() - polled >= POLL) poll()
+  const { user, role } = session.results ?? {}
+  set($('sign-in'), { hidden: !(prompt || (locked && !token)) })
+  set($('sign-in-reason'), { text: prompt })
+  set($('unencrypted'), { hidden: isSecureContext })
+  set($('account'), { hidden: !user })
+  set($('user'), { text: user ? `${user} (${role})` : '' })
+}

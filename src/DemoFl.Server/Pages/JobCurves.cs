@@ -1,0 +1,55 @@
+using DemoFl.Coordinator.Reports;
+
+namespace DemoFl.Relay.Pages;
+
+/// <summary>One metric over a job's progress.</summary>
+/// <param name="Name">Such as <c>validation loss</c>.</param>
+/// <param name="Points">Pairs of progress and value, in ascending progress; never empty.</param>
+internal sealed record JobCurve(string Name, IReadOnlyList<double[]> Points);
+
+/// <summary>Extracts learning curves from a report. Progress counts training rounds or the task's unit, so that jobs compare.</summary>
+internal static class JobCurves
+{
+    public const int MaxPoints = 500;
+
+    public static IReadOnlyList<JobCurve> Of(RunReport report)
+    {
+        var curves = new OrderedDictionary<string, SortedDictionary<int, double>>();
+        foreach (var (index, round) in report.Rounds.Where(r => r.Stage is null).Index())
+        {
+            int done = round.Progress?.Done ?? index + 1;
+            Add("", done, round.Accuracy, round.Loss, named: null);
+
+            // Parties validate the model that they received, before they train.
+            var (prefix, at) = round.IsValidation ? ("validation ", done - 1) : ("training ", done);
+            Add(prefix, at, round.TrainingAccuracy, round.TrainingLoss, round.Metrics);
+        }
+
+        foreach (var row in report.Evaluations)
+        {
+            Add("validation ", row.TrainingRounds, row.Accuracy, row.Loss, row.Metrics);
+        }
+
+        return [.. curves.OrderBy(c => c.Key.StartsWith("training ", StringComparison.Ordinal)).Select(c => new JobCurve(c.Key, Thin(c.Value)))];
+
+        void Add(string prefix, int at, double? accuracy, double? loss, IReadOnlyDictionary<string, double>? named)
+        {
+            (string, double?)[] values = [("accuracy", accuracy), ("loss", loss), .. named?.Select(m => (m.Key, (double?)m.Value)) ?? []];
+            foreach (var (name, value) in values)
+            {
+                if (value is { } measured && double.IsFinite(measured))
+                {
+                    curves.TryAdd(prefix + name, []);
+                    curves[prefix + name][at] = measured;
+                }
+            }
+        }
+    }
+
+    /// <summary>Keeps evenly spaced points, and the last one.</summary>
+    private static double[][] Thin(SortedDictionary<int, double> points)
+    {
+        int step = (points.Count / MaxPoints) + 1;
+        return [.. points.Where((_, i) => i % step == 0 || i == points.Count - 1).Select(p => new[] { p.Key, p.Value })];
+    }
+}

@@ -1,0 +1,70 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Reports;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Pages;
+
+/// <summary>Reads a job's metrics and results from its folder, so that they survive a restart. Thread-safe.</summary>
+internal sealed class JobDetails
+{
+    private const string ResultFile = "result.json";
+
+    /// <summary>Keyed by a job's immutable record, so an entry disappears when the job changes or is deleted.</summary>
+    private readonly ConditionalWeakTable<JobEntry, CachedSummary> _summaries = [];
+
+    public JobSummary SummaryOf(JobsView jobs, JobEntry job)
+    {
+        string folder = jobs.Store.FolderOf(job.Number);
+        var written = File.GetLastWriteTimeUtc(Path.Combine(folder, RunReport.FileName));
+        if (!_summaries.TryGetValue(job, out var cached) || cached.Written != written)
+        {
+            cached = new CachedSummary(written, Summarise(job, JobCurves.Of(ReportIn(folder).Content ?? new RunReport())));
+            _summaries.AddOrUpdate(job, cached);
+        }
+
+        return cached.Summary;
+    }
+
+    public static JobDetail Of(JobsView jobs, JobEntry job)
+    {
+        string folder = jobs.Store.FolderOf(job.Number);
+        var (report, result) = (ReportIn(folder), Read(folder, ResultFile, bytes => JsonNode.Parse(bytes)));
+        var (curves, files) = (JobCurves.Of(report.Content ?? new RunReport()), jobs.Store.FilesOf(job));
+        var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
+        return new JobDetail(
+            jobs.RowOf(job),
+            Summarise(job, curves),
+            job.Settings,
+            [.. job.Settings.Where(s => jobs.Desk?.IsDefault(s.Key, s.Value) == true).Select(s => s.Key)],
+            curves,
+            report.Content?.Rounds.LastOrDefault(round => round.Plot is not null)?.Plot,
+            result.Content,
+            [.. files.Select(file => new JobFileRow(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file)))],
+            report.Problem ?? result.Problem ?? (missing is null ? null : $"{missing.Name} is missing on this server.")
+        );
+    }
+
+    private static JobSummary Summarise(JobEntry job, IReadOnlyList<JobCurve> curves) =>
+        new(job.Number, job.Author, job.Purpose, job.Waiting, curves.ToDictionary(curve => curve.Name, curve => curve.Points[^1][1]));
+
+    private static (RunReport? Content, string? Problem) ReportIn(string folder) =>
+        Read(folder, RunReport.FileName, bytes => RunReport.Parse(bytes));
+
+    private static (T? Content, string? Problem) Read<T>(string folder, string name, Func<byte[], T?> parse)
+        where T : class
+    {
+        try
+        {
+            string path = Path.Combine(folder, name);
+            return (File.Exists(path) ? parse(File.ReadAllBytes(path)) : null, null);
+        }
+        catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
+        {
+            return (null, $"{name} is damaged or unreadable on this server.");
+        }
+    }
+
+    private sealed record CachedSummary(DateTime Written, JobSummary Summary);
+}

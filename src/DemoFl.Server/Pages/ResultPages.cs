@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Relay.Access;
+using DemoFl.Relay.Hosting;
+using DemoFl.V1;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
+
+namespace DemoFl.Relay.Pages;
+
+/// <summary>The HTTP routes that show or download results, all guarded by <see cref="PageAccess"/>. Thread-safe.</summary>
+internal sealed class ResultPages(CurrentRun current, PageAccess access)
+{
+    private const string Overview = "/results.json";
+    private const string Jobs = "/jobs/";
+
+    private readonly JobDetails _details = new();
+
+    public static bool Has(string path) => path is Overview or ConsoleFiles.Drawing || path.StartsWith(Jobs, StringComparison.Ordinal);
+
+    public async Task RunAsync(HttpContext http, string path)
+    {
+        (http.Response.Headers.CacheControl, http.Response.Headers.XContentTypeOptions) = ("no-store", "nosniff");
+        string[] route = path.StartsWith(Jobs, StringComparison.Ordinal) ? path[Jobs.Length..].Split('/', 3) : [];
+        if (access.Refusal(http, route is [_, "files", _] ? AccessRole.Analyst : AccessRole.Viewer, out var caller) is var (status, line))
+        {
+            await HttpPages.WriteAsync(http, status, "text/plain", line + "\n");
+            return;
+        }
+
+        try
+        {
+            await (path switch
+            {
+                Overview => WriteAsync(http, OverviewFor(caller), ResultsJson.Default.ResultsOverview),
+                ConsoleFiles.Drawing => current.Run?.Window.Drawing is { } drawing
+                    ? ConsoleFiles.WriteAsync(http, path, Encoding.UTF8.GetBytes(drawing))
+                    : NotFoundAsync(http, "There is no drawing."),
+                _ => JobAsync(http, route, caller),
+            });
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException && !http.Response.HasStarted)
+        {
+            await NotFoundAsync(http, "The file is missing or damaged on this server.");
+        }
+        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        {
+            // The client cancelled its download.
+        }
+    }
+
+    private ResultsOverview OverviewFor(Caller? caller) =>
+        new(
+            caller?.Name,
+            caller?.Role.Name(),
+            current.Run?.Window.Plot,
+            current.Jobs is { } jobs ? [.. jobs.Listed.Select(job => _details.SummaryOf(jobs, job))] : [],
+            [
+                .. current.Nodes.Where(node => !node.Left)
+                    .Select(node => new OnlineRow(node.Name, node.Datasets, node.InRun, [.. node.Holds.Select(h => $"job {h.Job}: {h.Reason}")])),
+            ]
+        );
+
+    private Task JobAsync(HttpContext http, string[] route, Caller? caller)
+    {
+        if (current.Jobs is not { } jobs || NumberOf(route[0]) is not { } number || jobs.Store.Find((uint)number) is not { } job)
+        {
+            return NotFoundAsync(http, "There is no such job. It may have been deleted.");
+        }
+
+        string folder = jobs.Store.FolderOf(job.Number);
+        return route switch
+        {
+            [_] => WriteAsync(http, JobDetails.Of(jobs, job), ResultsJson.Default.JobDetail),
+            [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(folder, index) is { } tree =>
+                WriteAsync(http, tree, ResultsJson.Default.TreeOutline),
+            [_, "files", var name] when jobs.Store.FilesOf(job).Any(f => f.Name == name) => DownloadAsync(http, caller!, job, folder, name),
+            _ => NotFoundAsync(http, "The job has no such file or tree."),
+        };
+    }
+
+    /// <summary>Always an attachment: a result page must not run in the console's origin.</summary>
+    private static async Task DownloadAsync(HttpContext http, Caller caller, JobEntry job, string folder, string name)
+    {
+        await using var file = JobFolder.OpenRead(Path.Combine(folder, name));
+        var attachment = new ContentDispositionHeaderValue("attachment");
+        attachment.SetHttpFileName(Path.GetFileName(name));
+        http.Response.Headers.ContentDisposition = attachment.ToString();
+        (http.Response.ContentType, http.Response.ContentLength) = ("application/octet-stream", file.Length);
+        if (HttpMethods.IsGet(http.Request.Method))
+        {
+            caller.Audit("download", job, name);
+            await using var revocation = caller.Revoked.Register(http.Abort);
+            await file.CopyToAsync(http.Response.Body, http.RequestAborted);
+        }
+    }
+
+    private static int? NumberOf(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int n) ? n : null;
+
+    private static Task WriteAsync<T>(HttpContext http, T value, JsonTypeInfo<T> type) =>
+        HttpPages.WriteAsync(http, StatusCodes.Status200OK, "application/json", JsonSerializer.Serialize(value, type));
+
+    private static Task NotFoundAsync(HttpContext http, string line) =>
+        HttpPages.WriteAsync(http, StatusCodes.Status404NotFound, "text/plain", line + "\n");
+}

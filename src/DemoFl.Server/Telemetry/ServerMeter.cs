@@ -1,0 +1,86 @@
+using System.Diagnostics.Metrics;
+using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Telemetry;
+
+/// <summary>Metrics that every server reports for its whole life: also between jobs, and as a follower. Thread-safe.</summary>
+internal sealed class ServerMeter : IDisposable
+{
+    private static readonly string[] States = ["waiting", "running", "stalled", "succeeded", "failed", "stopped"];
+
+    private readonly Meter _meter = new(RelayMeter.Name);
+
+    /// <param name="folder">The server's folder.</param>
+    /// <param name="current">Supplies the jobs and nodes.</param>
+    /// <param name="certificateEnds">Returns the expiry of the TLS certificate; null without one.</param>
+    /// <param name="clock">The time source.</param>
+    public ServerMeter(string folder, CurrentRun current, Func<DateTimeOffset>? certificateEnds, TimeProvider clock)
+    {
+        _meter.CreateObservableGauge(
+            "demofl.disk.available",
+            () => Disk(folder, drive => drive.AvailableFreeSpace),
+            "By",
+            "Free space on the file system of the server's folder."
+        );
+        _meter.CreateObservableGauge(
+            "demofl.disk.size",
+            () => Disk(folder, drive => drive.TotalSize),
+            "By",
+            "Size of the file system of the server's folder."
+        );
+        _meter.CreateObservableGauge(
+            "demofl.jobs",
+            () => ByState(current.Jobs?.Store.All),
+            "{job}",
+            "Stored jobs by state. A stalled job lacks parties; a waiting one only waits for its turn."
+        );
+        _meter.CreateObservableGauge(
+            "demofl.job.failure.age",
+            () => FailureAge(current.Jobs?.Store.All ?? [], clock),
+            "s",
+            "Time since a stored job last failed; absent if none has."
+        );
+        _meter.CreateObservableGauge(
+            "demofl.nodes.online",
+            () => current.Nodes.Count(node => !node.Left),
+            "{node}",
+            "Nodes connected to this server, in a run or waiting for a job."
+        );
+        if (certificateEnds is not null)
+        {
+            _meter.CreateObservableGauge(
+                "demofl.tls.certificate.expiry",
+                () => (certificateEnds() - clock.GetUtcNow()).TotalSeconds,
+                "s",
+                "Time until the server's TLS certificate expires; negative once expired."
+            );
+        }
+    }
+
+    public void Dispose() => _meter.Dispose();
+
+    private static IEnumerable<Measurement<int>> ByState(JobEntry[]? jobs) =>
+        jobs?.ToLookup(job => JobStore.IsStalled(job) ? "stalled" : job.State.ToString().ToLowerInvariant()) is { } found
+            ? States.Select(state => new Measurement<int>(found[state].Count(), new KeyValuePair<string, object?>("demofl.job.state", state)))
+            : [];
+
+    private static Measurement<double>[] FailureAge(JobEntry[] jobs, TimeProvider clock) =>
+        jobs.Where(job => job.State == JobState.Failed).MaxBy(job => job.EndedUnixMs) is { } last
+            ? [new((clock.GetUtcNow().ToUnixTimeMilliseconds() - last.EndedUnixMs) / 1000.0)]
+            : [];
+
+    private static Measurement<long>[] Disk(string folder, Func<DriveInfo, long> read)
+    {
+        try
+        {
+            return [new(read(new DriveInfo(Path.GetFullPath(folder))))];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            // The readiness probe reports an unusable folder.
+            return [];
+        }
+    }
+}
