@@ -30,7 +30,7 @@ public sealed class ArchitectureTests
         { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy"] },
         { "DemoFl.Ledger", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire"] },
         { "DemoFl.Market", ["DemoFl.Storage", "DemoFl.Tables"] },
-        { "DemoFl.Marketplace", ["DemoFl.Market", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Identity", "DemoFl.Server"] },
+        { "DemoFl.Marketplace", [.. Hosted, "DemoFl.Market"] },
         { "DemoFl.Wire", ["DemoFl.Protocol", "DemoFl.Identity"] },
         { "DemoFl.Coordinator", [.. Keyless, "DemoFl.Wire"] },
         { "DemoFl.Mesh", [.. Keyless, "DemoFl.Wire", "DemoFl.Coordinator"] },

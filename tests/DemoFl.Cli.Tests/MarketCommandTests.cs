@@ -46,6 +46,9 @@ public sealed class MarketCommandTests
 
     [Theory]
     [InlineData("serve --welcome -1", "--welcome is {n}; it must be 0 to 1000000000.")]
+    [InlineData("serve --patience 1", "{option} is {n}; a market accepts {n} to {n}.")]
+    [InlineData("serve --confirmations 2", "--public-ethereum and --confirmations apply only to an Ethereum node. Add --ethereum.")]
+    [InlineData("serve --ethereum wss://chain.test/key", "--ethereum needs an HTTP or HTTPS URL, such as http://127.0.0.1:8545.")]
     [InlineData("serve --contract 0x12", "--contract {text} is no account: 0x and 40 hexadecimal digits.")]
     [InlineData(
         "serve --listen 0.0.0.0",

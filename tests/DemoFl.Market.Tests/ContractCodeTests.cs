@@ -10,13 +10,15 @@ public sealed class ContractCodeTests
     /// After a change: <c>node tests/DemoFl.Market.Tests/Node/compile.js src/DemoFl.Market/Contract/ModelMarket.sol >
     /// src/DemoFl.Market/Contract/ModelMarket.hex</c>.
     /// </summary>
-    [CompilerFact]
-    public async Task Bytecode_OfTheProduct_IsWhatTheSourceCompilesTo()
+    [CompilerTheory]
+    [InlineData(nameof(ModelMarket))]
+    [InlineData(nameof(ModelEscrow))]
+    public async Task Bytecode_OfTheProduct_IsWhatTheSourceCompilesTo(string contract)
     {
         using var process = Process.Start(
             new ProcessStartInfo(
                 "node",
-                [Path.Combine(Node, "compile.js"), Path.Combine(Repository.Root, "src", "DemoFl.Market", "Contract", "ModelMarket.sol")]
+                [Path.Combine(Node, "compile.js"), Path.Combine(Repository.Root, "src", "DemoFl.Market", "Contract", $"{contract}.sol")]
             )
             {
                 RedirectStandardOutput = true,
@@ -24,14 +26,14 @@ public sealed class ContractCodeTests
         )!;
         string compiled = await process.StandardOutput.ReadToEndAsync();
         await process.WaitForExitAsync();
-        using var kept = new StreamReader(typeof(ModelMarket).Assembly.GetManifestResourceStream("ModelMarket.hex")!);
+        using var kept = new StreamReader(typeof(ModelMarket).Assembly.GetManifestResourceStream($"{contract}.hex")!);
         Assert.Equal(await kept.ReadToEndAsync(), compiled);
     }
 
     [AttributeUsage(AttributeTargets.Method)]
-    private sealed class CompilerFactAttribute : FactAttribute
+    private sealed class CompilerTheoryAttribute : TheoryAttribute
     {
-        public CompilerFactAttribute() =>
+        public CompilerTheoryAttribute() =>
             Skip = Directory.Exists(Path.Combine(Node, "node_modules", "solc"))
                 ? null
                 : "Needs Node.js and the packages of tests/DemoFl.Market.Tests/Node: run scripts/test-deps.";

@@ -1,7 +1,9 @@
 namespace DemoFl.Market.Tests;
 
-/// <summary>One Paillier key per test class, because key generation is slow.</summary>
+/// <summary>One Paillier key for all tests, because key generation is slow.</summary>
 public sealed class MarketKey
 {
-    public PaillierKey Key { get; } = PaillierKey.Create(PaillierPublicKey.MinBits);
+    private static readonly PaillierKey Shared = PaillierKey.Create(PaillierPublicKey.MinBits);
+
+    public PaillierKey Key => Shared;
 }

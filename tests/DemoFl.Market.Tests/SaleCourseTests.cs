@@ -11,10 +11,10 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Run_OneOwnersLabelsInDisorder_EarnsLeastAndNoMoneyIsLost()
     {
-        // Enough steps for the initial weights to have no effect.
-        using var sale = await OpenAsync(Scrambled(1), request => request with { Steps = 45 });
+        using var sale = await OpenAsync(Scrambled(1), request => request with { Steps = 25 });
         var found = await sale.RunAsync();
-        Assert.True(found.Last < found.First / 2, $"The error went from {found.First} to {found.Last}.");
+        // The baseline predicts the mean, and a third of the training rows have no signal.
+        Assert.True(found.Last < 0.75 * found.First, $"The error went from {found.First} to {found.Last}.");
         double[] pay = await sale.PayAsync();
         Assert.True(pay[1] < pay[0] && pay[1] < pay[2], string.Join(", ", pay));
         BigInteger[] all = await Task.WhenAll(
@@ -39,9 +39,17 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Run_TellsTheErrorOfTheModelThatItSells()
     {
-        var rows = Scrambled(null);
-        using var sale = await OpenAsync(rows);
+        PreparedRows[] rows = [.. Scrambled(null).Select(r => r.Sample(40, seed: 1))];
+        using var sale = await OpenAsync(rows, request => request with { Steps = 2, Checks = 2 });
         var found = await sale.RunAsync();
+
+        // Momentum overshoots, so the last checkpoint is not the best.
+        Assert.Equal(sale.Progress.Errors.Skip(1).Min(e => e.Error), found.Last);
+        Assert.True(found.Last < sale.Progress.Errors[^1].Error, string.Join(", ", sale.Progress.Errors));
+        Assert.True(sale.Buyer.IsDelivery(sale.Progress.Sold[0], sale.Progress.Means!));
+        Assert.All([sale.Progress.Models[0], sale.Progress.Sold[1]], other => Assert.False(sale.Buyer.IsDelivery(other, sale.Progress.Means!)));
+        double mean = rows[..^1].SelectMany(r => r.Labels).Average();
+        Assert.Equal(1, found.First / (1e9 * rows[^1].Labels.Average(y => Math.Pow(y - mean, 2))), 0.005);
         Assert.Equal(1, found.Last / ExactError(sale, rows), 0.005);
         Assert.Equal(JointError.Rounded(found.Last), found.Last, 1.0);
     }
@@ -54,7 +62,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [InlineData(true)]
     public async Task Run_AValidatorAnswersOneQuestionTwice_TellsTheErrorOfTheModel(bool isRestarted)
     {
-        var rows = Scrambled(null);
+        PreparedRows[] rows = [.. Scrambled(null).Select(r => r.Sample(30, seed: 1))];
         using var sale = await OpenAsync(rows, request => request with { Steps = 2, Checks = 1 });
         bool isRepeated = false;
         sale.Overhear = (who, question) =>
@@ -83,8 +91,8 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Run_EverybodyRestartedAfterEachQuestion_EndsAsIfNothingHadBeen()
     {
-        var rows = Scrambled(1);
-        using var sale = await OpenAsync(rows);
+        PreparedRows[] rows = [.. Scrambled(1).Select(r => r.Sample(30, seed: 1))];
+        using var sale = await OpenAsync(rows, request => request with { Steps = 4 });
         int asked = 0,
             ended = 0;
         sale.Overhear = (_, question) =>
@@ -119,7 +127,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Buyer_AskedToOpenWhatNoValidatorSigned_Refuses()
     {
-        using var sale = await OpenAsync(Scrambled(null));
+        using var sale = await OpenShortAsync();
         SealedModel? answer = null;
         sale.Overhear = (who, question) =>
         {
@@ -134,7 +142,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
                     Assert.IsType<RefusalAnswer>(other);
                     return sale.Buyer.Answer(sum);
                 case TrainQuestion train:
-                    answer = train.Models[0];
+                    answer = train.Models.Values.First();
                     return null;
                 default:
                     return null;
@@ -147,7 +155,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Buyer_WhoOpensOtherNumbers_IsCaughtAndPaysNobody()
     {
-        using var sale = await OpenAsync(Scrambled(null));
+        using var sale = await OpenShortAsync();
         sale.Overhear = (_, question) =>
             question is OpenQuestion open && sale.Buyer.Answer(open) is OpenAnswer right
                 ? new OpenAnswer([right.Errors[0] with { Numbers = [right.Errors[0].Numbers[0] + 1, .. right.Errors[0].Numbers.Skip(1)] }])
@@ -160,7 +168,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Buyer_ToldOtherErrorsThanItFound_SignsNothing()
     {
-        using var sale = await OpenAsync(Scrambled(null));
+        using var sale = await OpenShortAsync();
         sale.Overhear = (_, question) =>
             question is ConfirmQuestion confirm
                 ? sale.Buyer.Answer(confirm with { Found = confirm.Found with { Last = confirm.Found.Last / 2 } })
@@ -172,7 +180,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Buyer_AskedAgainAndAgain_OpensNoMore()
     {
-        using var sale = await OpenAsync(Scrambled(null));
+        using var sale = await OpenShortAsync();
         int evaluations = 0;
         sale.Overhear = (_, question) => question is SumQuestion && ++evaluations < 100 ? new ForgottenAnswer() : null;
         var failure = await Assert.ThrowsAsync<SaleFailedException>(() => sale.RunAsync());
@@ -190,10 +198,17 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
 
     private static PreparedRows[] Scrambled(int? owner) => DiabetesOwners.Deal(Columns, owners: 4, seed: 1, owner);
 
+    private Task<TriedSale> OpenShortAsync() =>
+        OpenAsync([.. Scrambled(null).Select(rows => rows.Sample(24, seed: 1))], request => request with { Steps = 2 });
+
     private async Task<TriedSale> OpenAsync(PreparedRows[] rows, Func<ModelRequest, ModelRequest>? change = null)
     {
         var sale = await TriedSale.OpenAsync(made.Key, (change ?? (r => r))(DiabetesOwners.Request(Columns, Steps)), rows);
-        sale.BeginBy(seed: 1);
+        if (sale.Sale.Request.IsLegacy)
+        {
+            sale.BeginBy(seed: 1);
+        }
+
         return sale;
     }
 }

@@ -35,10 +35,11 @@ public sealed class PagesTests(Chromium chromium)
         DiabetesTable.Write(table, row => row % 3 == 2);
         await owner.Page.Locator("#file").SetInputFilesAsync(table);
         await SaysAsync(owner.Page.Locator("#share-title"), "Visits.csv: 147 rows");
+        await SaysAsync(owner.Page.Locator("#share-published"), "about 150 rows");
         await ShootAsync(owner, "share");
         await owner.Page.GetByRole(AriaRole.Button, new() { Name = "Share it" }).ClickAsync();
         await SaysAsync(owner.Page.Locator("#table-list"), "147 rows");
-        await owner.Page.Locator("#table-list summary").ClickAsync();
+        await owner.Page.Locator("#table-list").GetByText("Your rules").ClickAsync();
         await owner.Page.Locator("#table-list").GetByLabel("Purposes").FillAsync("research, teaching");
         await owner.Page.GetByRole(AriaRole.Button, new() { Name = "Save the rules" }).ClickAsync();
         await market.Until(newcomer, m => m.Tables.Single().Rules.Purposes.Contains("teaching"));
@@ -50,8 +51,9 @@ public sealed class PagesTests(Chromium chromium)
         await SaysAsync(buyer.Page.Locator("#buy-count"), "3 owners can take part");
         await buyer.Page.GetByLabel("A name for the model").FillAsync("How it goes on <b>quickly</b>");
         await buyer.Page.GetByLabel("What is it for?").FillAsync("Research on early treatment");
-        await buyer.Page.Locator("#buy-form summary").ClickAsync();
+        await buyer.Page.Locator("#buy-form").GetByText("More", new() { Exact = true }).ClickAsync();
         await buyer.Page.GetByLabel("Steps to train").FillAsync("24");
+        await buyer.Page.GetByLabel("Only a trial").CheckAsync();
         await ShootAsync(buyer, "buy");
         await buyer.Page.GetByRole(AriaRole.Button, new() { Name = "Order the model" }).ClickAsync();
         await SaysAsync(buyer.Heading, "How it goes on <b>quickly</b>");
@@ -61,6 +63,7 @@ public sealed class PagesTests(Chromium chromium)
         // The owner reviews the request and agrees.
         await owner.Page.GetByRole(AriaRole.Link, new() { Name = "Requests" }).ClickAsync();
         await SaysAsync(owner.Page.Locator("#request-list"), "Research on early treatment");
+        await SaysAsync(owner.Page.Locator("#request-list"), "At least 0.25 units if the model is sold");
         await ShootAsync(owner, "request");
         await owner.Page.GetByRole(AriaRole.Button, new() { Name = "Take part" }).ClickAsync();
         await SaysAsync(owner.Page.Locator("#request-list"), "You agreed");
@@ -72,11 +75,15 @@ public sealed class PagesTests(Chromium chromium)
         }
 
         await SaysAsync(buyer.Page.Locator("#model-detail"), "In training");
+        await SaysAsync(buyer.Page.Locator("#paid"), "units paid");
         await ShootAsync(buyer, "training");
         await market.Until(market.Buyer, m => m.ModelOf(sale) is not null);
         await SaysAsync(buyer.Page.Locator("#model-detail"), "Yours");
         await buyer.Page.Locator("#questions").GetByLabel("bmi").FillAsync("30");
         await SaysAsync(buyer.Page.Locator("#answer"), "progression: ");
+        await SaysAsync(buyer.Page.Locator("#improvement"), "than predicting the mean");
+        await buyer.Page.Locator("#score-file").SetInputFilesAsync(table);
+        await SaysAsync(buyer.Page.Locator("#scored"), "147 rows scored. The RMSE");
         await ShootAsync(buyer, "model");
         await SaysAsync(owner.Page.Locator("#request-list"), "You earned");
         await ShootAsync(owner, "earned");

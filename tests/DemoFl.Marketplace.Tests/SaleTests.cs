@@ -68,7 +68,7 @@ public sealed class SaleTests
         );
         Assert.Equal("The model costs 101, and you have 100.", dear.Message);
         var large = await Assert.ThrowsAsync<ArgumentException>(() => market.OrderAsync(steps: 150, owners: 3));
-        Assert.Contains("Order 102 steps or fewer", large.Message, StringComparison.Ordinal);
+        Assert.Contains("Order 66 steps or fewer", large.Message, StringComparison.Ordinal);
         string sale = await market.OrderAsync(Steps, owners: 3);
         await market.Until(market.Buyer, m => m.Sales.Any());
         await market.Buyer.TakeBackAsync(sale, default);

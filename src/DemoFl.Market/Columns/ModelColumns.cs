@@ -66,6 +66,9 @@ public sealed class ModelColumns
     /// <summary>Centre of each feature, without the intercept.</summary>
     public IEnumerable<double> Centres => _usual.Select(u => u.Centre);
 
+    /// <summary>Centre and scale of each feature, without the intercept.</summary>
+    internal IReadOnlyList<Usual> Scales => _usual;
+
     /// <summary>Centre and scale of the target.</summary>
     public Usual Target { get; }
 
@@ -80,7 +83,10 @@ public sealed class ModelColumns
     )
     {
         ArgumentNullException.ThrowIfNull(schema);
-        int[] fields = [.. schema.Fields.Index().Where(f => f.Item.IsNumeric && f.Item.IsScaled).Select(f => f.Index)];
+        int[] fields =
+        [
+            .. schema.Fields.Index().Where(f => f.Item is { IsNumeric: true, IsScaled: true } || f.Item.Parts.Contains(DatePart.Day)).Select(f => f.Index),
+        ];
         double[] sums = new double[fields.Length],
             squares = new double[fields.Length];
         long[] counts = new long[fields.Length];
@@ -154,7 +160,7 @@ public sealed class ModelColumns
         string[] missing =
         [
             .. rows.Misfits.All.Where(m => m.Kind == MisfitKind.NoColumn).Select(m => m.Field.Name),
-            .. rows.HasTarget ? [] : new[] { schema.Fields[schema.Target ?? 0].Name },
+            .. rows.HasTarget || schema.Target is null ? [] : new[] { schema.Fields[schema.Target ?? 0].Name },
         ];
         if (missing.Length > 0)
         {

@@ -23,15 +23,11 @@ public readonly record struct Usual(double Centre, double Spread)
         return new Usual(Math.Round(mean / spread) * spread, spread);
     }
 
-    /// <summary>Combines several datasets: the median centre and the largest scale.</summary>
+    /// <summary>Combines several datasets: the median centre, and a scale that covers their scales and the distances between them.</summary>
     public static Usual Of(IReadOnlyCollection<Usual> told)
     {
-        double spread = told.Max(t => t.Spread);
-        return new Usual(
-            Math.Round(told.Order(Comparer<Usual>.Create((a, b) => a.Centre.CompareTo(b.Centre))).ElementAt(told.Count / 2).Centre / spread)
-                * spread,
-            spread
-        );
+        double median = told.Select(t => t.Centre).Order().ElementAt(told.Count / 2);
+        return Of(median, told.Max(t => Math.Max(t.Spread, Math.Abs(t.Centre - median) / 2)));
     }
 
     /// <summary>Standardises a value.</summary>

@@ -1,78 +1,55 @@
-using System.Globalization;
 using System.Numerics;
+using System.Text;
+using Nethereum.ABI;
 using Nethereum.Util;
 
 namespace DemoFl.Market;
 
-/// <summary>ABI encoder for a contract call: the function selector, one word per argument, then dynamic arrays.</summary>
+/// <summary>Builds calldata with Nethereum's ABI encoder.</summary>
+/// <param name="function">The canonical signature, such as <c>earned(uint256,address)</c>.</param>
 internal sealed class ContractCall(string function)
 {
     public const int WordBytes = 32;
 
-    private readonly List<byte[][]> _arguments = [];
-    private readonly List<bool> _isList = [];
+    private readonly List<object> _arguments = [];
 
     /// <summary>Decodes a word of return data as uint256.</summary>
     public static BigInteger NumberIn(ReadOnlySpan<byte> answer, int word) =>
-        new(answer.Slice(word * WordBytes, WordBytes), isUnsigned: true, isBigEndian: true);
+        new IntType("uint256").Decode<BigInteger>(answer.Slice(word * WordBytes, WordBytes).ToArray());
 
     /// <summary>Decodes a word of return data as an address.</summary>
     public static Account AccountIn(ReadOnlySpan<byte> answer, int word) =>
-        new($"0x{Convert.ToHexStringLower(answer.Slice((word * WordBytes) + 12, 20))}");
+        new(new AddressType().Decode<string>(answer.Slice(word * WordBytes, WordBytes).ToArray()));
 
-    public ContractCall With(BigInteger number) => Add(isList: false, [Word(number)]);
+    /// <summary>The embedded creation bytecode of a contract.</summary>
+    public static byte[] BytecodeOf(string contract)
+    {
+        using var code = new StreamReader(typeof(ContractCall).Assembly.GetManifestResourceStream($"{contract}.hex")!);
+        return Convert.FromHexString(code.ReadToEnd().ReplaceLineEndings(""));
+    }
 
-    public ContractCall With(bool value) => With(value ? BigInteger.One : BigInteger.Zero);
+    public ContractCall With(BigInteger number) => Add(number);
 
-    public ContractCall With(Account account) => Add(isList: false, [Word(account)]);
+    public ContractCall With(bool value) => Add(value);
 
-    public ContractCall With(ReadOnlySpan<byte> hash) => Add(isList: false, [hash.ToArray()]);
+    public ContractCall With(Account account) => Add(account.Address);
 
-    public ContractCall With(IEnumerable<BigInteger> numbers) => Add(isList: true, [.. numbers.Select(Word)]);
+    public ContractCall With(ReadOnlySpan<byte> hash) => Add(hash.ToArray());
 
-    public ContractCall With(IEnumerable<Account> accounts) => Add(isList: true, [.. accounts.Select(Word)]);
+    public ContractCall With(IEnumerable<BigInteger> numbers) => Add(numbers.ToList());
+
+    public ContractCall With(IEnumerable<Account> accounts) => Add(accounts.Select(a => a.Address).ToList());
 
     public byte[] ToBytes()
     {
-        var (head, tail) = (new List<byte[]>(), new List<byte[]>());
-        for (int i = 0; i < _arguments.Count; i++)
-        {
-            if (_isList[i])
-            {
-                head.Add(Word((_arguments.Count + tail.Count) * WordBytes));
-                tail.Add(Word(_arguments[i].Length));
-                tail.AddRange(_arguments[i]);
-            }
-            else
-            {
-                head.Add(_arguments[i][0]);
-            }
-        }
-
-        return
-        [
-            .. Convert.FromHexString(Sha3Keccack.Current.CalculateHash(function)).Take(4),
-            .. head.SelectMany(w => w),
-            .. tail.SelectMany(w => w),
-        ];
+        var types = function.Split(['(', ',', ')'], StringSplitOptions.RemoveEmptyEntries).Skip(1);
+        ABIValue[] values = [.. types.Zip(_arguments, (type, value) => new ABIValue(type, value))];
+        return [.. Sha3Keccack.Current.CalculateHash(Encoding.ASCII.GetBytes(function)).Take(4), .. new ABIEncode().GetABIEncoded(values)];
     }
 
-    private ContractCall Add(bool isList, byte[][] words)
+    private ContractCall Add(object argument)
     {
-        _isList.Add(isList);
-        _arguments.Add(words);
+        _arguments.Add(argument);
         return this;
-    }
-
-    private static byte[] Word(Account account) =>
-        Word(BigInteger.Parse($"0{account.Address.AsSpan(2)}", NumberStyles.HexNumber, CultureInfo.InvariantCulture));
-
-    private static byte[] Word(BigInteger number)
-    {
-        byte[] word = new byte[WordBytes];
-        int length = number.GetByteCount(isUnsigned: true);
-        return number.TryWriteBytes(word.AsSpan(WordBytes - Math.Min(length, WordBytes)), out _, isUnsigned: true, isBigEndian: true)
-            ? word
-            : throw new ArgumentOutOfRangeException(nameof(number), "A contract's numbers have 256 bits.");
     }
 }

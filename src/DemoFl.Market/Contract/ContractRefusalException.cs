@@ -8,6 +8,9 @@ public sealed class ContractRefusalException(string message) : Exception(message
     /// <summary>Selector of Error(string), which is followed by offset, length and text.</summary>
     private static readonly byte[] Form = [0x08, 0xc3, 0x79, 0xa0];
 
+    /// <summary>Whether the transaction failed in a block, where a receipt does not tell a revert from a lack of gas.</summary>
+    internal bool WasMined { get; init; }
+
     /// <summary>Decodes the revert reason of a <c>require</c>; null if there is none.</summary>
     internal static string? ReasonIn(ReadOnlySpan<byte> answer)
     {

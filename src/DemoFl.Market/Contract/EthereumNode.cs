@@ -1,8 +1,14 @@
-using System.Globalization;
-using System.Net.Http.Json;
+using System.Diagnostics;
+using System.Net;
 using System.Numerics;
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using Nethereum.Hex.HexConvertors.Extensions;
+using Nethereum.Hex.HexTypes;
+using Nethereum.JsonRpc.Client;
+using Nethereum.RPC.Eth;
+using Nethereum.RPC.Eth.Blocks;
+using Nethereum.RPC.Eth.DTOs;
+using Nethereum.RPC.Eth.Transactions;
+using Nethereum.Util;
 
 namespace DemoFl.Market;
 
@@ -11,31 +17,47 @@ namespace DemoFl.Market;
 /// <param name="address">The JSON-RPC endpoint.</param>
 public sealed class EthereumNode(HttpClient web, Uri address) : IChain
 {
-    /// <summary>EIP-1474 error codes of a busy node. They do not indicate a revert.</summary>
-    private const int LimitExceeded = -32005,
-        ResourceUnavailable = -32002;
+    /// <summary>Polls without a receipt after which a transaction is broadcast again.</summary>
+    private const int PollsPerBroadcast = 8;
 
-    /// <summary>Polling interval for transaction receipts.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(100),
+        LongestPause = TimeSpan.FromSeconds(2);
 
-    private long _calls;
+    /// <summary>Number of blocks, including its own, after which a transaction counts as final.</summary>
+    internal int Confirmations { get; init; } = 1;
+
+    /// <summary>The only chain for which transactions are signed; null for any.</summary>
+    internal long? ExpectedId { get; init; }
+
+    /// <summary>Time limit for a transaction's inclusion, and for each further block.</summary>
+    internal TimeSpan Patience { get; set; } = TimeSpan.FromMinutes(5);
+
+    private BlockParameter Block { get; init; } = BlockParameter.CreateLatest();
 
     /// <inheritdoc/>
-    public async Task<BigInteger> IdAsync(CancellationToken stop) => Number(await AskAsync("eth_chainId", stop));
+    public async Task<BigInteger> IdAsync(CancellationToken stop)
+    {
+        BigInteger id = await NumberAsync(new EthChainId(Rpc(stop)).SendRequestAsync());
+        return ExpectedId is not { } expected || id == expected
+            ? id
+            : throw new IOException(
+                $"{RpcTransport.Redacted(address)} serves chain {id}, but this market is on chain {expected}. Use a node of that chain."
+            );
+    }
 
     /// <inheritdoc/>
-    public async Task<BigInteger> BalanceOfAsync(Account account, CancellationToken stop) =>
-        Number(await AskAsync("eth_getBalance", stop, account.Address, "latest"));
+    public Task<BigInteger> BalanceOfAsync(Account account, CancellationToken stop) =>
+        NumberAsync(new EthGetBalance(Rpc(stop)).SendRequestAsync(account.Address, Block));
 
     /// <inheritdoc/>
-    public async Task<BigInteger> CallsOfAsync(Account account, CancellationToken stop) =>
-        Number(await AskAsync("eth_getTransactionCount", stop, account.Address, "pending"));
+    public Task<BigInteger> CallsOfAsync(Account account, CancellationToken stop) =>
+        NumberAsync(new EthGetTransactionCount(Rpc(stop)).SendRequestAsync(account.Address, BlockParameter.CreatePending()));
 
     /// <inheritdoc/>
     public async Task<GasPrice> PriceAsync(CancellationToken stop)
     {
-        BigInteger price = Number(await AskAsync("eth_gasPrice", stop)),
-            tip = Number(await AskAsync("eth_maxPriorityFeePerGas", stop));
+        BigInteger price = await NumberAsync(new EthGasPrice(Rpc(stop)).SendRequestAsync()),
+            tip = await NumberAsync(Rpc(stop).SendRequestAsync<HexBigInteger>(new RpcRequest(1, "eth_maxPriorityFeePerGas")));
 
         // The gas price may double before the transaction is included.
         return new GasPrice(BigInteger.Max(2 * price, tip), tip);
@@ -43,97 +65,105 @@ public sealed class EthereumNode(HttpClient web, Uri address) : IChain
 
     /// <inheritdoc/>
     public async Task<byte[]> AskAsync(ChainCall call, CancellationToken stop) =>
-        Bytes(await AskAsync("eth_call", stop, Of(call), "latest"));
+        (await ResultAsync(new EthCall(Rpc(stop)).SendRequestAsync(InputOf(call), Block))).HexToByteArray();
 
     /// <inheritdoc/>
-    public async Task<BigInteger> GasOfAsync(ChainCall call, CancellationToken stop) =>
-        Number(await AskAsync("eth_estimateGas", stop, Of(call)));
+    public Task<BigInteger> GasOfAsync(ChainCall call, CancellationToken stop) =>
+        NumberAsync(new EthEstimateGas(Rpc(stop)).SendRequestAsync(InputOf(call)));
 
     /// <inheritdoc/>
+    /// <exception cref="HttpRequestException">The outcome is unknown. Read the contract's state before trying again.</exception>
     public async Task<Account?> SendAsync(ReadOnlyMemory<byte> signedCall, CancellationToken stop)
     {
-        string hash = (string)(await AskAsync("eth_sendRawTransaction", stop, Text(signedCall.Span)))!;
-        while (true)
-        {
-            if (await AskAsync("eth_getTransactionReceipt", stop, hash) is JsonObject receipt)
-            {
-                return !Number(receipt["status"]).IsOne ? throw new ContractRefusalException("The contract refused the call.")
-                    : (string?)receipt["contractAddress"] is { } made ? new Account(made)
-                    : null;
-            }
-
-            await Task.Delay(Pause, stop);
-        }
+        var receipt = await ConfirmAsync(signedCall.ToArray(), stop);
+        return receipt.Status?.Value != 1 ? throw new ContractRefusalException("The transaction failed in its block.") { WasMined = true }
+            : receipt.ContractAddress is { } made ? new Account(made)
+            : null;
     }
 
-    private static JsonObject Of(ChainCall call) =>
+    internal async Task<byte[]> CodeOfAsync(Account contract, CancellationToken stop) =>
+        (await ResultAsync(new EthGetCode(Rpc(stop)).SendRequestAsync(contract.Address, Block))).HexToByteArray();
+
+    /// <summary>A view that reads at the newest block with enough confirmations.</summary>
+    internal async Task<EthereumNode> ConfirmedAsync(CancellationToken stop) =>
+        Confirmations == 1 ? this : new(web, address) { Block = new BlockParameter(new HexBigInteger(await ConfirmedBlockAsync(stop))) };
+
+    private static CallInput InputOf(ChainCall call) =>
         new()
         {
-            ["from"] = call.From.Address,
-            ["to"] = call.To?.Address,
-            ["data"] = Text(call.Data.Span),
-            ["value"] = $"0x{call.Money.ToString("x", CultureInfo.InvariantCulture).TrimStart('0').PadLeft(1, '0')}",
+            From = call.From.Address,
+            To = call.To?.Address,
+            Data = $"0x{Convert.ToHexStringLower(call.Data.Span)}",
+            Value = new HexBigInteger(call.Money),
         };
 
-    private static string Text(ReadOnlySpan<byte> bytes) => $"0x{Convert.ToHexStringLower(bytes)}";
+    /// <summary>Broadcasts until the transaction is confirmed: a node may drop it, and a reorganisation may undo its block.</summary>
+    private async Task<TransactionReceipt> ConfirmAsync(byte[] signed, CancellationToken stop)
+    {
+        string hash = Sha3Keccack.Current.CalculateHash(signed).ToHex(prefix: true);
+        var (clock, misses, height) = (Stopwatch.StartNew(), 0, default(BigInteger?));
+        var problem = await BroadcastAsync(signed, stop);
+        while (clock.Elapsed < Patience)
+        {
+            try
+            {
+                // The height comes first, so that a receipt from an abandoned fork is never compared with the new fork's height.
+                BigInteger? confirmed = Confirmations == 1 ? null : await ConfirmedBlockAsync(stop);
+                var receipt = await new EthGetTransactionReceipt(Rpc(stop)).SendRequestAsync(hash);
+                if (receipt is not null && (confirmed is null || receipt.BlockNumber?.Value <= confirmed))
+                {
+                    return receipt;
+                }
 
-    private static byte[] Bytes(JsonNode? answer) => Convert.FromHexString(((string?)answer ?? "0x")[2..]);
+                misses = receipt is null ? misses + 1 : 0;
+                if (receipt is not null && !(confirmed <= height))
+                {
+                    (clock, height) = (Stopwatch.StartNew(), confirmed);
+                }
+            }
+            catch (HttpRequestException e)
+            {
+                problem = e;
+            }
 
-    private static BigInteger Number(JsonNode? answer) =>
-        BigInteger.Parse($"0{((string?)answer ?? "0x0")[2..]}", NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);
+            if (misses == PollsPerBroadcast)
+            {
+                // A used nonce without a receipt: another transaction took it, or the node has lost the receipt.
+                problem = problem is { StatusCode: HttpStatusCode.Conflict } ? throw problem : await BroadcastAsync(signed, stop);
+                misses = 0;
+            }
 
-    private static async Task<JsonObject?> ReadAsync(HttpContent answer, CancellationToken stop)
+            await Task.Delay(TimeSpan.FromTicks(Math.Clamp(clock.Elapsed.Ticks / 8, ShortestPause.Ticks, LongestPause.Ticks)), stop);
+        }
+
+        throw new HttpRequestException(
+            $"Transaction {hash} was not confirmed within {(int)Patience.TotalSeconds} s. {problem?.Message}".TrimEnd(),
+            inner: null,
+            HttpStatusCode.RequestTimeout
+        );
+    }
+
+    /// <summary>Returns a transient error instead of throwing it, since the node may have the transaction nevertheless.</summary>
+    private async Task<HttpRequestException?> BroadcastAsync(byte[] signed, CancellationToken stop)
     {
         try
         {
-            return await answer.ReadFromJsonAsync<JsonNode>(stop) as JsonObject;
-        }
-        catch (JsonException)
-        {
+            await new EthSendRawTransaction(Rpc(stop)).SendRequestAsync($"0x{Convert.ToHexStringLower(signed)}");
             return null;
         }
+        catch (HttpRequestException e)
+        {
+            return e;
+        }
     }
 
-    private async Task<JsonNode?> AskAsync(string method, CancellationToken stop, params JsonNode?[] parameters)
-    {
-        var question = new JsonObject
-        {
-            ["jsonrpc"] = "2.0",
-            ["id"] = Interlocked.Increment(ref _calls),
-            ["method"] = method,
-            ["params"] = new JsonArray(parameters),
-        };
-        using var answer = await web.PostAsJsonAsync(address, question, stop);
-        if (!answer.IsSuccessStatusCode)
-        {
-            throw new HttpRequestException(
-                $"{address} returned HTTP {(int)answer.StatusCode}. Check that it is an Ethereum JSON-RPC endpoint.",
-                inner: null,
-                answer.StatusCode
-            );
-        }
+    private async Task<BigInteger> ConfirmedBlockAsync(CancellationToken stop) =>
+        BigInteger.Max(0, await NumberAsync(new EthBlockNumber(Rpc(stop)).SendRequestAsync()) - Confirmations + 1);
 
-        if (await ReadAsync(answer.Content, stop) is not { } said || !(said.ContainsKey("result") || said.ContainsKey("error")))
-        {
-            // For example, a proxy's error page.
-            throw new HttpRequestException($"The service at {address} is not an Ethereum node.");
-        }
+    private async Task<BigInteger> NumberAsync(Task<HexBigInteger> request) => (await ResultAsync(request)).Value;
 
-        if (said["error"] is not JsonObject error)
-        {
-            return said["result"];
-        }
+    private async Task<T> ResultAsync<T>(Task<T> request) =>
+        await request ?? throw new HttpRequestException($"{RpcTransport.Redacted(address)} returned no result.");
 
-        if (error["code"] is JsonValue number && number.TryGetValue(out int code) && code is LimitExceeded or ResourceUnavailable)
-        {
-            throw new HttpRequestException($"{address} is busy: {error["message"]}");
-        }
-
-        string? data = error["data"] is JsonValue value && value.TryGetValue(out string? text) ? text : null;
-        throw new ContractRefusalException(
-            (data is not null ? ContractRefusalException.ReasonIn(Bytes(data)) : null)
-                ?? (string?)error["message"]
-                ?? "The node refused the call without a reason."
-        );
-    }
+    private RpcTransport Rpc(CancellationToken stop) => new(web, address, stop);
 }

@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Reflection;
 
 namespace DemoFl.Market;
 
@@ -25,6 +24,9 @@ public sealed class ModelMarket(IChain chain, Account contract)
 
         /// <summary>The buyer is refunded in full.</summary>
         GivenBack,
+
+        /// <summary>The model missed the quality threshold, and only minimum rewards are credited. Second contract only.</summary>
+        Withheld,
     }
 
     /// <summary>The contract's address.</summary>
@@ -34,13 +36,7 @@ public sealed class ModelMarket(IChain chain, Account contract)
     public static async Task<ModelMarket> CreateAsync(Wallet creator, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(creator);
-        using var code = new StreamReader(Assembly.GetExecutingAssembly().GetManifestResourceStream("ModelMarket.hex")!);
-        var made = await creator.SendAsync(
-            to: null,
-            Convert.FromHexString((await code.ReadToEndAsync(stop)).ReplaceLineEndings("")),
-            BigInteger.Zero,
-            stop
-        );
+        var made = await creator.SendAsync(to: null, ContractCall.BytecodeOf(nameof(ModelMarket)), BigInteger.Zero, stop);
         return new ModelMarket(creator.Chain, made!.Value);
     }
 
@@ -140,7 +136,14 @@ public sealed class ModelMarket(IChain chain, Account contract)
         );
     }
 
-    private Task<Account?> SendAsync(Wallet who, ContractCall call, CancellationToken stop, BigInteger money = default) =>
+    /// <summary>State of an order in the newest block that has enough confirmations.</summary>
+    internal async Task<Stage> ConfirmedStageOfAsync(BigInteger model, CancellationToken stop)
+    {
+        var confirmed = chain is EthereumNode node ? new ModelMarket(await node.ConfirmedAsync(stop), contract) : this;
+        return await confirmed.StageOfAsync(model, stop);
+    }
+
+    internal Task<Account?> SendAsync(Wallet who, ContractCall call, CancellationToken stop, BigInteger money = default) =>
         who.SendAsync(contract, call.ToBytes(), money, stop);
 
     private async Task<BigInteger> AskAsync(ContractCall call, CancellationToken stop) =>

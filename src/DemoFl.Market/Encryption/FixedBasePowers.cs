@@ -4,30 +4,31 @@ namespace DemoFl.Market;
 
 /// <summary>
 /// Fixed-base comb exponentiation (Lim and Lee 1994). Exponent bits are arranged in rows. Each table holds all products of the base powers
-/// of twelve rows, so one multiplication handles one bit of each. The multiplication count is independent of the exponent. Thread-safe.
+/// of its rows, so one multiplication handles one bit of each. The multiplication count is independent of the exponent. Thread-safe.
 /// </summary>
 internal sealed class FixedBasePowers
 {
-    /// <summary>The tables take 25 MB for a 3,072-bit key.</summary>
-    private const int Tables = 8,
-        RowsOfTable = 12;
+    private const int Tables = 8;
 
     private readonly Modulus _modulus;
-    private readonly int _columns;
+    private readonly int _rows,
+        _columns;
     private readonly Residue[][] _products = new Residue[Tables][];
 
     /// <param name="modulus">The modulus.</param>
     /// <param name="number">The base.</param>
     /// <param name="exponentBits">Minimum exponent length in bits.</param>
-    public FixedBasePowers(Modulus modulus, BigInteger number, int exponentBits)
+    /// <param name="rows">Rows per table. Each doubles the tables' size and set-up time; twelve take 25 MB for a 3,072-bit key.</param>
+    public FixedBasePowers(Modulus modulus, BigInteger number, int exponentBits, int rows = 12)
     {
-        (_modulus, _columns) = (modulus, (exponentBits + (Tables * RowsOfTable) - 1) / (Tables * RowsOfTable));
+        _rows = rows;
+        (_modulus, _columns) = (modulus, (exponentBits + (Tables * _rows) - 1) / (Tables * _rows));
         var power = modulus.Enter(number);
         for (int table = 0; table < Tables; table++)
         {
-            var products = _products[table] = new Residue[1 << RowsOfTable];
+            var products = _products[table] = new Residue[1 << _rows];
             products[0] = modulus.Enter(BigInteger.One);
-            for (int row = 0; row < RowsOfTable; row++, power = modulus.Multiply(power, _columns, []))
+            for (int row = 0; row < _rows; row++, power = modulus.Multiply(power, _columns, []))
             {
                 for (int others = 0; others < 1 << row; others++)
                 {
@@ -38,7 +39,7 @@ internal sealed class FixedBasePowers
     }
 
     /// <summary>Exponent length in bytes.</summary>
-    public int ExponentBytes => Tables * RowsOfTable * _columns / 8;
+    public int ExponentBytes => Tables * _rows * _columns / 8;
 
     /// <summary>Raises the base to an exponent.</summary>
     /// <param name="exponent"><see cref="ExponentBytes"/> bytes, little-endian.</param>
@@ -51,9 +52,9 @@ internal sealed class FixedBasePowers
             for (int table = 0; table < Tables; table++)
             {
                 int rows = 0;
-                for (int row = 0; row < RowsOfTable; row++)
+                for (int row = 0; row < _rows; row++)
                 {
-                    int bit = (((table * RowsOfTable) + row) * _columns) + column;
+                    int bit = (((table * _rows) + row) * _columns) + column;
                     rows |= ((exponent[bit / 8] >> (bit % 8)) & 1) << row;
                 }
 

@@ -103,6 +103,19 @@ public sealed class PaillierKey
         return new Opening(numbers, Join(_p.RandomnessOf(together), _q.RandomnessOf(together)));
     }
 
+    /// <summary>Batch test of plaintexts by one decryption of a secret random combination. It errs with probability 2^-64.</summary>
+    internal bool Encrypts(IReadOnlyList<BigInteger> sealedNumbers, IReadOnlyList<BigInteger> numbers)
+    {
+        if (sealedNumbers.Count != numbers.Count || !sealedNumbers.All(Public.IsSealed))
+        {
+            return false;
+        }
+
+        BigInteger[] factors = [.. numbers.Select(_ => RandomNumber.OfBits(64))];
+        BigInteger expected = factors.Zip(numbers, BigInteger.Multiply).Aggregate(BigInteger.Zero, BigInteger.Add);
+        return ((Open(Public.Together(sealedNumbers, factors)) - expected) % Public.N).IsZero;
+    }
+
     /// <summary>Combines residues mod p and mod q by the Chinese remainder theorem (CRT).</summary>
     private BigInteger Join(BigInteger byP, BigInteger byQ)
     {

@@ -9,7 +9,12 @@ namespace DemoFl.Market;
 /// </summary>
 internal sealed class ZeroEncryptions
 {
-    private readonly FixedBasePowers _powers;
+    /// <summary>Encryptions with small tables, after which the large ones would have repaid their set-up.</summary>
+    public const int WarmUp = 512;
+
+    private readonly FixedBasePowers _small;
+    private readonly Lazy<FixedBasePowers> _large;
+    private long _count;
 
     /// <param name="n">The public key.</param>
     /// <param name="square">Its square.</param>
@@ -17,8 +22,14 @@ internal sealed class ZeroEncryptions
     {
         // Exponents are half as long as the key.
         BigInteger root = RandomNumber.Below(n);
-        _powers = new FixedBasePowers(square, square.Power(n - (root * root % n), n), (int)((n.GetBitLength() + 1) / 2));
+        var (zero, bits) = (square.Power(n - (root * root % n), n), (int)((n.GetBitLength() + 1) / 2));
+        _small = new FixedBasePowers(square, zero, bits, rows: 8);
+        _large = new(() => new FixedBasePowers(square, zero, bits));
     }
 
-    public Residue Next() => _powers.Of(RandomNumberGenerator.GetBytes(_powers.ExponentBytes));
+    public Residue Next()
+    {
+        var powers = Interlocked.Increment(ref _count) <= WarmUp ? _small : _large.Value;
+        return powers.Of(RandomNumberGenerator.GetBytes(powers.ExponentBytes));
+    }
 }

@@ -24,6 +24,12 @@ public sealed record ModelRequest
     /// <summary>The market's contract, which prevents replay on other markets.</summary>
     public required Account Market { get; init; }
 
+    /// <summary>The market's second contract, which holds the payment; null for a sale under release 2's rules.</summary>
+    public Account? Escrow { get; init; }
+
+    /// <summary>Whether the buyer assigns the roles instead of the owners' verifiable draw.</summary>
+    public bool BuyerAssignsRoles { get; init; }
+
     /// <summary>The paying account.</summary>
     public required Account Buyer { get; init; }
 
@@ -52,6 +58,9 @@ public sealed record ModelRequest
     /// <summary>The aggregator's share, in basis points.</summary>
     public int AggregatorPart { get; init; } = 1_000;
 
+    /// <summary>The share that is split equally as the owners' fixed minimum reward, in basis points. Needs <see cref="Escrow"/>.</summary>
+    public int MinimumPart { get; init; } = 1_500;
+
     /// <summary>Number of participating owners.</summary>
     public int Owners { get; init; } = 5;
 
@@ -64,7 +73,7 @@ public sealed record ModelRequest
     /// <summary>Fraction of its rows that each owner uses; below 1 for a cheap trial.</summary>
     public double Sample { get; init; } = 1;
 
-    /// <summary>Largest RMSE, in the target's unit, at which trainers are paid; null for no limit.</summary>
+    /// <summary>Largest RMSE, in the target's unit, at which the model is sold; null for no limit.</summary>
     public double? LargestError { get; init; }
 
     /// <summary>Time after which the buyer can claim a refund.</summary>
@@ -82,6 +91,17 @@ public sealed record ModelRequest
     /// <summary>A trainer's expected payout.</summary>
     public BigInteger PayOfTrainer => Money * (Whole - ValidatorsPart - AggregatorPart) / Whole / (Owners - Validators);
 
+    /// <summary>Whether the sale uses the second contract, the verifiable draw and attested models.</summary>
+    internal bool HasGuarantees => Escrow is not null;
+
+    /// <summary>The highest least pay that the price covers for all owners at once, whatever their roles.</summary>
+    internal BigInteger LargestGuarantee => BigInteger.Min(PayOfTrainer, PartOf(Whole - AggregatorPart) / Owners);
+
+    /// <summary>Every owner's pay for a completed training, even if the model is withheld.</summary>
+    internal BigInteger MinimumReward => BigInteger.Min(PartOf(MinimumPart) / Owners, LargestGuarantee);
+
+    internal BigInteger PartOf(int basisPoints) => Money * basisPoints / Whole;
+
     /// <summary>The columns.</summary>
     /// <exception cref="InvalidDataException">The columns are unsuitable for a model.</exception>
     public ModelColumns Columns() => new(TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)), Usual);
@@ -97,9 +117,11 @@ public sealed record ModelRequest
             (new[] { Title, Purpose, BuyerName }.All(t => t.Length <= MostLetters), $"texts are limited to {MostLetters} characters"),
             (Money.Sign > 0, "the price must be above 0"),
             (
-                ValidatorsPart >= 0 && AggregatorPart >= 0 && ValidatorsPart + AggregatorPart < Whole,
+                ValidatorsPart >= 0 && AggregatorPart >= 0 && (long)ValidatorsPart + AggregatorPart < Whole,
                 "the validators' and aggregator's shares must be non-negative and leave a share for trainers"
             ),
+            (MinimumPart is >= 0 and <= Whole, "the minimum reward must be 0 to 100 % of the price"),
+            (!(IsLegacy && HasGuarantees), "the 2019 payout rule needs the first contract"),
             (Owners is >= FewestOwners and <= MostOwners, $"{FewestOwners} to {MostOwners} owners must take part"),
             (Steps is > 0 and <= MostSteps, $"there must be 1 to {MostSteps} steps"),
             (Checks is > 0 and <= MostChecks && Checks <= Steps, $"there must be 1 to {MostChecks} validations, and no more than steps"),

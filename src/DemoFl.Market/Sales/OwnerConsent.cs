@@ -1,3 +1,6 @@
+using System.Numerics;
+using System.Text.Json.Serialization;
+
 namespace DemoFl.Market;
 
 /// <summary>An owner's consent to a <see cref="ModelRequest"/>, with the metadata that others need about its rows.</summary>
@@ -18,6 +21,13 @@ public sealed record OwnerConsent(
     double RowSize
 )
 {
+    /// <summary>The pay that the second contract must guarantee this owner, in either role.</summary>
+    [JsonConverter(typeof(DecimalJson))]
+    public BigInteger LeastPay { get; init; }
+
+    /// <summary>Commitment to the owner's secret for the draw of roles; null under release 2's rules.</summary>
+    public string? Draw { get; init; }
+
     /// <summary>Creates the consent of an owner with these rows.</summary>
     public static OwnerConsent Of(SignedText request, Account owner, string name, ReadOnlyMemory<byte> salt, PreparedRows rows)
     {
@@ -33,6 +43,14 @@ public sealed record OwnerConsent(
             Rounded(size, Math.Ceiling)
         );
     }
+
+    /// <summary>Whether a sale of this request can include the consent.</summary>
+    internal bool Fits(ModelRequest request) =>
+        Name is not null
+        && Rows >= 1
+        && RowSize > 0
+        && double.IsFinite(RowSize)
+        && (!request.HasGuarantees || (Draw is not null && LeastPay <= request.LargestGuarantee));
 
     private static double Rounded(double number, Func<double, double> how)
     {

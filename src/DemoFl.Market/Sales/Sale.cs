@@ -9,7 +9,7 @@ namespace DemoFl.Market;
 public sealed class Sale
 {
     /// <summary>Bound on the root mean square of standardised labels.</summary>
-    private const double LabelSize = 8;
+    internal const double LabelSize = 8;
 
     /// <summary>The contract stores errors as integers in units of 1e-9.</summary>
     private const double ErrorUnit = 1e9;
@@ -67,9 +67,15 @@ public sealed class Sale
             var request = terms.Request.Read(MarketJson.Default.ModelRequest, r => r.Buyer);
             request.Check();
             byte[] hash = terms.Request.Hash();
-            var consents = terms.Consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner)).ToDictionary(c => c.Owner);
+            OwnerConsent[] listed = [.. terms.Consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner))];
+            if (request.HasGuarantees)
+            {
+                RoleDraw.Verify(terms, request, listed);
+            }
+
+            var consents = listed.ToDictionary(c => c.Owner);
             if (
-                consents.Values.Any(c => !c.Request.Span.SequenceEqual(hash) || c.Rows < 1 || !(c.RowSize > 0))
+                consents.Values.Any(c => !c.Request.Span.SequenceEqual(hash) || !c.Fits(request))
                 || !consents.Keys.ToHashSet().SetEquals(terms.Trainers.Concat(terms.Validators))
             )
             {
@@ -104,7 +110,20 @@ public sealed class Sale
         return IsIn(trainer) ? _rows[trainer] / _rows.Where((_, i) => IsIn(i)).Sum() : 0;
     }
 
-    /// <summary>The offer to submit to the contract.</summary>
+    /// <summary>Whether the joint model is evaluated after this step: at the start, at the end, and evenly in between.</summary>
+    internal bool IsCheckpoint(int steps) => steps == 0 || steps * Request.Checks / Order.Steps > (steps - 1) * Request.Checks / Order.Steps;
+
+    /// <summary>The checkpoint that is sold: the latest with the lowest error, or the last under release 2's rules.</summary>
+    /// <param name="errors">Errors by ascending step, with at least one after step 0.</param>
+    internal ErrorAt BestOf(IEnumerable<ErrorAt> errors) =>
+        Request.HasGuarantees ? errors.Where(e => e.Steps > 0).MinBy(e => (e.Error, -e.Steps)) : errors.Last();
+
+    /// <summary>The trainers whose rows a model learns from.</summary>
+    internal IEnumerable<Account> TrainersOf(int model) => Terms.Trainers.Where((_, i) => ShareOf(i, model) > 0);
+
+    internal string NameOf(Account who) => Consents.TryGetValue(who, out var owner) ? owner.Name : Request.BuyerName;
+
+    /// <summary>The offer to submit to the first contract.</summary>
     public ModelOffer Offer() =>
         new(
             Hash,

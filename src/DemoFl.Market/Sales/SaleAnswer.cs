@@ -14,7 +14,19 @@ namespace DemoFl.Market;
 [JsonDerivedType(typeof(ConfirmAnswer), "confirmed")]
 [JsonDerivedType(typeof(ForgottenAnswer), "forgotten")]
 [JsonDerivedType(typeof(RefusalAnswer), "refused")]
+[JsonDerivedType(typeof(AttestAnswer), "attested")]
+[JsonDerivedType(typeof(DrawAnswer), "drawn")]
+[JsonDerivedType(typeof(DoneAnswer), "done")]
 public abstract record SaleAnswer;
+
+/// <summary>The witness's signature on the next model.</summary>
+public sealed record AttestAnswer(ModelSignature Origin) : SaleAnswer;
+
+/// <summary>An owner's secret for the draw of roles.</summary>
+public sealed record DrawAnswer(string Secret) : SaleAnswer;
+
+/// <summary>The participant is ready, has paid or has accepted.</summary>
+public sealed record DoneAnswer : SaleAnswer;
 
 /// <summary>A trainer's encrypted contributions to the next models, by model index.</summary>
 public sealed record TrainAnswer(IReadOnlyDictionary<int, SealedModel> Models) : SaleAnswer;
@@ -41,8 +53,8 @@ public sealed record ForgottenAnswer : SaleAnswer;
 public sealed record RefusalAnswer(string Reason) : SaleAnswer;
 
 /// <summary>A sale's validation errors, in units of 1e-9 (<see cref="Sale.Whole"/>).</summary>
-/// <param name="First">The mean squared error before the training.</param>
-/// <param name="Last">The mean squared error after the training.</param>
+/// <param name="First">The mean squared error of predicting the mean; under release 2's rules, of the initial weights.</param>
+/// <param name="Last">The mean squared error of the checkpoint that is sold.</param>
 /// <param name="Others">Per trainer, the leave-one-out error; under the 2019 rule, the error of its individual model.</param>
 public sealed record Findings(long First, long Last, IReadOnlyList<long> Others)
 {
@@ -53,7 +65,20 @@ public sealed record Findings(long First, long Last, IReadOnlyList<long> Others)
 /// <summary>Messages that validators sign, so that the buyer cannot be used as a decryption oracle.</summary>
 internal static class SignedNumbers
 {
-    public static string TextOf(string what, Sale sale, string check, IReadOnlyList<BigInteger> numbers)
+    /// <summary>Binds masked residuals to their model and step, so that the server cannot pass one model off as another.</summary>
+    public static string OfErrors(Sale sale, string check, int model, int steps, IReadOnlyList<BigInteger> values) =>
+        TextOf("errors", sale, check, sale.Request.HasGuarantees ? [model, steps, .. values] : values);
+
+    /// <summary>Binds a correction term to its masks and input ciphertexts.</summary>
+    public static string OfCorrection(Sale sale, CompleteQuestion question, BigInteger missing) =>
+        sale.Request.HasGuarantees
+            ? TextOf("missing", sale, $"{question.Check} {question.Answered}", [missing, .. question.Opened])
+            : TextOf("missing", sale, question.Check, [missing]);
+
+    public static string TextOf(string what, Sale sale, string check, IReadOnlyList<BigInteger> numbers) =>
+        $"{what} {Convert.ToHexStringLower(sale.Hash.Span)} {check} {HashOf(numbers)}";
+
+    public static string HashOf(IReadOnlyList<BigInteger> numbers)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach (var number in numbers)
@@ -63,6 +88,6 @@ internal static class SignedNumbers
             hash.AppendData(bytes);
         }
 
-        return $"{what} {Convert.ToHexStringLower(sale.Hash.Span)} {check} {Convert.ToHexStringLower(hash.GetHashAndReset())}";
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
     }
 }

@@ -18,14 +18,16 @@ public sealed record BuyerMemory(IReadOnlyDictionary<string, long> Errors, int L
 public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, BuyerMemory memory, Action<BuyerMemory> keep)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, (string Model, BigInteger Squares, int Rows)> _evaluations = [];
+    private readonly Dictionary<string, Evaluation> _evaluations = [];
     private BuyerMemory _memory = memory;
 
     /// <summary>Limit on evaluations: four times the number needed, to allow for restarts.</summary>
     private int MostLooks => 4 * (sale.Request.Checks + sale.Models + 1);
 
-    /// <summary>Encrypts random initial weights. With zeros, the first updates would reveal their weight-independent term.</summary>
-    public SealedModel Start() =>
+    /// <summary>The initial model: public zeros, or encrypted random weights under release 2's rules.</summary>
+    public SealedModel Start() => sale.Request.HasGuarantees ? new ModelLineage(sale).Start : RandomStart();
+
+    private SealedModel RandomStart() =>
         new RegressionBuyer(secret, sale.Order).Start([
             .. Enumerable
                 .Range(0, sale.Order.Columns)
@@ -41,7 +43,11 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
             || !question
                 .Errors.Zip(sale.Terms.Validators)
                 .All(e =>
-                    AccountKey.IsSignedBy(e.Second, SignedNumbers.TextOf("errors", sale, question.Check, e.First.Values), e.First.Signature)
+                    AccountKey.IsSignedBy(
+                        e.Second,
+                        SignedNumbers.OfErrors(sale, question.Check, question.Model, question.Steps, e.First.Values),
+                        e.First.Signature
+                    )
                 )
         )
         {
@@ -64,10 +70,10 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
         int dropped = RegressionValidator.Dropped(sale.Order, question.Steps);
         lock (_gate)
         {
-            _evaluations[question.Check] = (
-                $"{question.Model} {question.Steps}",
-                openings.Aggregate(BigInteger.Zero, (sum, o) => sum + JointError.Squares(o.Numbers, dropped)),
-                openings.Sum(o => o.Numbers.Count)
+            _evaluations[question.Check] = new Evaluation(
+                KeyOf(question.Model, question.Steps),
+                [.. question.Errors.Select(e => e.Signature)],
+                [.. openings.Select(o => o.Numbers.Select(d => d >> dropped).ToArray())]
             );
         }
 
@@ -78,31 +84,25 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
     public SaleAnswer Answer(SumQuestion question)
     {
         ArgumentNullException.ThrowIfNull(question);
-        if (
-            question.Missing.Count != sale.Terms.Validators.Count
-            || !question
-                .Missing.Zip(sale.Terms.Validators)
-                .All(m =>
-                    AccountKey.IsSignedBy(
-                        m.Second,
-                        SignedNumbers.TextOf("missing", sale, question.Check, [m.First.Missing]),
-                        m.First.Signature
-                    )
-                )
-        )
-        {
-            return new RefusalAnswer("The buyer decrypts only what validators signed.");
-        }
-
         lock (_gate)
         {
-            if (!_evaluations.Remove(question.Check, out var evaluation))
+            if (!_evaluations.TryGetValue(question.Check, out var evaluation))
             {
                 return new ForgottenAnswer();
             }
 
+            if (
+                question.Missing.Count != sale.Terms.Validators.Count
+                || !Enumerable.Range(0, question.Missing.Count).All(i => IsCorrection(question, evaluation, i))
+            )
+            {
+                return new RefusalAnswer("The buyer decrypts only what validators signed, computed from their masked residuals.");
+            }
+
+            _evaluations.Remove(question.Check);
             var opening = secret.Open([sale.Key.Add(question.Missing.Select(m => m.Missing))]);
-            long error = JointError.Of(evaluation.Squares + opening.Numbers[0], evaluation.Rows, sale.Order);
+            BigInteger[] masked = [.. evaluation.Masked.SelectMany(m => m)];
+            long error = JointError.Of(JointError.Squares(masked, dropped: 0) + opening.Numbers[0], masked.Length, sale.Order);
             Keep(_memory with { Errors = new Dictionary<string, long>(_memory.Errors) { [evaluation.Model] = error } });
             return new SumAnswer(opening);
         }
@@ -114,12 +114,11 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
         ArgumentNullException.ThrowIfNull(question);
         lock (_gate)
         {
-            long? Of(int model, int steps) => _memory.Errors.TryGetValue($"{model} {steps}", out long error) ? error : null;
-            return
-                Of(0, 0) == question.Found.First
-                && Of(0, sale.Order.Steps) == question.Found.Last
+            return Best() is { } best
+                && (sale.Request.HasGuarantees ? ErrorOf(ModelLineage.Means, 1) : ErrorOf(0, 0)) == question.Found.First
+                && best.Error == question.Found.Last
                 && question.Found.Others.Count == sale.Terms.Trainers.Count
-                && question.Found.Others.Index().All(o => Of(o.Index + 1, sale.Order.Steps) == o.Item)
+                && question.Found.Others.Index().All(o => ErrorOf(o.Index + 1, best.Steps) == o.Item)
                 ? new ConfirmAnswer(key.Sign(question.Found.TextFor(sale)))
                 : new RefusalAnswer("The buyer's validation errors differ from the aggregator's.");
         }
@@ -128,9 +127,39 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
     /// <summary>Decrypts the model's weights.</summary>
     public IReadOnlyList<double> Open(SealedModel model) => new RegressionBuyer(secret, sale.Order).Open(model);
 
+    /// <summary>Whether the server delivered the checkpoint that was paid for, and the trainers' means.</summary>
+    internal bool IsDelivery(SealedModel model, SealedModel means)
+    {
+        var lineage = new ModelLineage(sale);
+        return model.Steps == Best()?.Steps && lineage.IsAttested(model, 0) && lineage.IsAttested(means, ModelLineage.Means);
+    }
+
+    private static string KeyOf(int model, int steps) => FormattableString.Invariant($"{model} {steps}");
+
+    private long? ErrorOf(int model, int steps) => _memory.Errors.TryGetValue(KeyOf(model, steps), out long error) ? error : null;
+
+    /// <summary>The checkpoint to buy; null until all have been evaluated.</summary>
+    private ErrorAt? Best()
+    {
+        int[] due = [.. Enumerable.Range(1, sale.Order.Steps).Where(sale.IsCheckpoint)];
+        return due.All(s => ErrorOf(0, s) is not null) ? sale.BestOf(due.Select(s => new ErrorAt(s, ErrorOf(0, s)!.Value))) : null;
+    }
+
+    /// <summary>Verifies a correction term and its inputs. With inputs of the server's choice, the term would reveal the masks.</summary>
+    private bool IsCorrection(SumQuestion question, Evaluation evaluation, int validator)
+    {
+        var (answer, inputs) = (question.Missing[validator], question.Inputs?.ElementAtOrDefault(validator) ?? []);
+        string text = SignedNumbers.OfCorrection(sale, new(question.Check, evaluation.Signatures[validator], inputs), answer.Missing);
+        return AccountKey.IsSignedBy(sale.Terms.Validators[validator], text, answer.Signature)
+            && (!sale.Request.HasGuarantees || secret.Encrypts(inputs, evaluation.Masked[validator]));
+    }
+
     private void Keep(BuyerMemory memory)
     {
         keep(memory);
         _memory = memory;
     }
+
+    /// <summary>An evaluation in progress, with each validator's signature and masked residuals.</summary>
+    private sealed record Evaluation(string Model, string[] Signatures, BigInteger[][] Masked);
 }

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace DemoFl.Market;
 
-/// <summary>Transport to a sale's participants. A response may take days: an offline participant is asked again when it returns.</summary>
+/// <summary>Transport to a sale's participants. An offline participant is asked again when it returns.</summary>
 public interface ISaleParties
 {
     /// <summary>Sends a request and waits for the response.</summary>
@@ -19,6 +19,8 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     private const int CheckBytes = 8,
         MaxConcurrentEvaluations = 8;
 
+    private readonly ModelLineage _lineage = new(sale);
+
     /// <summary>The latest checkpoint.</summary>
     public SaleProgress Progress { get; private set; } = begun;
 
@@ -30,13 +32,16 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     public async Task<(Findings Found, string Buyer)> RunAsync(Func<ErrorAt, Task> told, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(told);
+        if (sale.Request.HasGuarantees && Progress.Means is null)
+        {
+            Keep(Progress with { Means = (await StepAsync([new(ModelLineage.Means, _lineage.Start, _lineage.Start, [])], stop))[0] });
+        }
+
         while (true)
         {
-            if (IsDue(Progress.Steps) && Progress.Errors.All(e => e.Steps != Progress.Steps))
+            if (sale.IsCheckpoint(Progress.Steps) && Progress.Errors.All(e => e.Steps != Progress.Steps))
             {
-                var error = new ErrorAt(Progress.Steps, await ErrorOfAsync(model: 0, stop));
-                await told(error);
-                Keep(Progress with { Errors = [.. Progress.Errors, error] });
+                await CheckpointAsync(told, stop);
             }
 
             if (Progress.Steps == sale.Order.Steps)
@@ -44,7 +49,8 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
                 break;
             }
 
-            await AdvanceAsync(stop);
+            var next = await StepAsync([.. Progress.Models.Select((last, m) => new AttestQuestion(m, last, Progress.Before[m], []))], stop);
+            Keep(Progress with { Models = next, Before = Progress.Models });
         }
 
         using (var turn = new SemaphoreSlim(MaxConcurrentEvaluations))
@@ -56,7 +62,7 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
 
         var found = new Findings(
             Progress.Errors[0].Error,
-            Progress.Errors[^1].Error,
+            sale.BestOf(Progress.Errors).Error,
             [.. Progress.Others.OrderBy(o => o.Key).Select(o => o.Value)]
         );
         string signature = (await AskAsync<ConfirmAnswer>(sale.Request.Buyer, new ConfirmQuestion(found, ""), stop))!.Signature;
@@ -69,7 +75,7 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
             await turn.WaitAsync(stop);
             try
             {
-                long error = await ErrorOfAsync(model, stop);
+                long error = await ErrorOfAsync(model, Progress.Sold[model], stop);
                 lock (turn)
                 {
                     Keep(Progress with { Others = new Dictionary<int, long>(Progress.Others) { [model] = error } });
@@ -82,58 +88,70 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         }
     }
 
-    /// <summary>Evaluations are due at the start, at the end, and evenly in between as ordered.</summary>
-    private bool IsDue(int steps) =>
-        steps == 0 || steps * sale.Request.Checks / sale.Order.Steps > (steps - 1) * sale.Request.Checks / sale.Order.Steps;
-
-    /// <summary>One step of every model.</summary>
-    private async Task AdvanceAsync(CancellationToken stop)
+    /// <summary>Evaluates the joint model, or the baseline at step 0, and keeps the best models so far.</summary>
+    private async Task CheckpointAsync(Func<ErrorAt, Task> told, CancellationToken stop)
     {
-        var now = Progress;
+        var (index, model) = Progress is { Steps: 0, Means: { } means } ? (ModelLineage.Means, means) : (0, Progress.Models[0]);
+        var error = new ErrorAt(Progress.Steps, await ErrorOfAsync(index, model, stop));
+        await told(error);
+        ErrorAt[] errors = [.. Progress.Errors, error];
+        bool isBest = sale.Request.HasGuarantees && error.Steps > 0 && sale.BestOf(errors) == error;
+        Keep(Progress with { Errors = errors, Best = isBest ? Progress.Models : Progress.Best });
+    }
+
+    /// <summary>Collects the updates for one step of some models, and returns the next models.</summary>
+    private async Task<SealedModel[]> StepAsync(AttestQuestion[] steps, CancellationToken stop)
+    {
+        int next = steps[0].Last.Steps + 1;
         var answers = await Task.WhenAll(
             sale.Terms.Trainers.Select(
                 async (trainer, index) =>
                 {
-                    var models = now.Models.Index().Where(m => sale.ShareOf(index, m.Index) > 0).ToDictionary(m => m.Index, m => m.Item);
+                    var models = steps.Where(s => sale.ShareOf(index, s.Model) > 0).ToDictionary(s => s.Model, s => s.Last);
                     var answer = await AskAsync<TrainAnswer>(trainer, new TrainQuestion(models), stop);
                     return
                         answer!.Models.Keys.ToHashSet().SetEquals(models.Keys)
                         && answer.Models.Values.All(m =>
-                            m.Steps == now.Steps + 1 && m.Weights.Count == sale.Order.Columns && m.Weights.All(sale.Key.IsSealed)
+                            m.Steps == next && m.Weights.Count == sale.Order.Columns && m.Weights.All(sale.Key.IsSealed)
                         )
                         ? answer.Models
-                        : throw new SaleFailedException($"{NameOf(trainer)} sent an invalid model update.");
+                        : throw new SaleFailedException($"{sale.NameOf(trainer)} sent an invalid model update.");
                 }
             )
         );
-        SealedModel[] next =
-        [
-            .. now.Models.Select(
-                (last, m) =>
-                    SealedModel
-                        .Add(sale.Key, [.. answers.Where(a => a.ContainsKey(m)).Select(a => a[m])])
-                        .GoOn(sale.Key, last, now.Before[m], sale.Order.Momentum)
-            ),
-        ];
-        Keep(now with { Models = next, Before = now.Models });
+        SealedModel[] UpdatesOf(int model) => [.. answers.Where(a => a.ContainsKey(model)).Select(a => a[model])];
+        return await Task.WhenAll(steps.Select(step => AggregateAsync(step with { Updates = UpdatesOf(step.Model) }, stop)));
+    }
+
+    private async Task<SealedModel> AggregateAsync(AttestQuestion step, CancellationToken stop)
+    {
+        if (!sale.Request.HasGuarantees)
+        {
+            return _lineage.NextOf(step);
+        }
+
+        var witness = _lineage.WitnessOf(step.Model);
+        var attesting = AskAsync<AttestAnswer>(witness, step, stop);
+        var next = _lineage.NextOf(step) with { Origin = (await attesting)!.Origin };
+        return _lineage.IsAttested(next, step.Model) ? next : throw new SaleFailedException($"{sale.NameOf(witness)} attested another model.");
     }
 
     /// <summary>The mean squared error of a model on all validators' rows.</summary>
-    private async Task<long> ErrorOfAsync(int model, CancellationToken stop)
+    private async Task<long> ErrorOfAsync(int model, SealedModel evaluated, CancellationToken stop)
     {
         while (true)
         {
-            if (await EvaluateAsync(model, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(CheckBytes)), stop) is { } error)
+            string check = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(CheckBytes));
+            if (await EvaluateAsync(model, evaluated, check, stop) is { } error)
             {
-                return error;
+                return error >= 0 ? error : throw new SaleFailedException("A validator sent an invalid correction term.");
             }
         }
     }
 
     /// <summary>Runs one evaluation; null if a participant restarted during it.</summary>
-    private async Task<long?> EvaluateAsync(int model, string check, CancellationToken stop)
+    private async Task<long?> EvaluateAsync(int model, SealedModel evaluated, string check, CancellationToken stop)
     {
-        var evaluated = Progress.Models[model];
         var masked = await Task.WhenAll(
             sale.Terms.Validators.Select(v => AskAsync<ErrorsAnswer>(v, new ErrorsQuestion(check, evaluated), stop))
         );
@@ -149,21 +167,15 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         }
 
         int dropped = RegressionValidator.Dropped(sale.Order, evaluated.Steps);
+        BigInteger[][] inputs =
+        [
+            .. opened.Errors.Select(o => o.Numbers.AsParallel().AsOrdered().Select(d => sale.Key.Encrypt(d >> dropped)).ToArray()),
+        ];
         var missing = await Task.WhenAll(
-            sale.Terms.Validators.Zip(masked, opened.Errors)
-                .Select(each =>
-                    AskAsync<CompleteAnswer>(
-                        each.First,
-                        new CompleteQuestion(
-                            check,
-                            each.Second!.Signature,
-                            [.. each.Third.Numbers.AsParallel().AsOrdered().Select(d => sale.Key.Encrypt(d >> dropped))]
-                        ),
-                        stop
-                    )
-                )
+            sale.Terms.Validators.Select((v, i) => AskAsync<CompleteAnswer>(v, new CompleteQuestion(check, masked[i]!.Signature, inputs[i]), stop))
         );
-        if (missing.Contains(null) || await AskAsync<SumAnswer>(sale.Request.Buyer, new SumQuestion(check, missing!), stop) is not { } sum)
+        var question = new SumQuestion(check, missing!) { Inputs = sale.Request.HasGuarantees ? inputs : null };
+        if (missing.Contains(null) || await AskAsync<SumAnswer>(sale.Request.Buyer, question, stop) is not { } sum)
         {
             return null;
         }
@@ -182,13 +194,9 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         where T : SaleAnswer =>
         await parties.AskAsync(who, question, stop) switch
         {
-            T answer => answer,
-            ForgottenAnswer when question is not (TrainQuestion or ErrorsQuestion or ConfirmQuestion) => null,
-            RefusalAnswer refusal => throw new SaleFailedException($"{NameOf(who)} refuses: {refusal.Reason}"),
-            _ => throw new SaleFailedException($"{NameOf(who)} sent a response of the wrong type."),
+            ForgottenAnswer when question is OpenQuestion or CompleteQuestion or SumQuestion => null,
+            var answer => answer.Expect<T>(sale.NameOf(who)),
         };
-
-    private string NameOf(Account who) => sale.Consents.TryGetValue(who, out var owner) ? owner.Name : sale.Request.BuyerName;
 
     private void Keep(SaleProgress progress)
     {
@@ -197,5 +205,5 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     }
 }
 
-/// <summary>A sale cannot continue. The buyer is refunded after the deadline.</summary>
+/// <summary>A sale cannot continue, and the buyer is refunded.</summary>
 public sealed class SaleFailedException(string message) : Exception(message);

@@ -11,6 +11,11 @@ namespace DemoFl.Market;
 [JsonDerivedType(typeof(CompleteQuestion), "complete")]
 [JsonDerivedType(typeof(SumQuestion), "sum")]
 [JsonDerivedType(typeof(ConfirmQuestion), "confirm")]
+[JsonDerivedType(typeof(AttestQuestion), "attest")]
+[JsonDerivedType(typeof(ReadyQuestion), "ready")]
+[JsonDerivedType(typeof(DrawQuestion), "draw")]
+[JsonDerivedType(typeof(PayQuestion), "pay")]
+[JsonDerivedType(typeof(AcceptQuestion), "accept")]
 public abstract record SaleQuestion;
 
 /// <summary>Asks a trainer for its contribution to the next step of each of its models.</summary>
@@ -40,9 +45,35 @@ public sealed record CompleteQuestion(string Check, string Answered, IReadOnlyLi
 /// <summary>Asks the buyer to decrypt the sum of the correction terms.</summary>
 /// <param name="Check">Evaluation ID.</param>
 /// <param name="Missing">Each validator's response, in the order of the terms.</param>
-public sealed record SumQuestion(string Check, IReadOnlyList<CompleteAnswer> Missing) : SaleQuestion;
+public sealed record SumQuestion(string Check, IReadOnlyList<CompleteAnswer> Missing) : SaleQuestion
+{
+    /// <summary>Each validator's <see cref="CompleteQuestion.Opened"/>, for the buyer to verify; null under release 2's rules.</summary>
+    public IReadOnlyList<IReadOnlyList<BigInteger>>? Inputs { get; init; }
+}
 
 /// <summary>Asks the buyer to confirm the results, then the validators to report them to the contract.</summary>
 /// <param name="Found">The results.</param>
 /// <param name="Buyer">The buyer's signature; empty in the request to the buyer.</param>
 public sealed record ConfirmQuestion(Findings Found, string Buyer) : SaleQuestion;
+
+/// <summary>Asks a model's witness to recompute and sign one step.</summary>
+/// <param name="Model">Model index.</param>
+/// <param name="Last">The model that the trainers updated.</param>
+/// <param name="Before">Its predecessor, or the same model at the first step.</param>
+/// <param name="Updates">The signed updates, in the order of the terms.</param>
+public sealed record AttestQuestion(int Model, SealedModel Last, SealedModel Before, IReadOnlyList<SealedModel> Updates) : SaleQuestion;
+
+/// <summary>Asks a participant before payment whether it has the rows, keys and funds for the sale.</summary>
+public sealed record ReadyQuestion : SaleQuestion;
+
+/// <summary>Asks an owner to reveal its secret for the draw of roles.</summary>
+/// <param name="Consents">The consents of all owners in the draw.</param>
+public sealed record DrawQuestion(IReadOnlyList<SignedText> Consents) : SaleQuestion;
+
+/// <summary>Asks the buyer to pay into escrow and submit the terms.</summary>
+/// <param name="Consents">The consents of all owners in the draw.</param>
+/// <param name="Secrets">Their revealed secrets, in the same order.</param>
+public sealed record PayQuestion(IReadOnlyList<SignedText> Consents, IReadOnlyList<string> Secrets) : SaleQuestion;
+
+/// <summary>Asks an owner to accept the order in the contract.</summary>
+public sealed record AcceptQuestion : SaleQuestion;

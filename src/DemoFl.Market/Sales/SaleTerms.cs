@@ -12,4 +12,8 @@ public sealed record SaleTerms(
     Account Aggregator,
     IReadOnlyList<Account> Trainers,
     IReadOnlyList<Account> Validators
-);
+)
+{
+    /// <summary>The owners' revealed secrets for the draw of roles, in the order of the consents; null under release 2's rules.</summary>
+    public IReadOnlyList<string>? Draw { get; init; }
+}

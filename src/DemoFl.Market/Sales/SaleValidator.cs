@@ -26,11 +26,24 @@ public sealed class SaleValidator
     }
 
     /// <summary>Computes the model's residuals, masked, encrypted and signed.</summary>
+    /// <exception cref="SaleFailedException">The model is not attested by its witness.</exception>
     public ErrorsAnswer Answer(ErrorsQuestion question)
     {
         ArgumentNullException.ThrowIfNull(question);
-        var errors = _validator.Ask(question.Model);
-        string signature = _key.Sign(SignedNumbers.TextOf("errors", _sale, question.Check, errors.Values));
+        var (model, index) = (question.Model, question.Model.Origin?.Model ?? 0);
+        if (_sale.Request.HasGuarantees)
+        {
+            var lineage = new ModelLineage(_sale);
+            if (!lineage.IsAttested(model, index))
+            {
+                throw new SaleFailedException("The model does not follow from the trainers' signed updates.");
+            }
+
+            model = index == ModelLineage.Means ? lineage.BaselineOf(model) : model;
+        }
+
+        var errors = _validator.Ask(model);
+        string signature = _key.Sign(SignedNumbers.OfErrors(_sale, question.Check, index, model.Steps, errors.Values));
         lock (_evaluations)
         {
             if (_evaluations.Count == MaxEvaluations)
@@ -61,7 +74,7 @@ public sealed class SaleValidator
         }
 
         var missing = errors.Complete(question.Opened);
-        return new CompleteAnswer(missing, _key.Sign(SignedNumbers.TextOf("missing", _sale, question.Check, [missing])));
+        return new CompleteAnswer(missing, _key.Sign(SignedNumbers.OfCorrection(_sale, question, missing)));
     }
 
     /// <summary>Whether the buyer has signed the aggregator's results. Only then may they be reported to the contract.</summary>

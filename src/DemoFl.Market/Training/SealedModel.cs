@@ -7,6 +7,9 @@ namespace DemoFl.Market;
 /// <param name="Weights">One ciphertext per column.</param>
 public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
 {
+    /// <summary>A trainer's signature on its update, or the witness's on an aggregated model; null under release 2's rules.</summary>
+    public ModelSignature? Origin { get; init; }
+
     /// <summary>Sums all trainers' contributions to one step, giving the next model.</summary>
     /// <exception cref="ArgumentException">The answers do not belong together.</exception>
     public static SealedModel Add(PaillierPublicKey key, IReadOnlyList<SealedModel> answers)
@@ -43,8 +46,7 @@ public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
         }
 
         var square = key.Square;
-        BigInteger part =
-            (BigInteger)Math.ScaleB(momentum, RegressionOrder.MomentumBits) << (RegressionOrder.FactorBits - RegressionOrder.MomentumBits);
+        int part = (int)Math.ScaleB(momentum, RegressionOrder.MomentumBits);
         BigInteger[] backwards = Inverses(square, before.Weights);
         return this with
         {
@@ -57,9 +59,17 @@ public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
                         (weight, i) =>
                         {
                             // Rescale the earlier model, which has FactorBits fewer fractional bits.
-                            BigInteger step =
-                                last.Weights[i] * square.Power(backwards[i], BigInteger.One << RegressionOrder.FactorBits) % square.Value;
-                            return weight * square.Power(step, part) % square.Value;
+                            var step = square.Multiply(square.Enter(backwards[i]), RegressionOrder.FactorBits, [square.Enter(last.Weights[i])]);
+
+                            // Square and multiply: the exponent is public.
+                            var power = square.Enter(BigInteger.One);
+                            for (int bit = RegressionOrder.MomentumBits - 1; bit >= 0; bit--)
+                            {
+                                power = square.Multiply(power, squarings: 1, (part >> bit) % 2 == 1 ? [step] : []);
+                            }
+
+                            int shift = RegressionOrder.FactorBits - RegressionOrder.MomentumBits;
+                            return square.Leave(square.Multiply(power, shift, [square.Enter(weight)]));
                         }
                     ),
             ],

@@ -4,14 +4,34 @@ namespace DemoFl.Marketplace;
 
 /// <summary>A market's public metadata.</summary>
 /// <param name="Name">Display name.</param>
-/// <param name="Contract">Address of the escrow contract.</param>
+/// <param name="Contract">Address of the first contract, which also identifies the market.</param>
 /// <param name="Aggregator">The account that aggregates the owners' updates.</param>
-/// <param name="Ethereum">URL of the Ethereum node; null if the market's server hosts the chain.</param>
-public sealed record MarketFacts(string Name, Account Contract, Account Aggregator, Uri? Ethereum);
+/// <param name="Ethereum">URL of a public Ethereum node; null if members reach the chain through the market's server.</param>
+public sealed record MarketFacts(string Name, Account Contract, Account Aggregator, Uri? Ethereum)
+{
+    /// <summary>The version of the sale protocol that uses <see cref="Escrow"/>. Release 2 names no version.</summary>
+    internal const int Protocol = 2;
+
+    /// <summary>Address of the second contract, which new sales use; null on a server of release 2.</summary>
+    public Account? Escrow { get; init; }
+
+    /// <summary>ID of the Ethereum chain; null if the market hosts its own.</summary>
+    public long? ChainId { get; init; }
+
+    /// <summary>Number of blocks after which a transaction counts as final; null if the market hosts its own chain.</summary>
+    public int? Confirmations { get; init; }
+}
 
 /// <summary>A member's public profile.</summary>
 /// <param name="Name">Self-declared display name.</param>
-public sealed record MemberFacts(string Name);
+public sealed record MemberFacts(string Name)
+{
+    /// <summary>An invitation code, for the first contact with a market that has a roster. It is not stored or published.</summary>
+    public string? Invitation { get; init; }
+
+    /// <summary>Shows only the name.</summary>
+    public override string ToString() => Name;
+}
 
 /// <summary>Public listing of a dataset: metadata only, no rows.</summary>
 /// <param name="Id">The owner's ID for the dataset.</param>
@@ -29,4 +49,8 @@ public sealed record SharedTable(
     string Schema,
     IReadOnlyDictionary<string, Usual> Usual,
     long Rows
-);
+)
+{
+    /// <summary>The owner's version of the sale protocol; 0 for release 2.</summary>
+    public int Protocol { get; init; }
+}

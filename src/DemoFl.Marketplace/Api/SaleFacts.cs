@@ -20,10 +20,10 @@ public enum SaleStage
     /// <summary>Payouts are credited and the model is released to the buyer.</summary>
     Paid,
 
-    /// <summary>The sale failed. The buyer is refunded after the deadline.</summary>
+    /// <summary>The sale failed and the refund is pending. Under release 2's rules, it waits for the deadline.</summary>
     Stopped,
 
-    /// <summary>The buyer was refunded in full, or never paid.</summary>
+    /// <summary>No model was sold: the buyer never paid or was refunded, less the minimum rewards of a withheld model.</summary>
     Ended,
 }
 
@@ -60,7 +60,25 @@ public sealed record SaleFacts
 
     /// <summary>Readable reason why the sale stopped or ended.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>Whether the buyer asked to start with fewer owners than ordered.</summary>
+    public bool StartsEarly { get; init; }
+
+    /// <summary>Whether the set of owners is final.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>Names of the participants who are offline; null if there are none.</summary>
+    public IReadOnlyList<string>? Away { get; init; }
+
+    /// <summary>Owners whose consent was dropped before payment; null if there are none.</summary>
+    public IReadOnlyList<DroppedOwner>? Dropped { get; init; }
 }
+
+/// <summary>An owner that was not ready when a sale was about to start.</summary>
+/// <param name="Owner">The owner's account.</param>
+/// <param name="Reason">A sentence that names the owner.</param>
+/// <param name="MayReturn">Whether the owner was only offline, and may consent again.</param>
+public sealed record DroppedOwner(Account Owner, string Reason, bool MayReturn);
 
 /// <summary>Sales that changed.</summary>
 /// <param name="Version">The version to pass to the next poll.</param>

@@ -13,22 +13,33 @@ internal sealed class BuyerSide
     private readonly ConcurrentDictionary<string, OwnOrder> _orders;
     private readonly ConcurrentDictionary<string, Lazy<SaleBuyer>> _parts = [];
     private readonly ConcurrentDictionary<string, byte> _hurried = [];
+    private readonly HashSet<string> _settled = [];
 
     /// <exception cref="InvalidDataException">A file of the folder is damaged.</exception>
     public BuyerSide(MemberContext links) =>
         (_links, _orders) = (links, new ConcurrentDictionary<string, OwnOrder>(links.Folder.Orders.ToDictionary(o => o.Sale)));
 
-    /// <summary>Permutes the consenting owners before roles are assigned.</summary>
-    public Action<Span<Account>> DrawRoles { get; set; } = RandomNumberGenerator.Shuffle;
+    /// <summary>Permutes the consenting owners before roles are assigned; null for the verifiable draw.</summary>
+    public Action<Span<Account>>? DrawRoles { get; set; }
+
+    /// <summary>Generates an order's Paillier key.</summary>
+    public Func<PaillierKey> CreateKey { get; set; } = () => PaillierKey.Create();
 
     /// <summary>This member's order for a sale; null for another buyer's sale.</summary>
     public OwnOrder? Find(string sale) => _orders.GetValueOrDefault(sale);
 
     /// <summary>Orders a model. Key generation takes a few seconds.</summary>
     /// <exception cref="InvalidDataException">The order is invalid, or the market rejects it.</exception>
-    public async Task<string> OrderAsync(ModelRequest draft, CancellationToken stop)
+    public async Task<string> OrderAsync(ModelRequest draft, bool needsOldOwners, CancellationToken stop)
     {
-        draft = draft with { Market = _links.Contract.Contract, Buyer = _links.Account, BuyerName = _links.Name };
+        draft = draft with
+        {
+            Market = _links.Contract.Contract,
+            Escrow = needsOldOwners || draft.IsLegacy ? null : _links.Escrow?.Address,
+            Buyer = _links.Account,
+            BuyerName = needsOldOwners ? _links.Name + SaleWarnings.NameSuffix : _links.Name,
+            BuyerAssignsRoles = DrawRoles is not null,
+        };
         draft.Check();
         BigInteger there = await _links.Wallet.Chain.BalanceOfAsync(_links.Account, stop);
         if (there < draft.Money)
@@ -38,7 +49,7 @@ internal sealed class BuyerSide
             );
         }
 
-        var key = await Task.Run(() => PaillierKey.Create(), stop);
+        var key = await Task.Run(CreateKey, stop);
         draft = draft with { Key = key.Public.N };
         draft.Check();
         var request = SignedText.Of(draft, MarketJson.Default.ModelRequest, _links.Key);
@@ -63,11 +74,16 @@ internal sealed class BuyerSide
             );
         }
 
+        if (sale.Request.HasGuarantees)
+        {
+            return _links.Client.BeginAsync(sale.Id, stop);
+        }
+
         _hurried[sale.Id] = 0;
         return ReactAsync(sale, stop);
     }
 
-    /// <summary>Handles a sale update: pays once enough owners have consented, and decrypts the model after payout.</summary>
+    /// <summary>Handles a sale update: decrypts the model after payout. Under release 2's rules, it also starts the payment.</summary>
     public async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
         if (Find(sale.Id) is not { } order)
@@ -76,30 +92,80 @@ internal sealed class BuyerSide
         }
 
         if (
-            sale.Facts.Stage == SaleStage.Asking
+            sale is { Facts.Stage: SaleStage.Asking, Request.HasGuarantees: false }
             && (order.Ordered is not null || sale.Facts.Consents.Count >= sale.Request.Owners || _hurried.ContainsKey(sale.Id))
         )
         {
-            await PayAsync(sale, order, stop);
+            await PayAsync(sale, [.. sale.Facts.Consents.Take(sale.Request.Owners)], secrets: null, stop);
         }
         else if (sale is { Facts.Stage: SaleStage.Paid, Agreed: { } terms } && order.Weights is null)
         {
             var model = await _links.Client.ModelAsync(sale.Id, stop);
-            Change(sale.Id, o => o with { Weights = [.. PartIn(sale.Id, terms).Open(model)] });
+            var means = terms.Request.HasGuarantees ? await _links.Client.MeansAsync(sale.Id, stop) : null;
+            var buyer = PartIn(sale.Id, terms);
+            if (means is not null && !buyer.IsDelivery(model, means))
+            {
+                throw new InvalidDataException("The market delivered another model than the one that was paid for. Tell its operator.");
+            }
+
+            Change(sale.Id, o => o with { Weights = buyer.Open(model), Means = means is null ? null : buyer.Open(means) });
         }
     }
 
-    /// <summary>Resubmits orders that the market did not receive.</summary>
-    public async Task RepeatAsync(KnownSales known, CancellationToken stop)
+    /// <summary>Orders that the market did not receive.</summary>
+    public IEnumerable<OwnOrder> Unsent(KnownSales known) => _orders.Values.Where(o => o.Ordered is null && known.Find(o.Sale) is null);
+
+    /// <summary>
+    /// Claims a refund that the server has not made: it ended the sale before the payment arrived, or it is down at the deadline. Must
+    /// not run concurrently.
+    /// </summary>
+    public async Task ReclaimAsync(KnownSale sale, DateTimeOffset now, CancellationToken stop)
     {
-        foreach (var order in _orders.Values.Where(o => o.Ordered is null && known.Find(o.Sale) is null))
+        bool isOverdue = now > sale.Request.Deadline;
+        if (
+            !sale.Request.HasGuarantees
+            || !(isOverdue || sale.Facts is { Stage: SaleStage.Ended, Number.IsZero: true })
+            || _settled.Contains(sale.Id)
+            || Find(sale.Id) is not { Ordered.Terms: var terms, Weights: null }
+        )
         {
-            await _links.Client.AskAsync(order.Request, stop);
+            return;
+        }
+
+        var (contract, id) = (_links.FundsOf(sale.Request), EscrowOrder.Of(Sale.Parse(terms)).Id());
+        var stage = await contract.StageOfAsync(id, stop);
+        if (stage is ModelMarket.Stage.Offered or ModelMarket.Stage.Training)
+        {
+            await contract.GiveBackAsync(_links.Wallet, id, stop);
+        }
+
+        // Until the deadline, a payment may still be pending.
+        if (isOverdue || stage != ModelMarket.Stage.None)
+        {
+            await _links.WithdrawAsync(contract, stop);
+            _settled.Add(sale.Id);
         }
     }
 
-    /// <summary>Handles a decryption or confirmation request.</summary>
-    public SaleAnswer Answer(KnownSale sale, SaleQuestion question) =>
+    /// <summary>Handles a request of the server.</summary>
+    public async Task<SaleAnswer> AnswerAsync(KnownSale sale, SaleQuestion question, CancellationToken stop)
+    {
+        switch (Find(sale.Id) is not null && sale.Request.HasGuarantees ? question : null)
+        {
+            case ReadyQuestion:
+                _ = _links.Folder.KeyOf(sale.Id);
+                return await _links.Wallet.CanPayAsync(sale.Request.Money, ModelEscrow.GasFor(sale.Request.Owners), stop)
+                    ? new DoneAnswer()
+                    : new RefusalAnswer("Its balance does not cover the price and the transaction fees.");
+            case PayQuestion pay:
+                await PayAsync(sale, pay.Consents, pay.Secrets, stop);
+                return new DoneAnswer();
+            default:
+                return Decrypt(sale, question);
+        }
+    }
+
+    private SaleAnswer Decrypt(KnownSale sale, SaleQuestion question) =>
         Find(sale.Id) is null || sale.Agreed is not { } terms || Find(sale.Id)!.Ordered?.Terms != terms.Text
             ? new RefusalAnswer("This member did not place this order.")
             : question switch
@@ -110,39 +176,43 @@ internal sealed class BuyerSide
                 _ => new RefusalAnswer("The request does not apply to a buyer."),
             };
 
-    private async Task PayAsync(KnownSale sale, OwnOrder order, CancellationToken stop)
+    private async Task PayAsync(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string>? secrets, CancellationToken stop)
     {
+        var order = Find(sale.Id)!;
         if (order.Ordered is null)
         {
             // Persist before paying: after a crash the same terms are resubmitted, and the contract charges for them only once.
-            string text = TermsOf(sale);
+            string text = TermsOf(sale, consents, secrets);
             var terms = Sale.Parse(text);
             var start = new SaleBuyer(terms, _links.Key, _links.Folder.KeyOf(sale.Id), BuyerMemory.None, _ => { }).Start();
-            order = Change(sale.Id, o => o with { Ordered = new OrderedSale(text, start) });
+            order = Change(sale.Id, o => o with { Ordered = o.Ordered ?? new OrderedSale(text, start) });
         }
 
         var ordered = Sale.Parse(order.Ordered!.Terms);
-        await _links.Contract.OrderAsync(_links.Wallet, ordered.Request.Money, ordered.Offer(), stop);
+        await (
+            ordered.Request.HasGuarantees
+                ? _links.EscrowOf(ordered.Request).OrderAsync(_links.Wallet, EscrowOrder.Of(ordered), stop)
+                : _links.Contract.OrderAsync(_links.Wallet, ordered.Request.Money, ordered.Offer(), stop)
+        );
         await _links.Client.OrderAsync(sale.Id, order.Ordered, stop);
     }
 
-    /// <summary>Selects the owners, assigns roles and serialises the terms.</summary>
-    private string TermsOf(KnownSale sale)
+    /// <summary>Assigns the roles and serialises the terms.</summary>
+    private string TermsOf(KnownSale sale, IReadOnlyList<SignedText> consents, IReadOnlyList<string>? secrets)
     {
-        OwnerConsent[] consents = [.. sale.Consents.Take(sale.Request.Owners)];
-        Account[] owners = [.. consents.Select(c => c.Owner)];
-        DrawRoles(owners);
+        Account[] owners = [.. consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner).Owner)];
+        if (secrets is not null && !sale.Request.BuyerAssignsRoles)
+        {
+            owners = RoleDraw.Shuffle(owners, secrets);
+        }
+        else
+        {
+            (DrawRoles ?? RandomNumberGenerator.Shuffle)(owners);
+        }
+
         int validators = (sale.Request with { Owners = owners.Length }).Validators;
-        return JsonSerializer.Serialize(
-            new SaleTerms(
-                sale.Facts.Request,
-                [.. sale.Facts.Consents.Take(owners.Length)],
-                _links.Client.Facts!.Aggregator,
-                owners[validators..],
-                owners[..validators]
-            ),
-            MarketJson.Default.SaleTerms
-        );
+        var terms = new SaleTerms(sale.Facts.Request, consents, _links.Client.Facts!.Aggregator, owners[validators..], owners[..validators]);
+        return JsonSerializer.Serialize(terms with { Draw = secrets }, MarketJson.Default.SaleTerms);
     }
 
     private SaleBuyer PartIn(string sale, Sale terms) =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using DemoFl.Market;
+using DemoFl.Tables;
 
 namespace DemoFl.Marketplace.Members;
 
@@ -19,16 +20,20 @@ internal sealed class KnownSales
         {
             var earlier = Find(facts.Id);
             var request = earlier?.Request ?? facts.Request.Read(MarketJson.Default.ModelRequest, r => r.Buyer);
-            return _sales[facts.Id] = new KnownSale(
-                facts,
-                request,
-                earlier?.Columns ?? request.Columns(),
-                earlier?.Agreed is { } agreed && agreed.Text == facts.Terms ? agreed
-                    : facts.Terms is null ? null
-                    : Sale.Parse(facts.Terms)
-            );
+            if (earlier is null)
+            {
+                request.Check();
+            }
+
+            // The documents that a user has seen must be those that the member signs and computes for.
+            var agreed = facts.Terms is null ? null : earlier?.Agreed ?? Sale.Parse(facts.Terms);
+            bool isSame =
+                facts.Id == facts.Request.Id()
+                && facts.Request == (earlier?.Facts.Request ?? facts.Request)
+                && (agreed is null || (agreed.Text == facts.Terms && agreed.Terms.Request == facts.Request));
+            return isSame ? _sales[facts.Id] = new KnownSale(facts, request, earlier?.Columns ?? request.Columns(), agreed) : null;
         }
-        catch (InvalidDataException)
+        catch (Exception e) when (e is InvalidDataException or ArgumentException)
         {
             return null;
         }
@@ -43,6 +48,8 @@ internal sealed class KnownSales
 internal sealed record KnownSale(SaleFacts Facts, ModelRequest Request, ModelColumns Columns, Sale? Agreed)
 {
     public string Id => Facts.Id;
+
+    public SchemaField Target => Columns.Schema.Fields[Columns.Schema.Target!.Value];
 
     public IEnumerable<OwnerConsent> Consents => Facts.Consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner));
 }

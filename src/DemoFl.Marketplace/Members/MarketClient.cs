@@ -13,17 +13,25 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     /// <summary>The market's metadata; null until the first connection.</summary>
     public MarketFacts? Facts { get; private set; }
 
-    /// <summary>The contract's chain.</summary>
-    public IChain Chain => new EthereumNode(web, Known.Ethereum ?? new Uri(market, "/v1/ethereum"));
+    /// <summary>The contracts' chain, through the member's own node if it names one.</summary>
+    /// <exception cref="InvalidDataException">The market is not on Ethereum.</exception>
+    public EthereumNode ChainAt(Uri? node, long? id) =>
+        node is not null && Known is { ChainId: null, Ethereum: null }
+            ? throw new InvalidDataException($"{market} hosts its own chain. Leave --ethereum out.")
+            : new(web, node ?? Known.Ethereum ?? new Uri(market, "/v1/ethereum"))
+            {
+                ExpectedId = id,
+                Confirmations = Math.Max(1, Known.Confirmations ?? 1),
+            };
 
     private MarketFacts Known => Facts ?? throw new MarketAwayException($"{market} has not answered yet.");
 
     /// <summary>Fetches the market's metadata and registers the member.</summary>
     /// <param name="contract">The pinned contract address; null on first use.</param>
-    /// <param name="name">The member's display name.</param>
+    /// <param name="member">The member's name and invitation.</param>
     /// <param name="stop">Cancels the request.</param>
     /// <exception cref="InvalidDataException">The market's contract differs from the pinned one.</exception>
-    public async Task MeetAsync(Account? contract, string name, CancellationToken stop)
+    public async Task MeetAsync(Account? contract, MemberFacts member, CancellationToken stop)
     {
         var facts = await CallAsync(HttpMethod.Get, "/v1/market", MarketplaceJson.Default.MarketFacts, stop);
         if (contract is { } expected && expected != facts.Contract)
@@ -34,8 +42,11 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
         }
 
         Facts = facts;
-        await CallAsync(HttpMethod.Put, "/v1/members/me", new MemberFacts(name), MarketplaceJson.Default.MemberFacts, stop);
+        await AnnounceAsync(member, stop);
     }
+
+    public Task AnnounceAsync(MemberFacts member, CancellationToken stop) =>
+        CallAsync(HttpMethod.Put, "/v1/members/me", member, MarketplaceJson.Default.MemberFacts, stop);
 
     public Task<IReadOnlyList<SharedTable>> TablesAsync(CancellationToken stop) =>
         CallAsync(HttpMethod.Get, "/v1/tables", MarketplaceJson.Default.IReadOnlyListSharedTable, stop);
@@ -48,7 +59,7 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     public Task<SalesNews> SalesAsync(long after, CancellationToken stop) =>
         CallAsync(
             HttpMethod.Get,
-            FormattableString.Invariant($"/v1/sales?after={after}&wait={SecondsOfPatience}"),
+            FormattableString.Invariant($"/v1/sales?after={after}&wait={SecondsOfPatience}&protocol={MarketFacts.Protocol}"),
             MarketplaceJson.Default.SalesNews,
             stop
         );
@@ -70,10 +81,15 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     public Task<SealedModel> ModelAsync(string sale, CancellationToken stop) =>
         CallAsync(HttpMethod.Get, $"/v1/sales/{sale}/model", MarketplaceJson.Default.SealedModel, stop);
 
-    public Task<IReadOnlyList<AskedQuestion>> QuestionsAsync(CancellationToken stop) =>
+    public Task<SealedModel> MeansAsync(string sale, CancellationToken stop) =>
+        CallAsync(HttpMethod.Get, $"/v1/sales/{sale}/means", MarketplaceJson.Default.SealedModel, stop);
+
+    public Task BeginAsync(string sale, CancellationToken stop) => CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/begin", stop);
+
+    public Task<IReadOnlyList<AskedQuestion>> QuestionsAsync(bool waits, CancellationToken stop) =>
         CallAsync(
             HttpMethod.Get,
-            FormattableString.Invariant($"/v1/questions?wait={SecondsOfPatience}"),
+            FormattableString.Invariant($"/v1/questions?wait={(waits ? SecondsOfPatience : 0)}"),
             MarketplaceJson.Default.IReadOnlyListAskedQuestion,
             stop
         );
@@ -127,7 +143,7 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
             using var answer = await web.SendAsync(request, stop);
             byte[] said = await answer.Content.ReadAsByteArrayAsync(stop);
             return answer.IsSuccessStatusCode ? said
-                : (int)answer.StatusCode >= 500 ? throw new MarketAwayException($"{market} answers {(int)answer.StatusCode}.")
+                : (int)answer.StatusCode is 429 or >= 500 ? throw new MarketAwayException($"{market} answers {(int)answer.StatusCode}.")
                 : throw new InvalidDataException(ReasonIn(said) ?? $"{market} answers {(int)answer.StatusCode}. Is it a market's server?");
         }
         catch (Exception e)

@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Security.Cryptography;
 using DemoFl.Market;
 using DemoFl.Tables;
 using Microsoft.Extensions.Logging;
@@ -44,8 +43,8 @@ public sealed class Member : IAsyncDisposable
     public Uri Market => _links.Address;
 
     /// <summary>
-    /// Permutes the owners, given in order of consent; the first become validators and the rest trainers. The default is a random shuffle,
-    /// so that no owner can choose its role.
+    /// Permutes the owners, given in order of consent; the first become validators and the rest trainers. The default is a draw that the
+    /// owners verify. With this set, owners are warned that the buyer assigns the roles.
     /// </summary>
     public Action<Span<Account>> DrawRoles
     {
@@ -64,7 +63,7 @@ public sealed class Member : IAsyncDisposable
 
     internal BuyerSide Buyer => _buyer;
 
-    internal ModelMarket Contract => _links.Contract;
+    internal MemberContext Links => _links;
 
     internal MemberFolder Folder => _links.Folder;
 
@@ -84,17 +83,7 @@ public sealed class Member : IAsyncDisposable
     /// <exception cref="InvalidDataException">The file is not a table, or has no rows.</exception>
     public async Task<OwnTable> ShareAsync(string path, string name, TableSchema? schema, OwnerRules rules, CancellationToken stop)
     {
-        schema ??= TableDescription.Of(path);
-        var usual = ModelColumns.UsualIn(path, schema);
-        var table = new OwnTable(
-            Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6)),
-            name,
-            schema.ToJson(),
-            usual,
-            CountRows(path),
-            RandomNumberGenerator.GetBytes(32),
-            rules
-        );
+        var table = OwnTable.Of(path, name, schema ?? TableDescription.Of(path), rules);
         await _owner.ShareAsync(table, path, stop);
         _worker.Ring();
         return table;
@@ -141,8 +130,8 @@ public sealed class Member : IAsyncDisposable
         CancellationToken stop
     )
     {
-        var offered = new OfferedColumns(await OthersAsync(stop));
-        var (schema, usual, tables) = offered.Choose(target, columns ?? [.. offered.All.Select(c => c.Field.Name)]);
+        var offered = await OfferedAsync(stop);
+        var choice = offered.Choose(target, columns ?? [.. offered.All.Select(c => c.Field.Name)]);
         return new ModelRequest
         {
             Market = default,
@@ -151,10 +140,10 @@ public sealed class Member : IAsyncDisposable
             Key = default,
             Title = title,
             Purpose = purpose,
-            Schema = schema.ToJson(),
-            Usual = usual,
+            Schema = choice.Schema.ToJson(),
+            Usual = choice.Usual,
             Money = 5 * MarketSettings.Unit,
-            Owners = Math.Min(tables, ModelRequest.MostOwners),
+            Owners = Math.Min(offered.OwnersFor(choice).Count(), ModelRequest.MostOwners),
             Deadline = _clock.GetUtcNow().AddDays(1),
         };
     }
@@ -164,7 +153,8 @@ public sealed class Member : IAsyncDisposable
     /// <exception cref="InvalidDataException">The order is invalid; the message says why.</exception>
     public async Task<string> OrderAsync(ModelRequest draft, CancellationToken stop)
     {
-        string sale = await _buyer.OrderAsync(draft, stop);
+        ArgumentNullException.ThrowIfNull(draft);
+        string sale = await _buyer.OrderAsync(draft, (await OfferedAsync(stop)).NeedsOldOwners(draft.Columns(), draft.Owners), stop);
         _worker.Ring();
         return sale;
     }
@@ -226,7 +216,7 @@ public sealed class Member : IAsyncDisposable
                 (
                     o.Item2,
                     o.Item3,
-                    (double)await _links.Contract.EarnedAsync(known.Facts.Number, o.Item1, stop) / (double)MarketSettings.Unit
+                    (double)await _links.FundsOf(known.Request).EarnedAsync(known.Facts.Number, o.Item1, stop) / (double)MarketSettings.Unit
                 )
             )
         );
@@ -253,6 +243,9 @@ public sealed class Member : IAsyncDisposable
 
         return rows;
     }
+
+    /// <summary>The other members' datasets. A buyer cannot take part in its own sale.</summary>
+    internal async Task<OfferedColumns> OfferedAsync(CancellationToken stop) => new((await OthersAsync(stop)).Where(t => t.Owner != Account));
 
     internal KnownSale Known(string sale) => _sales.Find(sale) ?? throw new KeyNotFoundException();
 }

@@ -26,18 +26,54 @@ internal sealed class MemberContext(MemberSettings settings, MemberFolder folder
     /// <exception cref="MarketAwayException">The market has not answered yet.</exception>
     public ModelMarket Contract => _contract ?? throw Away();
 
+    /// <summary>The second contract; null on a server of release 2.</summary>
+    public ModelEscrow? Escrow { get; private set; }
+
     /// <summary>Whether the market has answered.</summary>
     public bool HasMet => _contract is not null;
 
-    /// <summary>Connects to the market, pinning its contract address on first use.</summary>
+    /// <exception cref="InvalidDataException">The request names another contract than the market's.</exception>
+    public ModelEscrow EscrowOf(ModelRequest request) =>
+        Escrow is { } escrow && escrow.Address == request.Escrow
+            ? escrow
+            : throw new InvalidDataException("The order names a contract that is not this market's.");
+
+    /// <summary>The contract that holds a sale's money.</summary>
+    public ModelMarket FundsOf(ModelRequest request) => request.HasGuarantees ? EscrowOf(request).Funds : Contract;
+
+    /// <summary>Connects to the market, pinning its first contract and its chain on first use.</summary>
     public async Task MeetAsync(CancellationToken stop)
     {
-        await client.MeetAsync(folder.Market, settings.Name, stop);
+        await client.MeetAsync(folder.Market, new MemberFacts(settings.Name) { Invitation = settings.Invitation }, stop);
+        var facts = client.Facts!;
+        long? id = folder.ChainId ?? facts.ChainId;
+        var chain = client.ChainAt(settings.Ethereum, id);
+        if (id is not null && facts.Escrow is { } deployed)
+        {
+            await chain.IdAsync(stop);
+            if (!ModelEscrow.IsCode(await chain.CodeOfAsync(deployed, stop)))
+            {
+                throw new InvalidDataException($"The code at {deployed} is not DemoFl's escrow contract. Tell the market's operator.");
+            }
+
+            folder.ChainId ??= id;
+        }
+
+        Escrow = facts.Escrow is { } address ? new ModelEscrow(chain, address) : null;
         if (_wallet is null)
         {
-            folder.Market = client.Facts!.Contract;
-            _wallet = new Wallet(client.Chain, Key);
-            _contract = new ModelMarket(client.Chain, client.Facts.Contract);
+            folder.Market = facts.Contract;
+            _wallet = new Wallet(chain, Key);
+            _contract = new ModelMarket(chain, facts.Contract);
+        }
+    }
+
+    /// <summary>Withdraws this member's credit from a contract, if it has any.</summary>
+    public async Task WithdrawAsync(ModelMarket contract, CancellationToken stop)
+    {
+        if (!(await contract.OwedToAsync(Account, stop)).IsZero)
+        {
+            await contract.FetchAsync(Wallet, stop);
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using DemoFl.Market;
@@ -29,6 +30,13 @@ internal sealed class MemberFolder
     {
         get => File.Exists(MarketFile) ? new Account(File.ReadAllText(MarketFile).Trim()) : null;
         set => DurableFile.Write(MarketFile, file => file.Write(System.Text.Encoding.ASCII.GetBytes($"{value}\n")));
+    }
+
+    /// <summary>The market's Ethereum chain, pinned on first use; null before that, and if the market hosts its own.</summary>
+    public long? ChainId
+    {
+        get => File.Exists(FileFor("chain-id")) ? long.Parse(File.ReadAllText(FileFor("chain-id")), CultureInfo.InvariantCulture) : null;
+        set => DurableFile.Write(FileFor("chain-id"), file => file.Write(System.Text.Encoding.ASCII.GetBytes($"{value}\n")));
     }
 
     /// <summary>Buyers that a user has approved before.</summary>
@@ -125,7 +133,8 @@ internal sealed class MemberFolder
 /// <param name="Sale">The sale.</param>
 /// <param name="Table">ID of the dataset used.</param>
 /// <param name="Consent">The signed consent.</param>
-internal sealed record AgreedSale(string Sale, string Table, SignedText Consent);
+/// <param name="Draw">The only set of consents for which this owner has revealed its secret; null before the draw.</param>
+internal sealed record AgreedSale(string Sale, string Table, SignedText Consent, string? Draw = null);
 
 /// <summary>A model that a member ordered.</summary>
 /// <param name="Sale">The sale.</param>
@@ -137,6 +146,9 @@ internal sealed record AgreedSale(string Sale, string Table, SignedText Consent)
 /// <param name="Weights">The model, once it is bought.</param>
 internal sealed record OwnOrder(string Sale, SignedText Request, OrderedSale? Ordered, BuyerMemory Memory, IReadOnlyList<double>? Weights)
 {
+    /// <summary>The trainers' standardised means of the target and the features; null under release 2's rules.</summary>
+    public IReadOnlyList<double>? Means { get; init; }
+
     /// <summary>Shows only the sale's ID.</summary>
     public override string ToString() => Sale;
 }

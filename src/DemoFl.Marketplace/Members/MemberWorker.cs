@@ -13,15 +13,29 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     /// <summary>Reconnection delay.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
+    /// <summary>Interval of heartbeats and of checks for overdue refunds.</summary>
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(8);
+
+    /// <summary>Time for which a request waits for its sale's documents, which arrive by the other poll.</summary>
+    private static readonly TimeSpan DocumentPatience = TimeSpan.FromMinutes(6);
+
+    private readonly OwnerResponder _responder = new(links, owner);
     private readonly CancellationTokenSource _stop = new();
     private readonly AsyncSignal _changed = new();
     private Task _running = Task.CompletedTask;
     private long _version;
+    private string? _salesProblem = "Connecting to the market.",
+        _answerProblem;
 
     /// <summary>The current connection error; null while the market is reachable.</summary>
-    public string? Problem { get; private set; } = "Connecting to the market.";
+    public string? Problem => _salesProblem ?? _answerProblem;
 
-    public void Start() => _running = Task.WhenAll(Task.Run(() => RepeatAsync(PollSalesAsync)), Task.Run(() => RepeatAsync(AnswerAsync)));
+    public void Start() =>
+        _running = Task.WhenAll(
+            Task.Run(() => RepeatAsync(PollSalesAsync, problem => _salesProblem = problem)),
+            Task.Run(() => RepeatAsync(AnswerAsync, problem => _answerProblem = problem)),
+            Task.Run(() => RepeatAsync(KeepAliveAsync, _ => { }))
+        );
 
     /// <summary>
     /// Waits for a state change or a timeout. Any different version counts, since a page may hold a higher one from before a restart.
@@ -50,7 +64,7 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     {
         await links.MeetAsync(stop);
         await owner.ShareAllAsync(stop);
-        Problem = null;
+        _salesProblem = null;
         Ring();
         long version = 0,
             started = 0;
@@ -65,37 +79,58 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
 
             started = news.Started;
             KnownSale[] changed = [.. news.Sales.Select(sales.Take).OfType<KnownSale>()];
-            if (version == 0)
+            foreach (var order in version == 0 ? buyer.Unsent(sales) : [])
             {
-                await buyer.RepeatAsync(sales, stop);
+                await IsolateAsync(order.Sale, () => links.Client.AskAsync(order.Request, stop));
             }
 
-            (version, Problem) = (news.Version, null);
+            version = news.Version;
             Ring();
             foreach (var sale in changed)
             {
-                await ReactAsync(sale, stop);
+                await IsolateAsync(sale.Id, () => ReactAsync(sale, stop));
             }
         }
     }
 
     private async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
+        await owner.ReactAsync(sale, stop);
+        await buyer.ReactAsync(sale, stop);
+        Ring();
+        if (sale.Facts.Stage is SaleStage.Paid or SaleStage.Ended)
+        {
+            _responder.Forget(sale.Id);
+            await links.WithdrawAsync(links.FundsOf(sale.Request), stop);
+            Ring();
+        }
+    }
+
+    /// <summary>Shows presence while both polls are busy, and claims overdue refunds even while the server is down.</summary>
+    private async Task KeepAliveAsync(CancellationToken stop)
+    {
+        await Task.Delay(Heartbeat, clock, stop);
+        foreach (var sale in sales.All)
+        {
+            await IsolateAsync(sale.Id, () => buyer.ReclaimAsync(sale, clock.GetUtcNow(), stop));
+        }
+
+        if (_salesProblem is null)
+        {
+            await links.Client.AnnounceAsync(new MemberFacts(links.Name), stop);
+        }
+    }
+
+    private async Task IsolateAsync(string sale, Func<Task> action)
+    {
         try
         {
-            await owner.ReactAsync(sale, stop);
-            await buyer.ReactAsync(sale, stop);
-            if (sale.Facts.Stage is SaleStage.Paid or SaleStage.Ended && !(await links.Contract.OwedToAsync(links.Account, stop)).IsZero)
-            {
-                await links.Contract.FetchAsync(links.Wallet, stop);
-            }
-
-            Ring();
+            await action();
         }
         catch (Exception e) when (e is ArgumentException or InvalidDataException or ContractRefusalException)
         {
             // The failure affects only this sale; the others continue.
-            log.PartFailed(sale.Id, e.Message);
+            log.PartFailed(sale, e.Message);
         }
     }
 
@@ -109,10 +144,14 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
 
         while (true)
         {
-            var questions = await links.Client.QuestionsAsync(stop);
+            var questions = await links.Client.QuestionsAsync(waits: _answerProblem is null, stop);
             await Parallel.ForEachAsync(questions, stop, async (asked, ct) =>
                 await links.Client.AnswerAsync(asked.Id, await AnswerToAsync(asked, ct), ct)
             );
+            if (Interlocked.Exchange(ref _answerProblem, null) is not null)
+            {
+                Ring();
+            }
         }
     }
 
@@ -120,22 +159,24 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
     {
         try
         {
-            while (sales.Find(asked.Sale) is not { Agreed: not null })
-            {
-                // The request arrived before the sale's terms.
-                await NewsAsync(Interlocked.Read(ref _version), Pause, stop);
-            }
-
-            var sale = sales.Find(asked.Sale)!;
-            return sale.Request.Buyer == links.Account
-                ? buyer.Answer(sale, asked.Question)
-                : await owner.AnswerAsync(sale, asked.Question, stop);
+            bool needsTerms = asked.Question is not (ReadyQuestion or DrawQuestion or PayQuestion);
+            KnownSale? Find() => sales.Find(asked.Sale) is { } known && (known.Agreed is not null || !needsTerms) ? known : null;
+            var sale = await _changed.WhenAsync(Find, found => found is not null, DocumentPatience, stop);
+            return sale is null ? new RefusalAnswer("It has received no valid terms for this sale.")
+                : sale.Request.Buyer == links.Account ? await buyer.AnswerAsync(sale, asked.Question, stop)
+                : await _responder.AnswerAsync(sale, asked.Question, stop);
         }
-        catch (Exception e) when (e is ArgumentException or InvalidDataException or ContractRefusalException)
+        catch (Exception e) when (e is SaleFailedException or ContractRefusalException)
+        {
+            log.PartFailed(asked.Sale, e.Message);
+            return new RefusalAnswer(e.Message);
+        }
+        catch (Exception e)
+            when (e is ArgumentException or AggregateException or InvalidDataException or FileNotFoundException or DirectoryNotFoundException)
         {
             // The message may quote a cell value, so it is only logged locally.
             log.PartFailed(asked.Sale, e.Message);
-            return new RefusalAnswer("This member's data or key has changed since it agreed. See its log.");
+            return new RefusalAnswer("The request is invalid, or its data or key has changed since it agreed. See its log.");
         }
     }
 
@@ -151,7 +192,7 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
         }
     }
 
-    private async Task RepeatAsync(Func<CancellationToken, Task> loop)
+    private async Task RepeatAsync(Func<CancellationToken, Task> loop, Action<string> report)
     {
         while (!_stop.IsCancellationRequested)
         {
@@ -172,7 +213,7 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
                     Tell(e);
                 }
 
-                Problem = problem;
+                report(problem);
                 Ring();
                 await Task.Delay(Pause, clock, _stop.Token).ContinueWith(_ => { }, TaskScheduler.Default);
             }

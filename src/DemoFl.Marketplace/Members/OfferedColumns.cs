@@ -1,90 +1,115 @@
-using System.Collections.Immutable;
 using System.Text;
 using DemoFl.Market;
 using DemoFl.Tables;
 
 namespace DemoFl.Marketplace.Members;
 
-/// <summary>Columns common to the market's datasets, from which a buyer picks features and a target.</summary>
+/// <summary>The catalogue of a market's datasets. All counts are of owners, since each takes part with one dataset.</summary>
 internal sealed class OfferedColumns
 {
-    private readonly (SharedTable Table, TableSchema Schema)[] _tables;
+    private readonly Listing[] _listings;
 
-    public OfferedColumns(IEnumerable<SharedTable> tables) =>
-        _tables = [.. tables.Select(t => (t, TableSchema.Parse(Encoding.UTF8.GetBytes(t.Schema))))];
-
-    /// <summary>Number of datasets.</summary>
-    public int Tables => _tables.Length;
-
-    /// <summary>Columns present in at least three datasets, with their counts, in order of first appearance.</summary>
-    public IEnumerable<(SchemaField Field, int Tables)> All =>
-        _tables
-            .SelectMany(t => t.Schema.Fields)
-            .Where(f => f.Type is not FieldType.Text)
-            .GroupBy(KeyOf)
-            .Select(same => (Joined([.. same]), same.Count()))
-            .Where(c => c.Item2 >= ModelRequest.FewestOwners);
-
-    /// <summary>Number of datasets that have all these columns.</summary>
-    public int CountOf(IReadOnlyCollection<string> columns)
+    public OfferedColumns(IEnumerable<SharedTable> tables)
     {
-        var keys = All.Where(c => columns.Contains(c.Field.Name)).Select(c => KeyOf(c.Field)).ToHashSet();
-        return _tables.Count(t => keys.IsSubsetOf(t.Schema.Fields.Select(KeyOf)));
+        _listings = [.. tables.Select(Listing.Of)];
+        All =
+        [
+            .. _listings
+                .SelectMany(l => l.Fields.Values)
+                .GroupBy(ColumnMerge.KeyOf)
+                .Select(same => (Field: ColumnMerge.Of([.. same]), Owners: Having([same.Key]).Length))
+                .Where(c => c.Owners >= ModelRequest.FewestOwners)
+                .DistinctBy(c => c.Field.Name),
+        ];
     }
 
-    /// <summary>Builds the schema, centres and scales for a target and its features.</summary>
-    /// <exception cref="InvalidDataException">There are no such columns, or too few tables have them all.</exception>
-    public (TableSchema Schema, IReadOnlyDictionary<string, Usual> Usual, int Tables) Choose(
-        string target,
-        IReadOnlyCollection<string> columns
-    )
+    public IEnumerable<SharedTable> Tables => _listings.Select(l => l.Table);
+
+    /// <summary>Columns that at least three owners have, in order of first appearance.</summary>
+    public IReadOnlyList<(SchemaField Field, int Owners)> All { get; }
+
+    /// <summary>Groups of compatible datasets with their common columns, widest first. Each grows from a dataset by overlap.</summary>
+    public IEnumerable<(SharedTable[] Tables, string[] Columns)> Collections()
     {
-        SchemaField[] chosen =
-        [
-            .. columns
-                .Where(c => c != target)
-                .Append(target)
-                .Select(name =>
-                    All.FirstOrDefault(c => c.Field.Name == name).Field
-                    ?? throw new InvalidDataException($"Fewer than {ModelRequest.FewestOwners} datasets have a column '{name}'.")
-                ),
-        ];
-        var keys = chosen.Select(KeyOf).ToHashSet();
-        var having = _tables.Where(t => keys.IsSubsetOf(t.Schema.Fields.Select(KeyOf))).ToArray();
+        var names = new OrderedDictionary<string, string>(All.Select(c => KeyValuePair.Create(ColumnMerge.KeyOf(c.Field), c.Field.Name)));
+        var found = new Dictionary<string, string[]>();
+        foreach (var seed in _listings)
+        {
+            string[] common = [.. names.Keys.Where(seed.Fields.ContainsKey)];
+            foreach (var next in _listings.OrderByDescending(l => seed.Fields.Keys.Count(l.Fields.ContainsKey)))
+            {
+                common = [.. common.Where(next.Fields.ContainsKey)];
+                found[string.Join('\n', common)] = common;
+            }
+        }
+
+        return found
+            .Values.Where(keys => keys.Length > 1 && Having(keys).Length >= ModelRequest.FewestOwners)
+            .OrderByDescending(keys => keys.Length)
+            .Select(keys => (Having(keys).Select(l => l.Table).ToArray(), keys.Select(key => names[key]).ToArray()));
+    }
+
+    /// <summary>Number of owners that have all these columns in one dataset.</summary>
+    public int CountOf(IReadOnlyCollection<string> columns) =>
+        Having([.. All.Where(c => columns.Contains(c.Field.Name)).Select(c => ColumnMerge.KeyOf(c.Field))]).Length;
+
+    /// <summary>Each owner's largest dataset with a model's columns.</summary>
+    public IEnumerable<SharedTable> TablesFor(ModelColumns columns) =>
+        Having([.. columns.Schema.Fields.Select(ColumnMerge.KeyOf)]).Select(l => l.Table);
+
+    /// <summary>Those of <see cref="TablesFor"/> that have enough rows.</summary>
+    public IEnumerable<SharedTable> OwnersFor(ModelColumns columns) => TablesFor(columns).Where(t => t.Rows >= 2 * columns.Names.Count);
+
+    /// <summary>Whether so many owners can only be found with a member of release 2.</summary>
+    public bool NeedsOldOwners(ModelColumns columns, int owners) =>
+        OwnersFor(columns).ToLookup(t => t.Protocol >= MarketFacts.Protocol) is var current && current[true].Count() < owners && current[false].Any();
+
+    /// <summary>Builds the schema, centres and scales for a target and its features.</summary>
+    /// <exception cref="InvalidDataException">Too few owners have these columns, or enough rows for them.</exception>
+    public ModelColumns Choose(string target, IReadOnlyCollection<string> columns)
+    {
+        string[] names = [.. columns.Except([target]), target];
+        string[] keys = [.. names.Select(KeyOf)];
+        var having = Having(keys);
         if (having.Length < ModelRequest.FewestOwners)
         {
             throw new InvalidDataException(
-                $"{having.Length} datasets have all these columns, and a model needs {ModelRequest.FewestOwners} at least. Choose fewer columns."
+                $"A model needs {ModelRequest.FewestOwners} owners with all these columns; the market has {having.Length}. Choose fewer columns."
             );
         }
 
-        var usual = chosen
-            .Where(f => f.IsNumeric)
-            .ToDictionary(
-                f => f.Name,
-                f =>
-                    Market.Usual.Of([
-                        .. having.Select(t =>
-                            t.Table.Usual.FirstOrDefault(
-                                u => u.Key.Equals(f.Name, StringComparison.OrdinalIgnoreCase),
-                                new KeyValuePair<string, Usual>(f.Name, Market.Usual.None)
-                            ).Value
-                        ),
-                    ])
+        var fields = keys.Zip(names, (key, name) => ColumnMerge.Of([.. having.Select(l => l.Fields[key])]) with { Name = name });
+        var usual = keys.Zip(names, (key, name) => (Name: name, Told: having.Select(l => l.UsualOf(key)).OfType<Usual>().ToArray()))
+            .Where(c => c.Told.Length > 0)
+            .ToDictionary(c => c.Name, c => Usual.Of(c.Told));
+        var chosen = new ModelColumns(new TableSchema([.. fields], target), usual);
+        return OwnersFor(chosen).Count() >= ModelRequest.FewestOwners
+            ? chosen
+            : throw new InvalidDataException(
+                $"Fewer than {ModelRequest.FewestOwners} owners have the {2 * chosen.Names.Count} rows that these features need. "
+                    + "Choose fewer columns."
             );
-        return (new TableSchema([.. chosen.Select(f => f with { Question = null })], target), usual, having.Length);
     }
 
-    /// <summary>Columns match by name, unit and whether they are numeric.</summary>
-    private static (string, string?, bool) KeyOf(SchemaField field) => (field.Name.ToLowerInvariant(), field.Unit, field.IsNumeric);
+    private string KeyOf(string name) =>
+        ColumnMerge.KeyOf(
+            All.FirstOrDefault(c => c.Field.Name == name).Field
+                ?? throw new InvalidDataException($"Fewer than {ModelRequest.FewestOwners} other owners have a column '{name}'.")
+        );
 
-    /// <summary>Merges matching columns: the widest bounds and the union of categories.</summary>
-    private static SchemaField Joined(SchemaField[] same) =>
-        same[0] with
+    private Listing[] Having(string[] keys) =>
+        [.. _listings.Where(l => keys.All(l.Fields.ContainsKey)).GroupBy(l => l.Table.Owner, (_, own) => own.MaxBy(l => l.Table.Rows)!)];
+
+    /// <summary>A dataset with its usable columns by key.</summary>
+    private sealed record Listing(SharedTable Table, OrderedDictionary<string, SchemaField> Fields)
+    {
+        public static Listing Of(SharedTable table)
         {
-            Minimum = same.Any(f => f.Minimum is null) ? null : same.Min(f => f.Minimum),
-            Maximum = same.Any(f => f.Maximum is null) ? null : same.Max(f => f.Maximum),
-            Levels =
-                same[0].Type == FieldType.Category ? [.. same.SelectMany(f => f.Levels).Distinct(StringComparer.Ordinal)] : same[0].Levels,
-        };
+            var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(table.Schema));
+            var fields = schema.Fields.ExceptBy(schema.NotLearned().Select(n => n.Column), f => f.Name).DistinctBy(ColumnMerge.KeyOf);
+            return new Listing(table, new(fields.Select(f => KeyValuePair.Create(ColumnMerge.KeyOf(f), f))));
+        }
+
+        public Usual? UsualOf(string key) => Table.Usual.TryGetValue(Fields[key].Name, out var usual) ? usual : null;
+    }
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using DemoFl.Market;
+using DemoFl.Marketplace.Members;
 using DemoFl.Tables;
 
 namespace DemoFl.Marketplace;
@@ -26,13 +27,23 @@ public sealed record OwnTable(
     /// <summary>Shows only the name.</summary>
     public override string ToString() => Name;
 
+    /// <summary>Describes a file under a new ID and salt.</summary>
+    internal static OwnTable Of(string path, string name, TableSchema schema, OwnerRules rules) =>
+        new(
+            Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(6)),
+            name,
+            schema.ToJson(),
+            ModelColumns.UsualIn(path, schema),
+            Member.CountRows(path),
+            RandomNumberGenerator.GetBytes(32),
+            rules
+        );
+
     /// <summary>Whether the dataset has all requested columns.</summary>
     internal bool Has(ModelColumns columns)
     {
-        var own = TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)).Fields.ToDictionary(f => f.Name, StringComparer.OrdinalIgnoreCase);
-        return columns.Schema.Fields.All(f =>
-            own.TryGetValue(f.Name, out var there) && there.IsNumeric == f.IsNumeric && there.Unit == f.Unit
-        );
+        var own = TableSchema.Parse(Encoding.UTF8.GetBytes(Schema)).Fields.Where(f => f.Type != FieldType.Text);
+        return own.Select(ColumnMerge.KeyOf).ToHashSet().IsSupersetOf(columns.Schema.Fields.Select(ColumnMerge.KeyOf));
     }
 
     /// <summary>Reads, standardises and samples the rows for a request.</summary>
@@ -49,7 +60,7 @@ public sealed record OwnTable(
     }
 
     /// <summary>The public listing, with a rounded row count.</summary>
-    internal SharedTable Shown() => new(Id, default, "", Name, Schema, Usual, Rounded(Rows));
+    internal SharedTable Shown() => new(Id, default, "", Name, Schema, Usual, Rounded(Rows)) { Protocol = MarketFacts.Protocol };
 
     private static long Rounded(long rows)
     {

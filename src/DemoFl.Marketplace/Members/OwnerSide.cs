@@ -3,36 +3,13 @@ using DemoFl.Market;
 
 namespace DemoFl.Marketplace.Members;
 
-/// <summary>State of a request from an owner's point of view.</summary>
-public enum RequestState
-{
-    /// <summary>No dataset of this owner has the requested columns.</summary>
-    Waiting,
-
-    /// <summary>Waiting for the owner's decision.</summary>
-    Ready,
-
-    /// <summary>Declined by the owner or its policy.</summary>
-    Declined,
-
-    /// <summary>The owner has consented; training has not started.</summary>
-    Initiated,
-
-    /// <summary>Training is in progress.</summary>
-    InProgress,
-
-    /// <summary>The sale has ended, or runs without this owner.</summary>
-    Finished,
-}
-
-/// <summary>A member's data owner role: lists datasets, consents to requests, trains and validates. Thread-safe.</summary>
+/// <summary>A member's data owner role: lists datasets and consents to requests. Thread-safe.</summary>
 internal sealed class OwnerSide
 {
     private readonly MemberContext _links;
     private readonly ConcurrentDictionary<string, OwnTable> _tables;
     private readonly ConcurrentDictionary<string, AgreedSale> _agreed;
     private readonly ConcurrentDictionary<string, byte> _declined = [];
-    private readonly ConcurrentDictionary<string, Lazy<(SaleTrainer? Trainer, SaleValidator? Validator)>> _parts = [];
 
     /// <exception cref="InvalidDataException">A file of the folder is damaged.</exception>
     public OwnerSide(MemberContext links)
@@ -47,6 +24,8 @@ internal sealed class OwnerSide
     /// <summary>Shares a dataset or changes its policy.</summary>
     public async Task ShareAsync(OwnTable table, string? rows, CancellationToken stop)
     {
+        // The server would reject the name, and with it every later announcement of this owner's datasets.
+        table = table with { Name = Desk.MemberDirectory.Named(table.Name) };
         if (rows is null)
         {
             _links.Folder.Change(table);
@@ -96,7 +75,8 @@ internal sealed class OwnerSide
     {
         if (_agreed.TryGetValue(sale.Id, out var agreed))
         {
-            bool isLeftOut = sale.Agreed is { } terms && !terms.Consents.ContainsKey(_links.Account);
+            var dropped = sale.Facts.Dropped?.FirstOrDefault(d => d.Owner == _links.Account);
+            bool isLeftOut = dropped is { MayReturn: false } || (sale.Agreed is { } terms && !terms.Consents.ContainsKey(_links.Account));
             return (
                 sale.Facts.Stage switch
                 {
@@ -106,19 +86,21 @@ internal sealed class OwnerSide
                     _ => RequestState.Finished,
                 },
                 _tables.GetValueOrDefault(agreed.Table),
-                isLeftOut ? "There were enough others." : sale.Facts.Reason
+                isLeftOut ? dropped?.Reason ?? "There were enough others." : sale.Facts.Reason
             );
         }
 
-        if (sale.Facts.Stage != SaleStage.Asking)
+        if (sale.Facts.Stage != SaleStage.Asking || sale.Facts.IsClosed)
         {
             return (RequestState.Finished, null, "It began without you.");
         }
 
-        var table = _tables.Values.FirstOrDefault(t => t.Has(sale.Columns));
+        var table = _tables.Values.Where(t => t.Has(sale.Columns)).MaxBy(t => (t.Rules.ObjectionTo(sale.Request) is null, t.Rows));
         return table is null ? (RequestState.Waiting, null, "You share no dataset with these columns.")
             : _declined.ContainsKey(sale.Id) ? (RequestState.Declined, table, "You declined.")
             : table.Rules.ObjectionTo(sale.Request) is { } objection ? (RequestState.Declined, table, objection)
+            : table.Rows < 2 * sale.Columns.Names.Count
+                ? (RequestState.Waiting, table, $"This model needs {2 * sale.Columns.Names.Count} rows, and your dataset has {table.Rows}.")
             : (RequestState.Ready, table, null);
     }
 
@@ -137,18 +119,21 @@ internal sealed class OwnerSide
         }
 
         var rows = table!.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
-        if (rows.Rows.Count < 2 * sale.Columns.Names.Count)
+        RowCheck.Require(sale.Columns, rows);
+        if (!await _links.Wallet.CanPayAsync(0, ModelEscrow.OwnerGas, stop))
         {
-            throw new InvalidDataException(
-                $"A model of {sale.Columns.Names.Count} inputs needs {2 * sale.Columns.Names.Count} rows or more of each owner, but your dataset has {rows.Rows.Count} complete rows."
-            );
+            throw new InvalidDataException($"Your account cannot pay this sale's transaction fees. Send Ether to {_links.Account}.");
         }
 
-        var consent = SignedText.Of(
-            OwnerConsent.Of(sale.Facts.Request, _links.Account, _links.Name, table.Salt, rows),
-            MarketJson.Default.OwnerConsent,
-            _links.Key
-        );
+        var terms = OwnerConsent.Of(sale.Facts.Request, _links.Account, _links.Name, table.Salt, rows);
+        if (sale.Request.HasGuarantees)
+        {
+            _ = _links.EscrowOf(sale.Request);
+            string secret = RoleDraw.SecretOf(table.Salt.Span, sale.Facts.Request);
+            terms = terms with { LeastPay = table.Rules.LeastPay, Draw = RoleDraw.CommitmentTo(secret) };
+        }
+
+        var consent = SignedText.Of(terms, MarketJson.Default.OwnerConsent, _links.Key);
         var agreed = new AgreedSale(sale.Id, table.Id, consent);
 
         // Persist before sending, so that a crash cannot lose a consent that the market has.
@@ -160,18 +145,18 @@ internal sealed class OwnerSide
 
     /// <summary>
     /// Handles a sale update without the user: consents where the policy allows, resends a lost consent, and accepts the terms in the
-    /// contract.
+    /// first contract. A request that carries a warning always needs a person.
     /// </summary>
     public async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
         if (_agreed.TryGetValue(sale.Id, out var agreed))
         {
-            if (sale.Facts.Stage == SaleStage.Asking && !sale.Facts.Consents.Contains(agreed.Consent))
+            if (sale.Facts is { Stage: SaleStage.Asking, IsClosed: false } && !sale.Facts.Consents.Contains(agreed.Consent))
             {
                 await _links.Client.AgreeAsync(sale.Id, agreed.Consent, stop);
             }
             else if (
-                sale is { Facts.Stage: SaleStage.Ordered, Agreed: { } terms }
+                sale is { Facts.Stage: SaleStage.Ordered, Request.HasGuarantees: false, Agreed: { } terms }
                 && terms.Consents.TryGetValue(_links.Account, out var own)
             )
             {
@@ -180,50 +165,49 @@ internal sealed class OwnerSide
         }
         else if (
             sale.Request.Buyer != _links.Account
+            && SaleWarnings.Of(sale.Request) is null
             && StateOf(sale) is { State: RequestState.Ready, Table.Rules.AsksAlways: false }
             && _links.Folder.KnownBuyers.Contains(sale.Request.Buyer)
         )
         {
             await AgreeAsync(sale, stop);
         }
-
-        if (sale.Facts.Stage is SaleStage.Paid or SaleStage.Ended)
-        {
-            _parts.TryRemove(sale.Id, out _);
-        }
     }
 
-    /// <summary>Handles a training, validation or confirmation request.</summary>
-    public async Task<SaleAnswer> AnswerAsync(KnownSale sale, SaleQuestion question, CancellationToken stop)
+    /// <summary>This owner's consent to a sale; null if it gave none.</summary>
+    public AgreedSale? AgreedTo(string sale) => _agreed.GetValueOrDefault(sale);
+
+    /// <summary>The rows to which a consent committed.</summary>
+    /// <exception cref="InvalidDataException">The dataset has changed.</exception>
+    public PreparedRows RowsOf(KnownSale sale, AgreedSale agreed)
     {
-        if (sale.Agreed is not { } terms || !_agreed.TryGetValue(sale.Id, out var agreed) || !terms.Terms.Consents.Contains(agreed.Consent))
-        {
-            return new RefusalAnswer("It has not agreed to this sale.");
-        }
+        var table = TableOf(agreed);
+        var rows = table.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
+        var consent = agreed.Consent.Read(MarketJson.Default.OwnerConsent, c => c.Owner);
+        return consent.Data.Span.SequenceEqual(DataHash.Of(table.Salt.Span, rows))
+            ? rows
+            : throw new InvalidDataException("The dataset's file has changed since its owner agreed.");
+    }
 
-        var (trainer, validator) = _parts.GetOrAdd(sale.Id, _ => new(() => PartIn(sale, terms, agreed))).Value;
-        switch (question)
+    /// <summary>Reveals the secret for one set of consents only. A second draw would let the server choose the outcome.</summary>
+    public SaleAnswer Reveal(KnownSale sale, DrawQuestion question)
+    {
+        lock (_agreed)
         {
-            case TrainQuestion train when trainer is not null:
-                return trainer.Answer(train);
-            case ErrorsQuestion errors when validator is not null:
-                return validator.Answer(errors);
-            case CompleteQuestion complete when validator is not null:
-                return validator.Answer(complete);
-            case ConfirmQuestion confirm when validator?.Agrees(confirm) == true:
-                await _links.Contract.FinishAsync(
-                    _links.Wallet,
-                    sale.Facts.Number,
-                    confirm.Found.First,
-                    confirm.Found.Last,
-                    [.. confirm.Found.Others.Select(o => (System.Numerics.BigInteger)o)],
-                    stop
-                );
-                return new ConfirmAnswer("");
-            default:
-                return new RefusalAnswer("The request does not apply to this owner's role, or the buyer did not sign the results.");
+            var (agreed, draw) = (_agreed[sale.Id], RoleDraw.IdOf(question.Consents));
+            if (!question.Consents.Contains(agreed.Consent) || (agreed.Draw ?? draw) != draw)
+            {
+                return new RefusalAnswer("The roles were already drawn among other owners.");
+            }
+
+            _links.Folder.Keep(agreed = agreed with { Draw = draw });
+            _agreed[sale.Id] = agreed;
+            return new DrawAnswer(RoleDraw.SecretOf(TableOf(agreed).Salt.Span, sale.Facts.Request));
         }
     }
+
+    private OwnTable TableOf(AgreedSale agreed) =>
+        _tables.GetValueOrDefault(agreed.Table) ?? throw new InvalidDataException("The dataset was removed.");
 
     private async Task ConfirmAsync(SaleFacts facts, Sale terms, OwnerConsent own, AgreedSale agreed, CancellationToken stop)
     {
@@ -245,17 +229,5 @@ internal sealed class OwnerSide
         {
             await _links.Contract.AcceptAsync(_links.Wallet, facts.Number, terms.Hash, own.Data, stop);
         }
-    }
-
-    private (SaleTrainer?, SaleValidator?) PartIn(KnownSale sale, Sale terms, AgreedSale agreed)
-    {
-        var table = _tables.GetValueOrDefault(agreed.Table) ?? throw new InvalidDataException("The dataset was removed.");
-        var rows = table.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
-        return !OwnerConsent
-                .Of(sale.Facts.Request, _links.Account, _links.Name, table.Salt, rows)
-                .Data.Span.SequenceEqual(terms.Consents[_links.Account].Data.Span)
-                ? throw new InvalidDataException("The dataset's file has changed since its owner agreed.")
-            : terms.Terms.Trainers.Contains(_links.Account) ? (new SaleTrainer(terms, _links.Account, rows), null)
-            : (null, new SaleValidator(terms, _links.Key, rows));
     }
 }

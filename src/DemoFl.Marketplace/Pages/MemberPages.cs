@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using DemoFl.Identity;
 using DemoFl.Marketplace.Members;
 using DemoFl.Relay.Pages;
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
@@ -16,7 +17,8 @@ namespace DemoFl.Marketplace.Pages;
 public sealed class MemberPages : IAsyncDisposable
 {
     private const int CodeLength = 10,
-        PasswordLength = 10;
+        PasswordLength = 10,
+        SignInsPerSecond = 2;
     private const string CodeLetters = "abcdefghjkmnpqrstuvwxyz23456789";
 
     private readonly WebApplication _web;
@@ -62,7 +64,10 @@ public sealed class MemberPages : IAsyncDisposable
             .AddIdentityCookies(cookies =>
                 cookies.ApplicationCookie!.Configure(cookie =>
                 {
-                    (cookie.Cookie.Name, cookie.Cookie.SameSite, cookie.Cookie.HttpOnly) = ("demofl-market", SameSiteMode.Strict, true);
+                    // Browsers share cookies among the ports of a host, so each member needs its own name.
+                    cookie.Cookie.Name = $"demofl-market-{member.Account.Address[2..14]}";
+                    (cookie.Cookie.SameSite, cookie.Cookie.HttpOnly) = (SameSiteMode.Strict, true);
+                    cookie.Events.OnValidatePrincipal = ValidateAsync;
                     cookie.Events.OnRedirectToLogin = Unauthorised;
                     cookie.Events.OnRedirectToAccessDenied = Unauthorised;
                 })
@@ -96,6 +101,7 @@ public sealed class MemberPages : IAsyncDisposable
                         "Rejected a cross-origin request or an unknown host name. Open the address that was printed at startup."
                     )
         );
+        CallRateLimit.Use(web, SignInsPerSecond, http => ChecksCredentials(http.Request));
         web.UseRouting();
         web.UseAuthentication();
         web.UseAuthorization();
@@ -129,6 +135,24 @@ public sealed class MemberPages : IAsyncDisposable
         await _web.DisposeAsync();
     }
 
+    private static bool ChecksCredentials(HttpRequest request) =>
+        !HttpMethods.IsGet(request.Method)
+        && (request.Path.StartsWithSegments("/api/session", StringComparison.OrdinalIgnoreCase)
+            || request.Path.StartsWithSegments("/api/people", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>
+    /// Checks the security stamp on every call, so that a removal or a new password ends sessions at once. It never renews the cookie,
+    /// which a long poll would then write over a newer one.
+    /// </summary>
+    private static async Task ValidateAsync(CookieValidatePrincipalContext context)
+    {
+        var signing = context.HttpContext.RequestServices.GetRequiredService<SignInManager<PageUser>>();
+        if (await signing.ValidateSecurityStampAsync(context.Principal) is null)
+        {
+            context.RejectPrincipal();
+        }
+    }
+
     private static void ShowFiles(WebApplication web)
     {
         PageFiles pages = new(typeof(MemberPages).Assembly, "pages/"),
@@ -150,6 +174,6 @@ public sealed class MemberPages : IAsyncDisposable
     }
 
     private static Task Unauthorised(
-        Microsoft.AspNetCore.Authentication.RedirectContext<Microsoft.AspNetCore.Authentication.Cookies.CookieAuthenticationOptions> context
+        Microsoft.AspNetCore.Authentication.RedirectContext<CookieAuthenticationOptions> context
     ) => throw new UnauthorizedAccessException("Sign in first.");
 }

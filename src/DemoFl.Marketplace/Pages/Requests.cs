@@ -14,7 +14,25 @@ internal sealed record PasskeyRequest(string Credential);
 /// <param name="Name">Display name.</param>
 /// <param name="Columns">Columns usable as features or targets.</param>
 /// <param name="Rules">The owner's policy.</param>
-internal sealed record ShareTableRequest(string Draft, string Name, IReadOnlyList<string> Columns, RulesView Rules);
+/// <param name="Schema">The text of a schema file; null to infer one.</param>
+/// <param name="Mapping">The text of a mapping file; null for the proposed one.</param>
+internal sealed record ShareTableRequest(
+    string Draft,
+    string Name,
+    IReadOnlyList<string> Columns,
+    RulesView Rules,
+    string? Schema = null,
+    string? Mapping = null
+);
+
+/// <summary>Request to preview a <see cref="ShareTableRequest"/>. Without columns, it takes all usable ones.</summary>
+internal sealed record PreviewRequest(string Name = "", IReadOnlyList<string>? Columns = null, string? Schema = null, string? Mapping = null);
+
+/// <summary>Request to check an <see cref="OrderRequest"/>. Without a number of owners, it takes all.</summary>
+internal sealed record OrderCheckRequest(string Target, IReadOnlyList<string> Columns, int? Owners = null);
+
+/// <summary>Request to change the signed-in user's password.</summary>
+internal sealed record PasswordRequest(string Current, string Password);
 
 /// <summary>Request to order a model.</summary>
 /// <param name="Title">The model's name.</param>
@@ -25,7 +43,7 @@ internal sealed record ShareTableRequest(string Draft, string Name, IReadOnlyLis
 /// <param name="Owners">Number of participating owners.</param>
 /// <param name="Hours">Hours until the deadline.</param>
 /// <param name="Sample">Fraction of rows to use; below 1 for a trial.</param>
-/// <param name="LargestError">Largest RMSE at which trainers are paid; null for no limit.</param>
+/// <param name="LargestError">Largest RMSE at which the model is sold; null for no limit.</param>
 /// <param name="Steps">Number of training steps; null for the default.</param>
 internal sealed record OrderRequest(
     string Title,

@@ -16,6 +16,11 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
         api.MapPost("/session", SignInAsync).WithSummary("Signs in by password.");
         api.MapDelete("/session", (SignInManager<PageUser> signing) => signing.SignOutAsync()).WithSummary("Signs out.");
         api.MapPost("/people", SignUpAsync).WithSummary("Signs up the first person, by the code; later ones are added by colleagues.");
+        api.MapGet("/people", People).RequireAuthorization().WithSummary("Lists the people who can sign in.");
+        api.MapDelete("/people/{id}", RemoveAsync).RequireAuthorization().WithSummary("Removes a colleague and ends their sessions.");
+        api.MapPut("/session/password", ChangePasswordAsync)
+            .RequireAuthorization()
+            .WithSummary("Changes the caller's password and ends their other sessions.");
         api.MapPost("/session/passkey/options", async (SignInManager<PageUser> signing) =>
                 Results.Text(await signing.MakePasskeyRequestOptionsAsync(null), "application/json")
             )
@@ -29,6 +34,34 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
 
     private SessionView Session(HttpContext http) =>
         new(http.User.Identity?.IsAuthenticated == true, http.User.Identity?.Name, users.IsEmpty, member.Name);
+
+    private PersonView[] People(HttpContext http, UserManager<PageUser> people) =>
+        [.. users.All.Select(user => new PersonView(user.Id, user.Name, user.Id == people.GetUserId(http.User)))];
+
+    private static async Task RemoveAsync(HttpContext http, string id, UserManager<PageUser> people)
+    {
+        if (id == people.GetUserId(http.User))
+        {
+            throw new InvalidDataException("You cannot remove yourself. Ask a colleague to do it.");
+        }
+
+        Require(await people.DeleteAsync(await people.FindByIdAsync(id) ?? throw new KeyNotFoundException()));
+    }
+
+    private static async Task ChangePasswordAsync(HttpContext http, PasswordRequest request, SignInManager<PageUser> signing)
+    {
+        var user = await signing.UserManager.GetUserAsync(http.User) ?? throw new UnauthorizedAccessException("Sign in first.");
+        Require(await signing.UserManager.ChangePasswordAsync(user, request.Current, request.Password));
+        await signing.RefreshSignInAsync(user);
+    }
+
+    private static void Require(IdentityResult result)
+    {
+        if (!result.Succeeded)
+        {
+            throw new InvalidDataException(string.Join(" ", result.Errors.Select(e => e.Description)));
+        }
+    }
 
     private static async Task SignInAsync(SignInRequest wish, SignInManager<PageUser> signing)
     {
@@ -66,12 +99,7 @@ internal sealed class SessionRoutes(Member member, UserFile users, string? code)
         }
 
         var user = new PageUser { Name = wish.Name.Trim() };
-        var result = await people.CreateAsync(user, wish.Password);
-        if (!result.Succeeded)
-        {
-            throw new InvalidDataException(string.Join(" ", result.Errors.Select(e => e.Description)));
-        }
-
+        Require(await people.CreateAsync(user, wish.Password));
         if (!isColleague)
         {
             await signing.SignInAsync(user, isPersistent: true);

@@ -45,9 +45,27 @@ internal sealed class UserFile
         }
     }
 
+    public IReadOnlyList<PageUser> All
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _users.Values];
+            }
+        }
+    }
+
     public Task<IdentityResult> CreateAsync(PageUser user, CancellationToken cancellationToken) => Keep(user);
 
-    public Task<IdentityResult> UpdateAsync(PageUser user, CancellationToken cancellationToken) => Keep(user);
+    /// <summary>Fails for a removed user, whom a sign-in in progress would otherwise restore.</summary>
+    public Task<IdentityResult> UpdateAsync(PageUser user, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            return _users.ContainsKey(user.Id) ? Keep(user) : Task.FromResult(IdentityResult.Failed());
+        }
+    }
 
     public Task<IdentityResult> DeleteAsync(PageUser user, CancellationToken cancellationToken)
     {

@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
 using System.Numerics;
 using System.Text;
+using System.Text.Json;
 using DemoFl.Market;
+using DemoFl.Marketplace.Desk;
 using DemoFl.Marketplace.Members;
 using DemoFl.Tables;
+using static DemoFl.Marketplace.Pages.SaleViews;
 
 namespace DemoFl.Marketplace.Pages;
 
@@ -19,7 +22,7 @@ internal sealed class ViewOfMember(Member member)
         return new StateView(
             version,
             new MeView(member.Name, member.Account.Address, await MoneyAsync(stop), member.Market, member.Problem),
-            [.. member.Tables.Select(Of)],
+            [.. member.Tables.Select(t => Of(t, member))],
             [
                 .. (
                     await Task.WhenAll(sales.Where(s => s.Request.Buyer != member.Account).Select(s => RequestAsync(s, stop)))
@@ -29,7 +32,7 @@ internal sealed class ViewOfMember(Member member)
         );
     }
 
-    public static TableView Of(OwnTable table) =>
+    public static TableView Of(OwnTable table, Member owner) =>
         new(
             table.Id,
             table.Name,
@@ -40,7 +43,15 @@ internal sealed class ViewOfMember(Member member)
                 table.Rules.Purposes,
                 [.. table.Rules.Buyers.Select(b => b.Address)],
                 table.Rules.AsksAlways
-            )
+            ),
+            Of(table.Shown(), owner)
+        );
+
+    public static PublishedView Of(SharedTable listing, Member owner) =>
+        new(
+            listing.Rows,
+            [.. SchemaOf(listing.Schema).Fields.Select(f => new PublishedColumn(f.Name, FactsOf(f, listing)))],
+            JsonSerializer.Serialize(listing with { Owner = owner.Account, OwnerName = owner.Name }, MarketplaceJson.Default.SharedTable)
         );
 
     public static ColumnView Of(SchemaField field, int tables = 1) =>
@@ -50,39 +61,30 @@ internal sealed class ViewOfMember(Member member)
             {
                 FieldType.Number or FieldType.Integer => "numbers",
                 FieldType.YesNo => $"{field.Levels[0]} or {field.Levels[1]}",
-                FieldType.Category => $"{field.Levels.Length} levels",
+                FieldType.Category => field.Levels.Length == 1 ? "1 category" : $"{field.Levels.Length} categories",
                 FieldType.Date => "dates",
                 _ => "text",
             },
             field.Unit,
             tables,
             field.IsNumeric || field.Type == FieldType.YesNo,
-            field.Question
+            field.Question,
+            field.Type == FieldType.YesNo
         );
-
-    /// <summary>A purchased, decrypted model.</summary>
-    /// <exception cref="KeyNotFoundException">This member has no such model.</exception>
-    public ModelView ModelOf(string id)
-    {
-        var sale = member.Known(id);
-        var weights = member.Buyer.Find(id)?.Weights ?? throw new KeyNotFoundException();
-        var own = sale.Columns.InOwnUnits(weights);
-        var target = TargetOf(sale);
-        return new ModelView(
-            sale.Request.Title,
-            target.Name,
-            target.Unit,
-            OffOf(sale, sale.Facts.Found!.Last),
-            own[0],
-            [.. sale.Columns.Names.Skip(1).Zip(own.Skip(1), sale.Columns.Centres).Select(i => new InputView(i.First, i.Second, i.Third))]
-        );
-    }
 
     public static TableSchema SchemaOf(string json) => TableSchema.Parse(Encoding.UTF8.GetBytes(json));
 
-    private static double Units(BigInteger money) => (double)money / (double)MarketSettings.Unit;
-
-    private static SchemaField TargetOf(KnownSale sale) => sale.Columns.Schema.Fields[sale.Columns.Schema.Target!.Value];
+    private static string FactsOf(SchemaField field, SharedTable listing)
+    {
+        FormattableString?[] facts =
+        [
+            $"{(field.HasLevels ? string.Join(", ", field.Levels) : Of(field).Type)}{(field.Unit is null ? "" : $" in {field.Unit}")}",
+            field.Minimum is null ? null : (FormattableString)$"at least {field.Minimum}",
+            field.Maximum is null ? null : (FormattableString)$"at most {field.Maximum}",
+            listing.Usual.TryGetValue(field.Name, out var usual) ? (FormattableString)$"about {usual.Centre:g12} ± {usual.Spread:g12}" : null,
+        ];
+        return string.Join("; ", facts.OfType<FormattableString>().Select(FormattableString.Invariant));
+    }
 
     private static double OffOf(KnownSale sale, long error) => sale.Agreed!.UsuallyOff(error);
 
@@ -112,12 +114,12 @@ internal sealed class ViewOfMember(Member member)
         }
 
         var request = sale.Request;
-        var target = TargetOf(sale);
+        var target = sale.Target;
         return new RequestView(
             sale.Id,
             request.Title,
             request.Purpose,
-            request.BuyerName,
+            request.BuyerName.Replace(SaleWarnings.NameSuffix, "", StringComparison.Ordinal),
             request.Buyer.Address,
             member.Folder.KnownBuyers.Contains(request.Buyer),
             state,
@@ -136,14 +138,16 @@ internal sealed class ViewOfMember(Member member)
                     ? "trains"
                     : "checks"
                 : null,
-            isIn ? await EarnedAsync(sale, member.Account, stop) : null
+            isIn ? await EarnedAsync(sale, member.Account, stop) : null,
+            TermsOf(sale, member.Owner.AgreedTo(sale.Id)?.Consent.ReadConsent().LeastPay ?? table?.Rules.LeastPay ?? 0),
+            StatusOf(sale)
         );
     }
 
     private async Task<OrderView> OrderAsync(KnownSale sale, CancellationToken stop)
     {
         var request = sale.Request;
-        var target = TargetOf(sale);
+        var target = sale.Target;
         return new OrderView(
             sale.Id,
             request.Title,
@@ -162,7 +166,9 @@ internal sealed class ViewOfMember(Member member)
             Units(request.Money),
             await EarnedAsync(sale, member.Account, stop),
             await OwnersAsync(sale, stop),
-            member.Buyer.Find(sale.Id)?.Weights is not null
+            member.Buyer.Find(sale.Id)?.Weights is not null,
+            TermsOf(sale, leastPay: 0),
+            StatusOf(sale)
         );
     }
 
@@ -208,13 +214,15 @@ internal sealed class ViewOfMember(Member member)
 
         try
         {
-            return Units(
-                _earned.TryGetValue((sale.Id, who), out var earned)
-                    ? earned
-                    : _earned[(sale.Id, who)] = await member.Contract.EarnedAsync(sale.Facts.Number, who, stop)
-            );
+            if (!_earned.TryGetValue((sale.Id, who), out var earned))
+            {
+                earned = await member.Links.FundsOf(sale.Request).EarnedAsync(sale.Facts.Number, who, stop);
+                _earned[(sale.Id, who)] = earned;
+            }
+
+            return Units(earned);
         }
-        catch (Exception e) when (e is MarketAwayException or HttpRequestException)
+        catch (Exception e) when (e is MarketAwayException or HttpRequestException or InvalidDataException)
         {
             return null;
         }

@@ -23,7 +23,32 @@ internal sealed record StateView(
 /// <param name="Problem">The current connection error, or null.</param>
 internal sealed record MeView(string Name, string Account, double? Money, Uri Market, string? Problem);
 
-internal sealed record TableView(string Id, string Name, long Rows, IReadOnlyList<ColumnView> Columns, RulesView Rules);
+internal sealed record TableView(string Id, string Name, long Rows, IReadOnlyList<ColumnView> Columns, RulesView Rules, PublishedView Published);
+
+/// <summary>Everything that other members see of a dataset.</summary>
+/// <param name="Rows">The rounded row count.</param>
+/// <param name="Columns">Each column's published facts, in words.</param>
+/// <param name="Json">The listing as the server serves it. A preview has a provisional ID.</param>
+internal sealed record PublishedView(long Rows, IReadOnlyList<PublishedColumn> Columns, string Json);
+
+internal sealed record PublishedColumn(string Name, string Facts);
+
+/// <param name="Columns">The columns that can be shared.</param>
+/// <param name="Chosen">The columns of <paramref name="Rows"/>.</param>
+/// <param name="Rows">The first rows, as models will read them.</param>
+/// <param name="Problems">Reasons why the file cannot be shared yet.</param>
+/// <param name="Notes">Applied mappings, doubtful values and omitted columns.</param>
+/// <param name="Mapping">The applied mapping, as the text of a mapping file.</param>
+/// <param name="Published">The listing; null while there are problems.</param>
+internal sealed record PreviewView(
+    IReadOnlyList<ColumnView> Columns,
+    IReadOnlyList<string> Chosen,
+    IReadOnlyList<string[]> Rows,
+    IReadOnlyList<string> Problems,
+    IReadOnlyList<string> Notes,
+    string Mapping,
+    PublishedView? Published
+);
 
 internal sealed record ColumnView(
     string Name,
@@ -31,7 +56,8 @@ internal sealed record ColumnView(
     string? Unit,
     int Tables = 1,
     bool CanBeTarget = false,
-    string? Question = null
+    string? Question = null,
+    bool IsYesNo = false
 );
 
 /// <param name="LeastPay">Minimum payout, in currency units.</param>
@@ -60,8 +86,40 @@ internal sealed record RequestView(
     int OfSteps,
     IReadOnlyList<ErrorView> Errors,
     string? Role,
-    double? Earned
+    double? Earned,
+    TermsView Terms,
+    StatusView Status
 );
+
+/// <summary>The financial terms of a sale, in currency units.</summary>
+/// <param name="Price">The maximum total price.</param>
+/// <param name="Owners">Number of owners.</param>
+/// <param name="Validators">Number of validators among them.</param>
+/// <param name="MarketFee">The server's fee.</param>
+/// <param name="ValidatorFee">Each validator's fee, unless its guarantee is higher.</param>
+/// <param name="Minimum">Each owner's fixed minimum reward; null under release 2's rules.</param>
+/// <param name="Guaranteed">This owner's least pay if the model is sold; null under release 2's rules.</param>
+/// <param name="LargestError">The quality threshold as an RMSE; null for none.</param>
+/// <param name="Checks">Number of checkpoints.</param>
+/// <param name="Warning">The protections that this sale lacks; null for none.</param>
+internal sealed record TermsView(
+    double Price,
+    int Owners,
+    int Validators,
+    double MarketFee,
+    double ValidatorFee,
+    double? Minimum,
+    double? Guaranteed,
+    double? LargestError,
+    int Checks,
+    string? Warning
+);
+
+/// <param name="Best">The checkpoint that would be sold now; null before the first.</param>
+/// <param name="Improvement">Its reduction of the baseline's mean squared error, in percent; null under release 2's rules.</param>
+/// <param name="PaidSoFar">The buyer's cost if training ended now; null under release 2's rules.</param>
+/// <param name="Notices">Sentences about absent and dropped participants.</param>
+internal sealed record StatusView(ErrorView? Best, double? Improvement, double? PaidSoFar, IReadOnlyList<string> Notices);
 
 /// <summary>An order as its buyer sees it.</summary>
 internal sealed record OrderView(
@@ -82,7 +140,9 @@ internal sealed record OrderView(
     double Money,
     double? Back,
     IReadOnlyList<OwnerView> Owners,
-    bool HasModel
+    bool HasModel,
+    TermsView Terms,
+    StatusView Status
 );
 
 /// <param name="Steps">Number of completed steps.</param>
@@ -102,12 +162,24 @@ internal sealed record OwnerView(string Name, bool Trains, double? Worth, double
 /// <param name="Off">Validation RMSE.</param>
 /// <param name="Base">Intercept.</param>
 /// <param name="Inputs">Features and their coefficients.</param>
-internal sealed record ModelView(string Title, string Target, string? Unit, double Off, double Base, IReadOnlyList<InputView> Inputs);
+/// <param name="Classes">For a yes/no target, the classes at the scores 0 and 1; otherwise empty.</param>
+/// <param name="HasMeans">Whether blank inputs are the trainers' means, and not coarse centres.</param>
+internal sealed record ModelView(
+    string Title,
+    string Target,
+    string? Unit,
+    double Off,
+    double Base,
+    IReadOnlyList<BoughtInput> Inputs,
+    IReadOnlyList<string> Classes,
+    bool HasMeans
+);
 
-/// <param name="Name">The feature's name.</param>
-/// <param name="Adds">Coefficient, in original units.</param>
-/// <param name="Usual">The feature's centre, used when no value is given.</param>
-internal sealed record InputView(string Name, double Adds, double Usual);
+/// <param name="Rows">Number of rows scored.</param>
+/// <param name="Rmse">The error on the rows that have a target; null if none has.</param>
+/// <param name="Notes">Cells and rows that could not be used.</param>
+/// <param name="Csv">Each row's line number and prediction.</param>
+internal sealed record ScoresView(int Rows, double? Rmse, IReadOnlyList<string> Notes, string Csv);
 
 /// <summary>A file that is about to be shared.</summary>
 /// <param name="Draft">The draft's ID.</param>
@@ -116,7 +188,22 @@ internal sealed record InputView(string Name, double Adds, double Usual);
 internal sealed record DraftView(string Draft, long Rows, IReadOnlyList<ColumnView> Columns);
 
 /// <summary>Columns common to the market's datasets.</summary>
-internal sealed record OfferView(int Tables, IReadOnlyList<ColumnView> Columns);
+internal sealed record OfferView(
+    int Tables,
+    IReadOnlyList<ColumnView> Columns,
+    IReadOnlyList<CollectionView> Collections,
+    IReadOnlyList<ListedView> Datasets
+);
+
+/// <summary>Compatible datasets of different owners, and their common columns.</summary>
+internal sealed record CollectionView(IReadOnlyList<ListedView> Datasets, IReadOnlyList<string> Columns);
+
+internal sealed record ListedView(string Owner, string Name, long Rows, string? Schema = null);
+
+/// <summary>The owners that can take part in an order, and those with fewer rows than it needs.</summary>
+internal sealed record OrderCheckView(IReadOnlyList<ListedView> Owners, IReadOnlyList<ListedView> TooSmall, int RowsNeeded, string? Warning);
+
+internal sealed record PersonView(string Id, string Name, bool IsYou);
 
 /// <param name="IsSignedIn">Whether a user is signed in.</param>
 /// <param name="Name">The user's name.</param>

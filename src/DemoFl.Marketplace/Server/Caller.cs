@@ -12,15 +12,19 @@ internal sealed record Caller(Account Account)
     /// <summary>Records the current request's signer.</summary>
     public static void Remember(HttpContext http, Account caller) => http.Items[Key] = new Caller(caller);
 
+    /// <summary>The current request's signer; null if it has no valid signature.</summary>
+    public static Caller? Of(HttpContext http) => http.Items[Key] as Caller;
+
+    /// <exception cref="UnauthorizedAccessException">The request has no valid signature.</exception>
+    public static Caller Require(HttpContext http) =>
+        Of(http) ?? throw new UnauthorizedAccessException((string?)http.Items[typeof(Caller)] ?? "The call must be signed.");
+
     /// <summary>Binds the route parameter; throws if the request is not authenticated.</summary>
     public static ValueTask<Caller?> BindAsync(HttpContext http, ParameterInfo parameter)
     {
         ArgumentNullException.ThrowIfNull(http);
         ArgumentNullException.ThrowIfNull(parameter);
-        return ValueTask.FromResult<Caller?>(
-            http.Items[Key] as Caller
-                ?? throw new UnauthorizedAccessException((string?)http.Items[typeof(Caller)] ?? "The call must be signed.")
-        );
+        return ValueTask.FromResult<Caller?>(Require(http));
     }
 
     /// <summary>Records why authentication failed.</summary>

@@ -21,29 +21,30 @@ internal static class MarketRoutes
                 )
             )
             .ExcludeFromDescription();
-        var market = web.MapGroup("/v1");
-        market
-            .MapGet("/market", () => desk.Facts)
-            .WithSummary("The market's metadata. Like the sales and the chain, it needs no signature.");
-        market
-            .MapPut("/members/me", (HttpContext http, Caller caller, MemberFacts facts) =>
-                desk.MeetAsync(caller.Account, facts, http.RequestAborted)
+        var open = web.MapGroup("/v1");
+        open.MapGet("/market", () => desk.Facts).WithSummary("The market's metadata. Like the chain, it needs no signature.");
+        open.MapPost("/ethereum", (HttpContext http, JsonObject question) => desk.Chain.AnswerAsync(question, http.RequestAborted))
+            .WithSummary("Ethereum JSON-RPC endpoint of the contracts' chain.");
+        open.MapPut("/members/me", (HttpContext http, Caller caller, MemberFacts facts) =>
+                desk.Members.MeetAsync(caller.Account, facts, http.RequestAborted)
             )
-            .WithSummary("Sets the caller's display name.");
+            .WithSummary("Joins the market and sets the caller's display name.");
 
-        market.MapGet("/tables", () => desk.Tables).WithSummary("Lists the shared datasets.");
+        var market = web.MapGroup("/v1").AddEndpointFilter((call, next) => AdmitAsync(desk.Members, call, next));
+
+        market.MapGet("/tables", () => desk.Members.Tables).WithSummary("Lists the shared datasets.");
         market
             .MapPut("/tables/{table}", (Caller caller, string table, SharedTable shared) =>
-                desk.Share(caller.Account, shared with { Id = table })
+                desk.Members.Share(caller.Account, shared with { Id = table })
             )
             .WithSummary("Lists a dataset of the caller in the market.");
         market
-            .MapDelete("/tables/{table}", (Caller caller, string table) => desk.Withdraw(caller.Account, table))
+            .MapDelete("/tables/{table}", (Caller caller, string table) => desk.Members.Withdraw(caller.Account, table))
             .WithSummary("Withdraws a dataset.");
 
         market
-            .MapGet("/sales", (HttpContext http, long after = 0, int wait = 0) =>
-                desk.Sales.NewsAsync(after, Patience(wait), http.RequestAborted)
+            .MapGet("/sales", (HttpContext http, long after = 0, int wait = 0, int protocol = 0) =>
+                NewsAsync(desk, http, after, wait, protocol)
             )
             .WithSummary("Long-polls for sales changed since a version.");
         market.MapPost("/sales", (Caller caller, SignedText request) => desk.Ask(caller.Account, request)).WithSummary("Asks for a model.");
@@ -61,8 +62,16 @@ internal static class MarketRoutes
             )
             .WithSummary("Submits the terms that were paid for in the contract.");
         market
-            .MapGet("/sales/{sale}/model", (Caller caller, string sale) => desk.ModelOf(caller.Account, Known(desk, sale)))
+            .MapGet("/sales/{sale}/model", (Caller caller, string sale) => desk.SoldTo(caller.Account, Known(desk, sale)).Sold[0])
             .WithSummary("The encrypted model, for its buyer.");
+        market
+            .MapGet("/sales/{sale}/means", (Caller caller, string sale) =>
+                desk.SoldTo(caller.Account, Known(desk, sale)).Means ?? throw new KeyNotFoundException()
+            )
+            .WithSummary("The trainers' encrypted column means, for the model's buyer.");
+        market
+            .MapPost("/sales/{sale}/begin", (Caller caller, string sale) => desk.StartEarly(caller.Account, Known(desk, sale)))
+            .WithSummary("Starts with the owners who have consented so far.");
 
         market
             .MapGet("/questions", (HttpContext http, Caller caller, int wait = 0) =>
@@ -74,12 +83,34 @@ internal static class MarketRoutes
                 desk.Questions.Answer(caller.Account, question, answer)
             )
             .WithSummary("Responds to a pending request.");
-        if (desk.Speech is { } speech)
+    }
+
+    /// <summary>Enforces the roster, and counts the caller as present during its call.</summary>
+    private static async ValueTask<object?> AdmitAsync(MemberDirectory members, EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    {
+        if ((members.HasRoster ? Caller.Require(call.HttpContext) : Caller.Of(call.HttpContext)) is not { } caller)
         {
-            market
-                .MapPost("/ethereum", (HttpContext http, JsonObject question) => speech.AnswerAsync(question, http.RequestAborted))
-                .WithSummary("Ethereum JSON-RPC endpoint of the contract's chain.");
+            return await next(call);
         }
+
+        members.RequireAdmitted(caller.Account);
+        members.Presence.Enter(caller.Account);
+        try
+        {
+            return await next(call);
+        }
+        finally
+        {
+            members.Presence.Leave(caller.Account);
+        }
+    }
+
+    /// <summary>A member of release 2 signs its poll but names no protocol. It gets only the sales that it can take part in.</summary>
+    private static async Task<SalesNews> NewsAsync(MarketService desk, HttpContext http, long after, int wait, int protocol)
+    {
+        var news = await desk.Sales.NewsAsync(after, Patience(wait), http.RequestAborted);
+        bool seesAll = protocol >= MarketFacts.Protocol || Caller.Of(http) is null;
+        return seesAll ? news : news with { Sales = [.. news.Sales.Where(s => !s.ReadRequest().HasGuarantees)] };
     }
 
     private static TimeSpan Patience(int seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, MostSeconds));

@@ -22,6 +22,8 @@ public sealed class MarketServer : IAsyncDisposable
     /// <summary>The market's public metadata.</summary>
     public MarketFacts Facts => _service.Facts;
 
+    internal MemberPresence Presence => _service.Members.Presence;
+
     /// <summary>Starts the server, resuming from the folder's state.</summary>
     /// <exception cref="IOException">The port, the folder or the Ethereum node cannot be used.</exception>
     /// <exception cref="InvalidDataException">A file in the folder is damaged.</exception>
@@ -35,13 +37,14 @@ public sealed class MarketServer : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(settings);
         var builder = WebHost.Create(settings.Address, settings.Port, settings.Certificate, logging, MarketplaceJson.Default);
         var web = builder.Build();
-        var ethereum = new HttpClient();
+        var ethereum = new HttpClient { Timeout = TimeSpan.FromSeconds(30) };
         MarketService? service = null;
         try
         {
             var log = web.Services.GetRequiredService<ILogger<MarketService>>();
             service = await MarketService.OpenAsync(settings, ethereum, clock, log, stop);
             WebFailures.Answer(web, log);
+            CallRateLimit.Use(web, settings.RateLimit, _ => true);
             web.Use((HttpContext http, RequestDelegate next) => SignedAsync(http, next, service.Facts.Contract, clock));
             web.UseRouting();
             MarketRoutes.Map(web, service);

@@ -1,8 +1,4 @@
-using System.Collections.Concurrent;
-using System.Text.Json;
 using DemoFl.Market;
-using DemoFl.Storage;
-using DemoFl.Tables;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Marketplace.Desk;
@@ -13,39 +9,17 @@ namespace DemoFl.Marketplace.Desk;
 /// </summary>
 internal sealed class MarketService : IAsyncDisposable
 {
-    private const int MostLetters = 200,
-        MostTables = 100,
-        MostOpenSales = 100;
+    private const int MostOpenSales = 100;
 
-    private readonly MarketSettings _settings;
     private readonly TimeProvider _clock;
-    private readonly IOwnChain? _own;
-    private readonly Wallet _aggregator;
-    private readonly ModelMarket _market;
     private readonly SaleRunner _runner;
-    private readonly string _membersFile;
-    private readonly ConcurrentDictionary<(Account, string), SharedTable> _tables = [];
-    private readonly Lock _gate = new();
-    private Dictionary<Account, string> _members;
 
-    private MarketService(
-        MarketSettings settings,
-        TimeProvider clock,
-        IOwnChain? own,
-        Wallet aggregator,
-        ModelMarket market,
-        ILogger<MarketService> log
-    )
+    private MarketService(MarketSettings settings, TimeProvider clock, MarketChain chain, MarketRoster? roster, ILogger<MarketService> log)
     {
-        (_settings, _clock, _own, _aggregator, _market) = (settings, clock, own, aggregator, market);
-        Facts = new MarketFacts(settings.Name, market.Contract, aggregator.Account, settings.Ethereum);
-        Speech = own is null ? null : new EthereumSpeech(own);
+        (_clock, Chain, Facts) = (clock, chain, chain.Facts);
+        Members = new MemberDirectory(settings, chain.Aggregator.Chain as IOwnChain, roster, clock);
         Sales = new SaleStore(Path.Combine(settings.Folder, "sales"), clock);
-        _runner = new SaleRunner(Sales, Questions, market, aggregator, clock, log);
-        _membersFile = Path.Combine(settings.Folder, "members.json");
-        _members = File.Exists(_membersFile)
-            ? JsonSerializer.Deserialize(File.ReadAllBytes(_membersFile), MarketplaceJson.Default.DictionaryAccountString)!
-            : [];
+        _runner = new SaleRunner(Sales, Questions, Members.Presence, chain, clock, log);
         foreach (
             var sale in Sales.All.Where(s => s.Stage is SaleStage.Ordered or SaleStage.Training or SaleStage.Stopped or SaleStage.Asking)
         )
@@ -56,8 +30,9 @@ internal sealed class MarketService : IAsyncDisposable
 
     public MarketFacts Facts { get; }
 
-    /// <summary>JSON-RPC handler of the market's own chain; null with an external node.</summary>
-    public EthereumSpeech? Speech { get; }
+    public MarketChain Chain { get; }
+
+    public MemberDirectory Members { get; }
 
     public RequestQueues Questions { get; } = new();
 
@@ -73,82 +48,18 @@ internal sealed class MarketService : IAsyncDisposable
         CancellationToken stop
     )
     {
-        Directory.CreateDirectory(settings.Folder);
-        var own = settings.Ethereum is null ? settings.Chain ?? new LocalChain(clock, Path.Combine(settings.Folder, "chain")) : null;
-        IChain chain = own ?? (IChain)new EthereumNode(web, settings.Ethereum!);
-        var aggregator = new Wallet(chain, AccountKey.LoadOrCreate(Path.Combine(settings.Folder, "aggregator.key")));
-        string contractFile = Path.Combine(settings.Folder, "contract");
-        var contract = settings.Contract
-            ?? (File.Exists(contractFile) ? new Account((await File.ReadAllTextAsync(contractFile, stop)).Trim()) : null as Account?);
-        contract ??= own?.FirstContract;
-        var market = contract is { } there ? new ModelMarket(chain, there) : await ModelMarket.CreateAsync(aggregator, stop);
-
-        // If several replicas deployed at once, all use the first contract.
-        market = own?.FirstContract is { } first && settings.Contract is null ? new ModelMarket(chain, first) : market;
-        DurableFile.Write(contractFile, file => file.Write(System.Text.Encoding.ASCII.GetBytes($"{market.Contract}\n")));
-        return new MarketService(settings, clock, own, aggregator, market, log);
+        var roster = settings.Roster is { } path ? new MarketRoster(path, clock) : null;
+        roster?.Check();
+        return new MarketService(settings, clock, await MarketChain.OpenAsync(settings, web, clock, stop), roster, log);
     }
-
-    /// <summary>Registers a member's name. On the market's own chain, a new member gets a starting balance.</summary>
-    public async Task MeetAsync(Account who, MemberFacts facts, CancellationToken stop)
-    {
-        string name = Named(facts.Name);
-        if (NameOf(who) == name)
-        {
-            return;
-        }
-
-        // Grant first, and only to an unused account: neither a crash here nor another server of the same chain grants twice.
-        if (
-            _own is not null
-            && _settings.Welcome.Sign > 0
-            && (await _own.BalanceOfAsync(who, stop)).IsZero
-            && (await _own.CallsOfAsync(who, stop)).IsZero
-        )
-        {
-            await _own.GrantAsync(who, _settings.Welcome, stop);
-        }
-
-        lock (_gate)
-        {
-            var members = new Dictionary<Account, string>(_members) { [who] = name };
-
-            DurableFile.Write(_membersFile, file =>
-                JsonSerializer.Serialize(file, members, MarketplaceJson.Default.DictionaryAccountString)
-            );
-            _members = members;
-        }
-    }
-
-    /// <summary>All listed datasets. Not persisted: owners announce theirs when they connect.</summary>
-    public IReadOnlyList<SharedTable> Tables =>
-        [.. _tables.Values.OrderBy(t => t.OwnerName, StringComparer.Ordinal).ThenBy(t => t.Name, StringComparer.Ordinal)];
-
-    public void Share(Account owner, SharedTable table)
-    {
-        _ = TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(table.Schema));
-        if (_tables.Keys.Count(t => t.Item1 == owner) >= MostTables)
-        {
-            throw new InvalidDataException($"An owner can share at most {MostTables} datasets. Withdraw one first.");
-        }
-
-        _tables[(owner, Named(table.Id))] = table with
-        {
-            Owner = owner,
-            OwnerName = NameOf(owner),
-            Name = Named(table.Name),
-            Rows = Math.Max(0, table.Rows),
-        };
-    }
-
-    public void Withdraw(Account owner, string table) => _tables.TryRemove((owner, table), out _);
 
     /// <summary>Registers a buyer's model request.</summary>
     public SaleFacts Ask(Account buyer, SignedText request)
     {
         var wanted = request.Read(MarketJson.Default.ModelRequest, r => r.Buyer);
         wanted.Check();
-        if (wanted.Buyer != buyer || wanted.Market != Facts.Contract)
+        _ = new PaillierPublicKey(wanted.Key);
+        if (wanted.Buyer != buyer || wanted.Market != Facts.Contract || (wanted.HasGuarantees && wanted.Escrow != Facts.Escrow))
         {
             throw new InvalidDataException("The request is another buyer's, or for another market.");
         }
@@ -178,24 +89,35 @@ internal sealed class MarketService : IAsyncDisposable
         var said = consent.Read(MarketJson.Default.OwnerConsent, c => c.Owner);
         return Sales.Change(sale, facts =>
         {
-            var others = facts.Consents.Select(c => c.Read(MarketJson.Default.OwnerConsent, o => o.Owner).Owner).ToHashSet();
+            var others = facts.Consents.Select(c => c.ReadConsent().Owner).ToHashSet();
             return said.Owner != owner || !said.Request.Span.SequenceEqual(facts.Request.Hash()) || owner == BuyerOf(facts)
                     ? throw new InvalidDataException("The consent is another owner's, or to another request.")
                 : others.Contains(owner) ? facts
-                : facts.Stage != SaleStage.Asking ? throw new InvalidDataException("The sale has begun without this owner.")
-                : facts with { Consents = [.. facts.Consents, consent] };
+                : facts.Stage != SaleStage.Asking || facts.IsClosed ? throw new InvalidDataException("The sale has begun without this owner.")
+                : !said.Fits(facts.ReadRequest()) || owner == Facts.Aggregator
+                    ? throw new InvalidDataException("The consent does not fit the request. A member of release 2 must upgrade for it.")
+                : facts.Dropped?.FirstOrDefault(d => d.Owner == owner && !d.MayReturn) is { } dropped
+                    ? throw new InvalidDataException(dropped.Reason)
+                : facts with { Consents = [.. facts.Consents, consent], Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray() };
         });
     }
+
+    /// <summary>Lets a sale start with fewer owners than ordered.</summary>
+    public SaleFacts StartEarly(Account buyer, string sale) =>
+        Sales.Change(sale, facts =>
+            BuyerOf(facts) == buyer ? facts with { StartsEarly = true } : throw new InvalidDataException("Only its buyer can start an order.")
+        );
 
     /// <summary>Cancels a buyer's unpaid request.</summary>
     public SaleFacts TakeBack(Account buyer, string sale) =>
         Sales.Change(sale, facts =>
-            BuyerOf(facts) != buyer || facts.Stage != SaleStage.Asking
+            BuyerOf(facts) != buyer || facts.Stage != SaleStage.Asking || facts.IsClosed
                 ? throw new InvalidDataException("Only its buyer can cancel an order, and only before it is paid for.")
                 : facts with
                 {
                     Stage = SaleStage.Ended,
                     Reason = "The buyer cancelled the order.",
+                    Away = null,
                 }
         );
 
@@ -209,12 +131,22 @@ internal sealed class MarketService : IAsyncDisposable
             throw new InvalidDataException("The terms are of another sale, or for another aggregator.");
         }
 
+        if (sale.Request.HasGuarantees && !(there.IsClosed && sale.Terms.Consents.SequenceEqual(there.Consents)))
+        {
+            throw new InvalidDataException("The terms name other owners than the draw.");
+        }
+
         if (ordered.Start.Steps != 0 || ordered.Start.Weights.Count != sale.Order.Columns || !ordered.Start.Weights.All(sale.Key.IsSealed))
         {
             throw new InvalidDataException("The initial model does not match these terms.");
         }
 
-        var number = await _market.NumberOfAsync(sale.Hash, stop);
+        var number = sale.Request.HasGuarantees ? EscrowOrder.Of(sale).Id() : await Chain.First.NumberOfAsync(sale.Hash, stop);
+        if (sale.Request.HasGuarantees && await Chain.Escrow.Funds.ConfirmedStageOfAsync(number, stop) == ModelMarket.Stage.None)
+        {
+            throw new MarketAwayException("The market's node has no confirmed payment for these terms yet.");
+        }
+
         if (number.IsZero)
         {
             throw new InvalidDataException("These terms are not paid for in the market's contract.");
@@ -239,34 +171,17 @@ internal sealed class MarketService : IAsyncDisposable
     }
 
     /// <summary>The encrypted model, released only to its buyer after payout.</summary>
-    public SealedModel ModelOf(Account buyer, string sale) =>
+    public SaleProgress SoldTo(Account buyer, string sale) =>
         Sales.Find(sale) is { Stage: SaleStage.Paid } facts && BuyerOf(facts) == buyer
-            ? Sales.ProgressOf(sale)!.Models[0]
+            ? Sales.ProgressOf(sale)!
             : throw new InvalidDataException("A model is released only to its buyer's account, after payment.");
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await _runner.DisposeAsync();
-        _aggregator.Dispose();
-        if (_settings.Chain is null)
-        {
-            (_own as LocalChain)?.Dispose();
-        }
+        Chain.Dispose();
     }
 
-    private static Account BuyerOf(SaleFacts sale) => sale.Request.Read(MarketJson.Default.ModelRequest, r => r.Buyer).Buyer;
-
-    private static string Named(string name) =>
-        name.Trim() is { Length: > 0 and <= MostLetters } trimmed
-            ? trimmed
-            : throw new InvalidDataException($"A name must have 1 to {MostLetters} characters.");
-
-    private string NameOf(Account who)
-    {
-        lock (_gate)
-        {
-            return _members.GetValueOrDefault(who, who.Address);
-        }
-    }
+    private static Account BuyerOf(SaleFacts sale) => sale.ReadRequest().Buyer;
 }

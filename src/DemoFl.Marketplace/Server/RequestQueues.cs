@@ -51,7 +51,9 @@ internal sealed class RequestQueues
         lock (_gate)
         {
             long number = ++_asked;
-            string id = $"{sale}-{number}";
+
+            // Unique across restarts, so that a late response is never taken for that of another request.
+            string id = $"{sale}-{Guid.NewGuid():N}";
             waiting = new Waiting(
                 number,
                 who,

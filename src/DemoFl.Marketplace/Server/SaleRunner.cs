@@ -1,23 +1,20 @@
 using System.Collections.Concurrent;
-using System.Numerics;
-using DemoFl.Market;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Marketplace.Desk;
 
-/// <summary>Drives each sale from request to payout, and resumes sales after a restart.</summary>
+/// <summary>Runs a <see cref="SaleWorkflow"/> for each open sale, and restarts it after a transient failure.</summary>
 internal sealed class SaleRunner(
     SaleStore sales,
     RequestQueues questions,
-    ModelMarket market,
-    Wallet aggregator,
+    MemberPresence presence,
+    MarketChain chain,
     TimeProvider clock,
     ILogger log
 ) : IAsyncDisposable
 {
-    /// <summary>Contract polling interval, and retry delay after a failure.</summary>
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250),
-        LongPause = TimeSpan.FromSeconds(5);
+    /// <summary>Retry delay after a failure.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly ConcurrentDictionary<string, Task> _running = [];
@@ -59,128 +56,29 @@ internal sealed class SaleRunner(
                     log.TriesAgain(e);
                 }
 
-                await Task.Delay(LongPause, clock, _stop.Token).ContinueWith(_ => { }, TaskScheduler.Default);
+                await Task.Delay(Pause, clock, _stop.Token).ContinueWith(_ => { }, TaskScheduler.Default);
             }
         }
     }
 
+    /// <summary>Publishes the names of a sale's offline participants while it runs.</summary>
     private async Task RunAsync(string id)
     {
-        var deadline = sales.Find(id)!.Request.Read(MarketJson.Default.ModelRequest, r => r.Buyer).Deadline;
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        var left = deadline - clock.GetUtcNow();
+        var sale = new SaleContext(id, sales, questions, presence, clock);
+        await using var watch = clock.CreateTimer(_ => NameAway(sale), null, presence.Interval, presence.Interval);
+        await new SaleWorkflow(sale, chain, clock, log).RunAsync(_stop.Token);
+    }
 
-        // Timers are limited to about seven weeks, so the wait is capped at 40 days.
-        end.CancelAfter(
-            left <= TimeSpan.Zero ? TimeSpan.Zero
-            : left < TimeSpan.FromDays(40) ? left
-            : TimeSpan.FromDays(40)
-        );
+    private void NameAway(SaleContext sale)
+    {
+        string[] away = [.. sale.Facts.Participants().Where(p => presence.SilenceOf(p.Account) > presence.Interval).Select(p => p.Name)];
         try
         {
-            await WhileAsync(id, f => f.Stage == SaleStage.Asking, end.Token);
-            if (sales.Find(id)!.Stage is SaleStage.Ordered or SaleStage.Training)
-            {
-                await SellAsync(id, end.Token);
-            }
+            sale.Change(f => f.Stage > SaleStage.Training || away.SequenceEqual(f.Away ?? []) ? f : f with { Away = away is [] ? null : away });
         }
-        catch (SaleFailedException e)
+        catch (Exception e) when (TransientFailure.IsForeseen(e))
         {
-            log.SaleStopped(id, e.Message);
-            sales.Change(id, f => f with { Stage = SaleStage.Stopped, Reason = e.Message });
-        }
-        catch (ContractRefusalException e)
-        {
-            // A revert is final. Its reason is shown to users.
-            log.SaleStopped(id, e.Message);
-            sales.Change(id, f => f.Stage == SaleStage.Paid ? f : f with { Stage = SaleStage.Stopped, Reason = e.Message });
-        }
-        catch (OperationCanceledException) when (!_stop.IsCancellationRequested)
-        {
-            // The deadline has passed.
-        }
-
-        if (sales.Find(id)!.Stage is not (SaleStage.Paid or SaleStage.Ended))
-        {
-            await GiveBackAsync(id, deadline);
-        }
-    }
-
-    private async Task SellAsync(string id, CancellationToken stop)
-    {
-        var facts = sales.Find(id)!;
-        var sale = Sale.Parse(facts.Terms!);
-        while (await market.StageOfAsync(facts.Number, stop) == ModelMarket.Stage.Offered)
-        {
-            await Task.Delay(Pause, clock, stop);
-        }
-
-        var parties = questions.PartiesOf(id);
-        if (await market.StageOfAsync(facts.Number, stop) == ModelMarket.Stage.Training)
-        {
-            sales.Change(id, f => f with { Stage = SaleStage.Training });
-            var course = new SaleCourse(
-                sale,
-                parties,
-                sales.ProgressOf(id) ?? SaleProgress.From(sales.StartOf(id), sale.Models),
-                progress =>
-                {
-                    sales.KeepProgress(id, progress);
-                    sales.Change(id, f => f with { Steps = progress.Steps, Errors = progress.Errors });
-                }
-            );
-            var (found, signature) = await course.RunAsync(
-                error => market.CheckAsync(aggregator, facts.Number, error.Steps, error.Error, stop),
-                stop
-            );
-            sales.Change(id, f => f with { Found = found });
-            await market.FinishAsync(aggregator, facts.Number, found.First, found.Last, [.. found.Others.Select(o => (BigInteger)o)], stop);
-            var answers = await Task.WhenAll(
-                sale.Terms.Validators.Select(v => parties.AskAsync(v, new ConfirmQuestion(found, signature), stop))
-            );
-            if (answers.OfType<RefusalAnswer>().FirstOrDefault() is { } refusal)
-            {
-                throw new SaleFailedException($"A validator refuses: {refusal.Reason}");
-            }
-        }
-
-        while (await market.StageOfAsync(facts.Number, stop) == ModelMarket.Stage.Training)
-        {
-            await Task.Delay(Pause, clock, stop);
-        }
-
-        sales.Change(id, f => f with { Stage = SaleStage.Paid });
-    }
-
-    /// <summary>Triggers the buyer's refund, which any account may do after the deadline.</summary>
-    private async Task GiveBackAsync(string id, DateTimeOffset deadline)
-    {
-        var facts = sales.Find(id)!;
-        while (
-            facts.Number.Sign > 0
-            && await market.StageOfAsync(facts.Number, _stop.Token) is ModelMarket.Stage.Offered or ModelMarket.Stage.Training
-        )
-        {
-            // The contract counts whole seconds.
-            if (clock.GetUtcNow() > deadline + TimeSpan.FromSeconds(1))
-            {
-                await market.GiveBackAsync(aggregator, facts.Number, _stop.Token);
-            }
-            else
-            {
-                await Task.Delay(Pause, clock, _stop.Token);
-            }
-        }
-
-        sales.Change(id, f => f with { Stage = SaleStage.Ended, Reason = f.Reason ?? "The deadline passed before the model was sold." });
-    }
-
-    private async Task WhileAsync(string id, Func<SaleFacts, bool> isSo, CancellationToken stop)
-    {
-        long version = 0;
-        while (isSo(sales.Find(id)!))
-        {
-            version = (await sales.NewsAsync(version, TimeSpan.FromMinutes(1), stop)).Version;
+            log.SaleWaits(sale.Facts.Id, e.Message);
         }
     }
 }

@@ -51,6 +51,10 @@ internal sealed class SaleStore
         return _changed.WhenAsync(() => NewsAfter(after), news => news.Version > after, patience, stop);
     }
 
+    /// <summary>Waits until a sale meets a condition.</summary>
+    public Task<SaleFacts> WhenAsync(string id, Func<SaleFacts, bool> isSo, CancellationToken stop) =>
+        _changed.WhenAsync(() => Find(id)!, isSo, Timeout.InfiniteTimeSpan, stop);
+
     /// <summary>Adds a sale.</summary>
     /// <returns>False if it already exists.</returns>
     public bool Add(SaleFacts facts)

@@ -26,9 +26,9 @@ internal static class PeerDeclarations
     {
         Title = "Market",
         Server = "ciphertexts, column summaries, validation errors and who trades",
-        Parties = "column names, approximate row counts, coarse centres and scales, and the published errors",
-        Result = "the model, to the buyer",
-        OwnLayout = ("market", "the server with the buyer or a validator: one owner's answers"),
+        Parties = "column names, categories and bounds, approximate row counts, coarse centres and scales, and the published errors",
+        Result = "the model and the trainers' column means, to the buyer",
+        OwnLayout = ("market", "any two of the server, the buyer and an owner: a trainer's sums or validators' rows"),
     };
 
     public static readonly Declaration[] All = [Ledger, NoisyLedger, Market];

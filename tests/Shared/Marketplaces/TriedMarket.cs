@@ -15,10 +15,15 @@ internal sealed class TriedMarket : IAsyncDisposable
     /// <summary>Far longer than anything here takes.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(4);
 
+    private static readonly Lazy<PaillierKey> ShortKey = new(() => PaillierKey.Create(PaillierPublicKey.MinBits));
+
     private readonly TemporaryFolder _folder = new();
     private readonly LogBook _logs = new(LogLevel.Warning);
     private readonly HttpClient _web = new() { Timeout = TimeSpan.FromSeconds(60) };
     private readonly Dictionary<string, Member> _members = [];
+
+    private TimeProvider _clock = TimeProvider.System;
+    private Func<MarketSettings, MarketSettings> _configure = settings => settings;
 
     private TriedMarket() { }
 
@@ -31,9 +36,10 @@ internal sealed class TriedMarket : IAsyncDisposable
     public IEnumerable<Member> Owners => _members.Where(m => m.Key != "buyer").Select(m => m.Value);
 
     /// <summary>Opens a market with a buyer, and with clinics that have shared their part of the diabetes data.</summary>
-    public static async Task<TriedMarket> OpenAsync(int clinics, OwnerRules? rules = null)
+    public static async Task<TriedMarket> OpenAsync(int clinics, OwnerRules? rules = null, Func<MarketSettings, MarketSettings>? configure = null, TimeProvider? clock = null)
     {
         var market = new TriedMarket();
+        (market._configure, market._clock) = (configure ?? market._configure, clock ?? market._clock);
         await market.StartServerAsync();
         market.Join("buyer");
         for (int i = 0; i < clinics; i++)
@@ -70,25 +76,49 @@ internal sealed class TriedMarket : IAsyncDisposable
 
     public async Task StartServerAsync() =>
         Server = await MarketServer.StartAsync(
-            new MarketSettings { Folder = _folder["market"], Port = Server?.Address.Port ?? ReservedPorts.ForRestarts() },
+            _configure(new MarketSettings { Folder = _folder["market"], Port = Server?.Address.Port ?? ReservedPorts.ForRestarts() }),
             _logs.Configure,
-            TimeProvider.System,
+            _clock,
             default
         );
 
     public async Task StopServerAsync() => await Server.DisposeAsync();
 
-    public Member Join(string name)
+    public Member Join(string name, string? invitation = null, Uri? ethereum = null)
     {
         var member = new Member(
-            new MemberSettings(name, _folder[name], Server.Address),
+            new MemberSettings(name, _folder[name], Server.Address) { Invitation = invitation, Ethereum = ethereum },
             _web,
             TimeProvider.System,
             _logs.CreateLogger(name)
         );
+        member.Buyer.CreateKey = () => ShortKey.Value;
         _members[name] = member;
         member.Start();
         return member;
+    }
+
+    public async Task LeaveAsync(Member member)
+    {
+        _members.Remove(member.Name);
+        await member.DisposeAsync();
+    }
+
+    /// <summary>Joins with a dataset of generated CSV lines.</summary>
+    public async Task<Member> ListAsync(string name, string heading, Func<int, string> line, int rows = 40, OwnerRules? rules = null)
+    {
+        var owner = _members.GetValueOrDefault(name) ?? Join(name);
+        await Until(owner, m => m.Problem is null);
+        string path = _folder.Write($"{name}.csv", string.Join('\n', Enumerable.Range(0, rows).Select(line).Prepend(heading)));
+        await owner.ShareAsync(path, "Visits", null, rules ?? new OwnerRules(), default);
+        return owner;
+    }
+
+    /// <summary>Waits for the end of a sale, and for the model if it was sold.</summary>
+    public async Task<SaleFacts> EndOfAsync(string sale)
+    {
+        await Until(Buyer, m => m.ModelOf(sale) is not null || m.Sales.Any(s => s.Id == sale && s.Facts.Stage == SaleStage.Ended));
+        return Buyer.Known(sale).Facts;
     }
 
     public async Task<Member> RestartAsync(Member member)
@@ -117,7 +147,10 @@ internal sealed class TriedMarket : IAsyncDisposable
     /// <summary>The total balance of the contract and all members.</summary>
     public async Task<BigInteger> AllMoneyAsync()
     {
-        BigInteger sum = await Buyer.Contract.MoneyAsync(default);
+        // A withdrawal between two of the reads would be counted twice.
+        var escrow = Buyer.Links.Escrow!.Funds;
+        await Until(Buyer, _ => _members.Values.All(m => escrow.OwedToAsync(m.Account, default).Result.IsZero));
+        BigInteger sum = await escrow.MoneyAsync(default);
         foreach (var member in _members.Values)
         {
             sum += await member.BalanceAsync(default);

@@ -10,7 +10,7 @@ internal sealed class TriedSale : ISaleParties, IDisposable
 
     private readonly Dictionary<Account, (AccountKey Key, PreparedRows Rows)> _owners;
     private readonly Dictionary<Account, Wallet> _wallets;
-    private readonly Dictionary<Account, SaleTrainer> _trainers = [];
+    private readonly Dictionary<Account, SigningTrainer> _trainers = [];
     private readonly Dictionary<Account, SaleValidator> _validators = [];
     private readonly AccountKey _buyer = AccountKey.Create(),
         _aggregator = AccountKey.Create();
@@ -36,6 +36,8 @@ internal sealed class TriedSale : ISaleParties, IDisposable
             request with
             {
                 Market = market.Contract,
+                Escrow = request.IsLegacy ? null : market.Contract,
+                BuyerAssignsRoles = true,
                 Buyer = _buyer.Account,
                 Key = secret.Public.N,
                 Owners = rows.Length,
@@ -48,7 +50,7 @@ internal sealed class TriedSale : ISaleParties, IDisposable
             .. owners.Values.Select(
                 (o, i) =>
                     SignedText.Of(
-                        OwnerConsent.Of(asked, o.Item1.Account, $"owner {i}", new byte[32], o.Item2),
+                        OwnerConsent.Of(asked, o.Item1.Account, $"owner {i}", new byte[32], o.Item2) with { Draw = RoleDraw.CommitmentTo($"{i}") },
                         MarketJson.Default.OwnerConsent,
                         o.Item1
                     )
@@ -58,7 +60,7 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         int validators = (request with { Owners = rows.Length }).Validators;
         Sale = Sale.Parse(
             JsonSerializer.Serialize(
-                new SaleTerms(asked, consents, _aggregator.Account, accounts[..^validators], accounts[^validators..]),
+                new SaleTerms(asked, consents, _aggregator.Account, accounts[..^validators], accounts[^validators..]) { Draw = [.. accounts.Select((_, i) => $"{i}")] },
                 MarketJson.Default.SaleTerms
             )
         );
@@ -69,6 +71,8 @@ internal sealed class TriedSale : ISaleParties, IDisposable
     public LocalChain Chain { get; }
 
     public ModelMarket Market { get; }
+
+    public ModelEscrow Escrow => new(Chain, Market.Contract);
 
     public Sale Sale { get; }
 
@@ -87,10 +91,18 @@ internal sealed class TriedSale : ISaleParties, IDisposable
     {
         var chain = new LocalChain(TimeProvider.System);
         using var creator = new Wallet(chain, AccountKey.Create());
-        var market = await ModelMarket.CreateAsync(creator, CancellationToken.None);
+        var market = request.IsLegacy ? await ModelMarket.CreateAsync(creator, default) : (await ModelEscrow.CreateAsync(creator, default)).Funds;
         var owners = rows.Select(r => (Key: AccountKey.Create(), Rows: r)).ToDictionary(o => o.Key.Account);
         var sale = new TriedSale(secret, request, rows, chain, market, owners);
         chain.Grant(sale._buyer.Account, Money);
+        if (!request.IsLegacy)
+        {
+            sale.Number = EscrowOrder.Of(sale.Sale).Id();
+            await sale.Escrow.OrderAsync(sale._wallets[sale._buyer.Account], EscrowOrder.Of(sale.Sale), default);
+            await Task.WhenAll(owners.Keys.Select(owner => sale.Escrow.AcceptAsync(sale._wallets[owner], sale.Number, default)));
+            return sale;
+        }
+
         sale.Number = await market.OrderAsync(sale._wallets[sale._buyer.Account], Money, sale.Sale.Offer(), CancellationToken.None);
         foreach (var consent in sale.Sale.Consents.Values)
         {
@@ -120,20 +132,25 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         var aggregator = _wallets[_aggregator.Account];
         var course = new SaleCourse(Sale, this, Progress, progress => Progress = progress);
         var (found, signature) = await course.RunAsync(
-            error => Market.CheckAsync(aggregator, Number, error.Steps, error.Error, stop),
+            error => Sale.Request.IsLegacy ? Market.CheckAsync(aggregator, Number, error.Steps, error.Error, stop) : Task.CompletedTask,
             stop
         );
-        foreach (var who in Sale.Terms.Validators.Prepend(_aggregator.Account))
+        foreach (var who in Sale.Terms.Validators.Append(_aggregator.Account))
         {
             Assert(who == _aggregator.Account || _validators[who].Agrees(new ConfirmQuestion(found, signature)));
-            await Market.FinishAsync(_wallets[who], Number, found.First, found.Last, [.. found.Others.Select(o => (BigInteger)o)], stop);
+            BigInteger[] others = [.. found.Others.Select(o => (BigInteger)o)];
+            await (
+                Sale.Request.IsLegacy ? Market.FinishAsync(_wallets[who], Number, found.First, found.Last, others, stop)
+                : who == _aggregator.Account ? Escrow.SettleAsync(aggregator, Number, found, stop)
+                : Escrow.ReportAsync(_wallets[who], Number, found, stop)
+            );
         }
 
         Assert(await Market.StageOfAsync(Number, stop) == ModelMarket.Stage.Paid);
         return found;
     }
 
-    public IReadOnlyList<double> Weights() => Buyer.Open(Progress.Models[0]);
+    public IReadOnlyList<double> Weights() => Buyer.Open(Progress.Sold[0]);
 
     /// <summary>Each trainer's earnings, in millionths of the total.</summary>
     public async Task<double[]> PayAsync() =>
@@ -163,7 +180,8 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         var answer = Overhear(who, question)
             ?? question switch
             {
-                TrainQuestion train => Of(_trainers, who, o => new SaleTrainer(Sale, who, o.Rows)).Answer(train),
+                TrainQuestion train => Of(_trainers, who, o => new SigningTrainer(Sale, o.Key, o.Rows)).Answer(train),
+                AttestQuestion step => Of(_trainers, who, o => new SigningTrainer(Sale, o.Key, o.Rows)).Answer(step),
                 ErrorsQuestion errors => Of(_validators, who, o => new SaleValidator(Sale, o.Key, o.Rows)).Answer(errors),
                 CompleteQuestion complete => Of(_validators, who, o => new SaleValidator(Sale, o.Key, o.Rows)).Answer(complete),
                 OpenQuestion open => Buyer.Answer(open),

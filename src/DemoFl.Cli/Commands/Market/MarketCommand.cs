@@ -9,6 +9,7 @@ internal static class MarketCommand
         new("market", "Buy models trained on others' private data, or get paid for training on yours.")
         {
             MarketDemo.Create(),
+            MarketInvite.Create(),
             MarketJoin.Create(),
             MarketServe.Create(),
         };

@@ -4,21 +4,17 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
-using DemoFl.Market;
-using DemoFl.Marketplace;
-using DemoFl.Marketplace.Desk;
+using DemoFl.Lab.Demos;
 using DemoFl.Marketplace.Members;
 using DemoFl.Marketplace.Pages;
-using DemoFl.Tables;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Commands.Market;
 
 /// <summary><c>demofl market demo</c>: a whole market on one machine.</summary>
 internal static class MarketDemo
 {
-    private const int Clinics = 5;
+    private const int Clinics = DemoMarket.Clinics;
 
     private static readonly Option<bool> Legacy = new("--legacy")
     {
@@ -69,67 +65,21 @@ internal static class MarketDemo
     private static async Task<int> RunAsync(ParseResult parsed)
     {
         using var stop = new StopSignal(watchInput: false);
-        string folder = Directory.CreateTempSubdirectory("demofl-market-").FullName;
-        var members = new List<Member>();
-        try
+        await using var market = new DemoMarket();
+        await market.StartAsync(parsed.GetValue(Scrambled), fixesRoles: !parsed.GetValue(Pages), ConsoleLog.At(LogLevel.Warning), stop.Token);
+        if (!parsed.GetValue(Pages))
         {
-            await using var server = await MarketServer.StartAsync(
-                new MarketSettings { Folder = Path.Combine(folder, "market") },
-                ConsoleLog.At(LogLevel.Warning),
-                TimeProvider.System,
-                stop.Token
-            );
-            using var web = MarketJoin.Connect(authority: null);
-            foreach (string name in Enumerable.Range(1, Clinics).Select(i => $"clinic {i}").Prepend("buyer"))
-            {
-                // The last two clinics always validate, whatever the order of acceptance, so that trainers' earnings are reproducible.
-                members.Add(
-                    new Member(
-                        new MemberSettings(name, Path.Combine(folder, name), server.Address),
-                        web,
-                        TimeProvider.System,
-                        NullLogger.Instance
-                    )
-                    {
-                        DrawRoles = owners => owners.Reverse(),
-                    }
-                );
-                members[^1].Start();
-            }
-
-            for (int i = 1; i <= Clinics; i++)
-            {
-                await UntilAsync(members[i], m => m.Problem is null, stop.Token);
-                string path = Path.Combine(folder, $"clinic {i}.csv");
-                DiabetesTable.Write(path, row => row % Clinics == i - 1, isScrambled: parsed.GetValue(Scrambled) == i);
-                await members[i]
-                    .ShareAsync(path, "Diabetes", TableDescription.Of(path, DiabetesTable.Target), new OwnerRules(), stop.Token);
-            }
-
-            await UntilAsync(members[0], m => m.Problem is null, stop.Token);
-            if (parsed.GetValue(Pages))
-            {
-                await ShowPagesAsync(parsed, members, stop.Token);
-                return ExitCode.Success;
-            }
-
-            return await SellAsync(parsed, members[0], members[1..], stop.Token);
+            return await SellAsync(parsed, market, stop.Token);
         }
-        finally
-        {
-            foreach (var member in members)
-            {
-                await member.DisposeAsync();
-            }
 
-            Directory.Delete(folder, recursive: true);
-        }
+        await ShowPagesAsync(parsed, market.Members, stop.Token);
+        return ExitCode.Success;
     }
 
     /// <summary>With <c>--json</c>, the narration goes to standard error.</summary>
     private static TextWriter Narration(ParseResult parsed) => parsed.GetValue(Json) ? Console.Error : Console.Out;
 
-    private static async Task ShowPagesAsync(ParseResult parsed, List<Member> members, CancellationToken stop)
+    private static async Task ShowPagesAsync(ParseResult parsed, IReadOnlyList<Member> members, CancellationToken stop)
     {
         var text = Narration(parsed);
         var links = new JsonObject();
@@ -164,7 +114,7 @@ internal static class MarketDemo
         }
     }
 
-    private static async Task<int> SellAsync(ParseResult parsed, Member buyer, List<Member> clinics, CancellationToken stop)
+    private static async Task<int> SellAsync(ParseResult parsed, DemoMarket market, CancellationToken stop)
     {
         var (text, isLegacy, steps) = (Narration(parsed), parsed.GetValue(Legacy), parsed.GetValue(Steps));
         var clock = Stopwatch.StartNew();
@@ -172,39 +122,11 @@ internal static class MarketDemo
         text.WriteLine(
             "Nobody sees their rows, and they do not see the model: it is encrypted by a key of 3,072 bits, which the buyer makes now."
         );
-        string sale = await buyer.OrderAsync(
-            await buyer.DraftAsync("Diabetes progression", "research", DiabetesTable.Target, null, stop) with
-            {
-                IsLegacy = isLegacy,
-                Steps = steps,
-                Checks = Math.Min(5, steps),
-            },
-            stop
-        );
-        foreach (var clinic in clinics)
-        {
-            await UntilAsync(clinic, m => m.Requests.ContainsKey(sale), stop);
-            await clinic.AgreeAsync(sale, stop);
-        }
-
+        text.WriteLine(isLegacy ? "Step 0 has random weights." : "Step 0 is the baseline, which predicts the mean. The best checkpoint is sold.");
         text.WriteLine();
         text.WriteLine("  step             RMSE");
-        int told = 0;
-        await UntilAsync(
-            buyer,
-            m =>
-            {
-                var errors = m.ErrorsOf(sale);
-                foreach (var (step, off) in errors.Skip(told))
-                {
-                    text.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {step, 4}   {off, 14:0.0}"));
-                }
-
-                told = errors.Count;
-                return m.ModelOf(sale) is not null || m.FailureOf(sale) is not null;
-            },
-            stop
-        );
+        void Report(int step, double off) => text.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {step, 4}   {off, 14:0.0}"));
+        var (buyer, sale) = (market.Buyer, await market.SellAsync(steps, isLegacy, Report, stop));
         if (buyer.FailureOf(sale) is { } failure)
         {
             var facts = new JsonObject { ["sold"] = false, ["problem"] = failure };
@@ -255,13 +177,5 @@ internal static class MarketDemo
             ["payouts"] = payouts,
             ["coefficients"] = coefficients,
         };
-    }
-
-    private static async Task UntilAsync(Member member, Func<Member, bool> isSo, CancellationToken stop)
-    {
-        for (long version = -1; !isSo(member); )
-        {
-            version = await member.NewsAsync(version, TimeSpan.FromSeconds(1), stop);
-        }
     }
 }

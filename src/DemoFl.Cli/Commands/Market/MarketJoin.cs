@@ -48,6 +48,16 @@ internal static class MarketJoin
     {
         Description = "CA certificate (PEM) for verifying the market's TLS certificate. Default: the system trust store.",
     };
+    private static readonly Option<string?> Ethereum = new("--ethereum")
+    {
+        Description = "URL of your own Ethereum node, so that you need not trust the market's view of the chain.",
+        HelpName = "URL",
+    };
+    private static readonly Option<string?> Invitation = new("--invitation")
+    {
+        Description = "Single-use code from the market's operator, for your first start in a market with a roster.",
+        HelpName = "CODE",
+    };
     private static readonly TlsOptions Tls = new("TLS certificate of your web pages (PEM).");
     private static readonly Option<bool> Insecure = SharedOptions.Insecure();
     private static readonly Option<bool> Json = SharedOptions.Json();
@@ -73,6 +83,8 @@ internal static class MarketJoin
             Folder,
             Listen,
             Port,
+            Invitation,
+            Ethereum,
             Authority,
             Insecure,
             Json,
@@ -86,7 +98,7 @@ internal static class MarketJoin
 
     /// <summary>Creates an HTTP client for a market server, using the system's proxy settings.</summary>
     /// <param name="authority">CA of the server's certificate; null for the system trust store.</param>
-    public static HttpClient Connect(X509Certificate2Collection? authority)
+    private static HttpClient Connect(X509Certificate2Collection? authority)
     {
         var policy = new X509ChainPolicy { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck };
         if (authority is not null)
@@ -113,6 +125,12 @@ internal static class MarketJoin
         Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is ("http" or "https")
             ? address
             : throw new CliException($"{option} {text} is not an address such as http://127.0.0.1:7080 or https://market.example:7080.");
+
+    /// <summary>Parses the URL of an Ethereum node. An error does not quote it, since it may hold an API key.</summary>
+    public static Uri NodeOf(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is ("http" or "https")
+            ? address
+            : throw new CliException("--ethereum needs an HTTP or HTTPS URL, such as http://127.0.0.1:8545.");
 
     private static async Task<int> RunAsync(ParseResult parsed)
     {
@@ -143,7 +161,11 @@ internal static class MarketJoin
         using var export = new OtlpExport("demofl-market-member", parsed.GetValue(Name)!);
         using var logs = LoggerFactory.Create(logging);
         await using var member = new Member(
-            new MemberSettings(parsed.GetValue(Name)!, parsed.GetValue(Folder)!.FullName, market),
+            new MemberSettings(parsed.GetValue(Name)!, parsed.GetValue(Folder)!.FullName, market)
+            {
+                Ethereum = parsed.GetValue(Ethereum) is { } node ? NodeOf(node) : null,
+                Invitation = parsed.GetValue(Invitation),
+            },
             web,
             TimeProvider.System,
             logs.CreateLogger<Member>()
@@ -171,7 +193,7 @@ internal static class MarketJoin
             return;
         }
 
-        Console.WriteLine($"{member.Name} joins {member.Market}. Press Ctrl-C to stop; sales resume when you rejoin.");
+        Console.WriteLine($"{member.Name} joins {member.Market} as {member.Account}. Keep it running during your sales; Ctrl-C stops it.");
         Console.WriteLine(
             pages.Code is null
                 ? $"Open {pages.Address} in a browser."

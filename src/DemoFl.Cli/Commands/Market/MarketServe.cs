@@ -44,12 +44,36 @@ internal static class MarketServe
     };
     private static readonly Option<string?> Ethereum = new("--ethereum")
     {
-        Description = "URL of an Ethereum node that hosts the contract. Default: the market's own chain.",
+        Description = "URL of an Ethereum node for the contracts. It stays secret. Default: the market's own chain.",
         HelpName = "URL",
+    };
+    private static readonly Option<string?> PublicEthereum = new("--public-ethereum")
+    {
+        Description = "With --ethereum: a node's URL to publish to members. Default: the server relays their calls.",
+        HelpName = "URL",
+    };
+    private static readonly Option<int?> Confirmations = new("--confirmations")
+    {
+        Description = "With --ethereum: blocks after which a transaction is final. Default: 3, or 1 on a development chain.",
+    };
+    private static readonly Option<int> Patience = new("--patience")
+    {
+        Description = "Time offline after which a member's listings expire, and its sales go on without it or are refunded.",
+        HelpName = "SECONDS",
+        DefaultValueFactory = _ => 120,
+    };
+    private static readonly Option<FileInfo?> Roster = new("--roster")
+    {
+        Description = "File of the accounts that may join, one per line (see `demofl market invite`). Default: anybody may.",
+    };
+    private static readonly Option<int> RateLimit = new("--rate-limit")
+    {
+        Description = "Sustained calls per second from one IP address.",
+        DefaultValueFactory = _ => 200,
     };
     private static readonly Option<string?> Contract = new("--contract")
     {
-        Description = "Address of the market's contract on that chain. Default: deploy one at first start.",
+        Description = "Address of the market's first contract on that chain. Default: deploy one at first start.",
         HelpName = "ADDRESS",
     };
     private static readonly Option<FileInfo?> Peers = new("--peers")
@@ -90,7 +114,12 @@ internal static class MarketServe
             Folder,
             Welcome,
             Ethereum,
+            PublicEthereum,
+            Confirmations,
             Contract,
+            Patience,
+            Roster,
+            RateLimit,
             Peers,
             Keys,
             BeginWithMajority,
@@ -121,12 +150,12 @@ internal static class MarketServe
         {
             new EventLines(Console.Out).Write(
                 "listening",
-                new JsonObject { ["address"] = server.Address.ToString(), ["contract"] = server.Facts.Contract.Address }
+                new JsonObject { ["address"] = server.Address.ToString(), ["contract"] = server.Facts.Contract.Address, ["escrow"] = server.Facts.Escrow?.Address }
             );
         }
         else
         {
-            Console.WriteLine($"The market is open at {server.Address}, its contract at {server.Facts.Contract}.");
+            Console.WriteLine($"The market is open at {server.Address}, its escrow contract at {server.Facts.Escrow}.");
             Console.WriteLine($"Members join it by: demofl market join --market {server.Address}");
         }
 
@@ -149,16 +178,22 @@ internal static class MarketServe
             throw new CliException("--peers and --ethereum both choose the contract's host. Give one of the two.");
         }
 
+        var peers = PeersFile.Read(file.FullName);
+        var self = peers.Members.FirstOrDefault(m => m.Name == settings.Name)
+            ?? throw new CliException($"There is no {settings.Name} in the peers file. Name this institution by --name as it is there.");
         Console.Error.WriteLine("The market's first start needs all of its institutions online; later starts need a majority.");
         return await ReplicatedMarket.StartAsync(
-            PeersFile.Read(file.FullName),
-            settings.Name,
+            peers,
+            self,
             parsed.GetValue(Keys)!.FullName,
             settings,
             parsed.GetValue(BeginWithMajority),
             ConsoleLog.At(parsed.GetValue(Level))
         );
     }
+
+    private static int Within(Option option, int value, int least, int most) =>
+        value >= least && value <= most ? value : throw new CliException($"{option.Name} is {value}; a market accepts {least} to {most}.");
 
     private static MarketSettings Settings(ParseResult parsed)
     {
@@ -173,6 +208,11 @@ internal static class MarketServe
             );
         }
 
+        if (parsed.GetValue(Ethereum) is null && (parsed.GetValue(PublicEthereum), parsed.GetValue(Confirmations)) is not (null, null))
+        {
+            throw new CliException("--public-ethereum and --confirmations apply only to an Ethereum node. Add --ethereum.");
+        }
+
         decimal welcome = parsed.GetValue(Welcome);
         string? contract = parsed.GetValue(Contract);
         return new MarketSettings
@@ -182,7 +222,12 @@ internal static class MarketServe
             Address = address,
             Port = parsed.GetValue(Port),
             Certificate = certificate,
-            Ethereum = parsed.GetValue(Ethereum) is { } node ? MarketJoin.AddressOf("--ethereum", node) : null,
+            Ethereum = parsed.GetValue(Ethereum) is { } node ? MarketJoin.NodeOf(node) : null,
+            PublicEthereum = parsed.GetValue(PublicEthereum) is { } open ? MarketJoin.AddressOf(PublicEthereum.Name, open) : null,
+            Confirmations = parsed.GetValue(Confirmations) is { } blocks ? Within(Confirmations, blocks, 1, 64) : null,
+            Patience = TimeSpan.FromSeconds(Within(Patience, parsed.GetValue(Patience), 10, 86_400)),
+            Roster = parsed.GetValue(Roster)?.FullName,
+            RateLimit = Within(RateLimit, parsed.GetValue(RateLimit), 1, 1_000_000),
             Welcome = welcome is >= 0 and <= 1_000_000_000
                 ? (BigInteger)(welcome * 1_000_000_000) * BigInteger.Pow(10, 9)
                 : throw new CliException(

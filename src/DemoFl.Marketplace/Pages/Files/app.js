@@ -1,9 +1,13 @@
 // Page routing and shared state, kept current by long polling.
 
-import { html, set } from '../console/draw.js'
+import { set } from '../console/draw.js'
 import { call, Refusal } from './api.js'
 import * as buyer from './buyer.js'
+import * as datasets from './datasets.js'
+import * as order from './order.js'
 import * as owner from './owner.js'
+import { drawFacts } from './parts.js'
+import * as predict from './predict.js'
 import * as session from './session.js'
 import { units } from './words.js'
 
@@ -25,17 +29,18 @@ async function draw() {
   show(page)
   for (const link of $('nav').children) set(link, { 'aria-current': link.hash === `#/${place}` ? 'page' : null })
   owner.drawRequests(state)
-  if (page === 'tables') owner.drawTables(state)
-  if (page === 'buy') await buyer.drawOffers()
+  if (page === 'tables') datasets.drawTables(state)
+  if (page === 'buy') await order.drawOffers()
   if (page === 'models') buyer.drawOrders(state)
   if (page === 'model') await buyer.drawModel(state, id)
   if (page === 'profile') drawProfile(state)
   if (isNew) scrollTo(0, 0)
+  if (page === 'profile' && isNew) await session.drawPeople()
 }
 
 function drawProfile({ me }) {
   const facts = [['Display name', me.name], ['Balance', me.money === null ? 'unknown while the market is unreachable' : units(me.money)], ['Your account', me.account], ['The market', me.market]]
-  $('facts').replaceChildren(...facts.flatMap(([name, value]) => [html('dt', { text: name }), html('dd', { text: value })]))
+  drawFacts($('facts'), facts)
 }
 
 function drawHead({ me }) {
@@ -70,13 +75,15 @@ async function begin() {
     follow()
     return
   }
+  state = null
   show(isNew ? 'sign-up' : 'sign-in')
   $('code').value = new URLSearchParams(location.hash.slice(1)).get('code') ?? ''
 }
 
 session.listen(begin)
-owner.listen()
-buyer.listen()
+datasets.listen()
+order.listen()
+predict.listen()
 addEventListener('hashchange', draw)
 addEventListener('resize', draw)
 begin()

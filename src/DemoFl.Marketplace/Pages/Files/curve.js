@@ -8,7 +8,7 @@ const RIGHT = 14
 const TOP = 10
 const BOTTOM = 22
 
-export function drawCurve(drawing, errors, ofSteps) {
+export function drawCurve(drawing, errors, ofSteps, best, start) {
   const { width, height } = sizeOf(drawing)
   if (errors.length === 0) {
     drawing.replaceChildren(svg('text', { x: LEFT, y: height / 2, text: 'Shown once training starts' }))
@@ -26,7 +26,7 @@ export function drawCurve(drawing, errors, ofSteps) {
       svg('text', { x: LEFT - 8, y: y(value) + 4, 'text-anchor': 'end', text: number(value) }),
     ]),
     svg('path', { class: 'area', d: `${line}V${y(0)}H${x(errors[0].steps)}z` }), svg('path', { class: 'line', d: line }),
-    svg('circle', { r: 5, cx: x(last.steps), cy: y(last.off) }),
-    svg('text', { x: LEFT, y: height - 4, text: 'initial model' }), svg('text', { x: width - RIGHT, y: height - 4, 'text-anchor': 'end', text: `${ofSteps} steps` }))
+    svg('circle', { r: 5, cx: x((best ?? last).steps), cy: y((best ?? last).off) }),
+    svg('text', { x: LEFT, y: height - 4, text: start }), svg('text', { x: width - RIGHT, y: height - 4, 'text-anchor': 'end', text: `${ofSteps} steps` }))
   set(drawing, { 'aria-label': `RMSE ${number(errors[0].off)} at the start, and ${number(last.off)} after ${last.steps} steps` })
 }

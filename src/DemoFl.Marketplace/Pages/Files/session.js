@@ -1,6 +1,6 @@
 // Signing up, in and out.
 
-import { set } from '../console/draw.js'
+import { html, set } from '../console/draw.js'
 import { call, onSubmit, Refusal, tell } from './api.js'
 
 const $ = id => document.getElementById(id)
@@ -17,6 +17,15 @@ async function passkey(prepare, how, finish) {
     throw new Refusal('The browser gave no passkey.', 0)
   }
   await call('POST', finish, { credential: JSON.stringify(credential) })
+}
+
+export async function drawPeople() {
+  const people = await call('GET', 'api/people')
+  $('people').replaceChildren(...people.map(({ id, name, isYou }) => {
+    const remove = html('button', { type: 'button', text: 'Remove', 'aria-label': `Remove ${name}`, hidden: isYou })
+    remove.addEventListener('click', () => tell($('people-form'), () => call('DELETE', `api/people/${id}`).then(drawPeople)))
+    return html('li', { class: 'head' }, isYou ? `${name} (you)` : name, remove)
+  }))
 }
 
 /** @param begin Called after a successful sign-in. */
@@ -50,6 +59,13 @@ export function listen(begin) {
   onSubmit($('people-form'), async form => {
     await call('POST', 'api/people', { name: $('colleague').value, password: $('colleague-password').value, code: null })
     set($('profile-said'), { text: `${$('colleague').value} can sign in now.` })
+    form.reset()
+    await drawPeople()
+  })
+  onSubmit($('password-form'), async form => {
+    set($('password-said'), { text: '' })
+    await call('PUT', 'api/session/password', { current: $('current-password').value, password: $('next-password').value })
+    set($('password-said'), { text: 'Your password is changed, and your other sessions are signed out.' })
     form.reset()
   })
 }

@@ -1,16 +1,19 @@
 // Formatting of numbers and states.
 
+const AMOUNT = { maximumFractionDigits: 2, maximumSignificantDigits: 3, roundingPriority: 'morePrecision' }
 const digits = (value, most) => new Intl.NumberFormat('en', { maximumSignificantDigits: most }).format(value)
 
 export const number = value => digits(value, 3)
 
 export const precise = value => digits(value, 5)
 
-export const units = value => `${new Intl.NumberFormat('en', { maximumFractionDigits: 2 }).format(value)} ${value === 1 ? 'unit' : 'units'}`
+export const units = value => `${new Intl.NumberFormat('en', AMOUNT).format(value)} ${value === 1 ? 'unit' : 'units'}`
 
 export const many = (count, one, more = `${one}s`) => `${count} ${count === 1 ? one : more}`
 
 export const withUnit = (value, unit) => (unit ? `${number(value)} ${unit}` : number(value))
+
+export const improvement = percent => `${Math.abs(percent).toFixed(1)} % ${percent < 0 ? 'worse' : 'better'} than predicting the mean`
 
 export function until(deadline) {
   const hours = (new Date(deadline) - Date.now()) / 3_600_000

@@ -17,8 +17,8 @@ internal sealed class MarketCostSuite : ISuite
     {
         var key = PaillierKey.Create(isQuick ? PaillierPublicKey.MinBits : PaillierKey.UsualBits);
 
-        // The first encryption precomputes tables.
-        key.Public.Encrypt(BigInteger.One);
+        // The first encryptions precompute tables.
+        Parallel.For(0, isQuick ? 1 : ZeroEncryptions.WarmUp + 1, _ => key.Public.Encrypt(BigInteger.One));
         EncryptedSteps.Run(key, Owners, Columns, Steps);
         List<Row> rows = [];
         foreach (var (name, hasTables) in new[] { ("market-gmp", false), ("market-gmp-tables", true) })

@@ -20,8 +20,8 @@ internal sealed class MarketSuite : ISuite
     {
         var key = PaillierKey.Create(isQuick ? PaillierPublicKey.MinBits : PaillierKey.UsualBits);
 
-        // The first encryption precomputes tables.
-        key.Public.Encrypt(BigInteger.One);
+        // The first encryptions precompute tables.
+        Parallel.For(0, isQuick ? 1 : ZeroEncryptions.WarmUp + 1, _ => key.Public.Encrypt(BigInteger.One));
         double whole = EncryptedSteps.Run(key, Owners, Columns, isQuick ? FewSteps : Steps),
             few = EncryptedSteps.Run(key, Owners, Columns, FewSteps);
         var (scrambled, least) = await PayAsync(key, isQuick ? 1 : Sales, isQuick ? FewSteps : Steps);

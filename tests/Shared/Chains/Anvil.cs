@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Net.Http.Json;
 using System.Numerics;
 using System.Text.Json.Nodes;
+using DemoFl.Market;
 
-namespace DemoFl.Market.Tests;
+namespace DemoFl.Tests;
 
 /// <summary>A local Anvil Ethereum node with a private chain for one test.</summary>
 internal sealed class Anvil : IAsyncDisposable
@@ -25,16 +26,20 @@ internal sealed class Anvil : IAsyncDisposable
     public Uri Address { get; }
 
     /// <param name="state">State file, loaded at start and written at exit; null for none.</param>
-    public static async Task<Anvil> StartAsync(string? state = null)
+    /// <param name="options">Further arguments of Anvil.</param>
+    public static async Task<Anvil> StartAsync(string? state = null, params string[] options)
     {
         var process = new Started(
-            Started.Command(Program, ["--port", "0", "--accounts", "1", .. state is null ? Array.Empty<string>() : ["--state", state]])
+            Started.Command(Program, ["--port", "0", "--accounts", "1", .. options, .. state is null ? Array.Empty<string>() : ["--state", state]])
         );
         string line = await process.LineAsync(l => l.StartsWith("Listening on ", StringComparison.Ordinal));
         return new Anvil(process, new Uri($"http://{line["Listening on ".Length..].Trim()}"));
     }
 
-    public async Task GrantAsync(HttpClient web, Account account, BigInteger money)
+    public Task GrantAsync(HttpClient web, Account account, BigInteger money) =>
+        CallAsync(web, "anvil_setBalance", account.Address, $"0x{money.ToString("x", CultureInfo.InvariantCulture)}");
+
+    public async Task<JsonNode?> CallAsync(HttpClient web, string method, params JsonNode?[] parameters)
     {
         using var answer = await web.PostAsJsonAsync(
             Address,
@@ -42,11 +47,13 @@ internal sealed class Anvil : IAsyncDisposable
             {
                 ["jsonrpc"] = "2.0",
                 ["id"] = 1,
-                ["method"] = "anvil_setBalance",
-                ["params"] = new JsonArray(account.Address, $"0x{money.ToString("x", CultureInfo.InvariantCulture)}"),
+                ["method"] = method,
+                ["params"] = new JsonArray(parameters),
             }
         );
-        answer.EnsureSuccessStatusCode();
+        var response = (await answer.Content.ReadFromJsonAsync<JsonObject>())!;
+        Assert.Null(response["error"]);
+        return response["result"];
     }
 
     public async ValueTask DisposeAsync()

@@ -2,11 +2,10 @@ using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Institution.Journals;
 using DemoFl.Market;
-using DemoFl.Marketplace;
 using DemoFl.Relay.Members;
 using Microsoft.Extensions.Logging;
 
-namespace DemoFl.Cli.Commands.Market;
+namespace DemoFl.Marketplace.Desk;
 
 /// <summary>Runs a market's contract on a journal that the institutions replicate by consensus.</summary>
 internal sealed class ReplicatedMarket : IAsyncDisposable
@@ -19,19 +18,16 @@ internal sealed class ReplicatedMarket : IAsyncDisposable
 
     public AgreedJournal Journal { get; }
 
-    /// <exception cref="CliException">The peers file has no institution of this name.</exception>
     public static async Task<ReplicatedMarket> StartAsync(
         PeerList peers,
-        string name,
+        Peer self,
         string keys,
         MarketSettings settings,
         bool beginsWithMajority,
         Action<ILoggingBuilder> logging
     )
     {
-        var self = peers.Members.FirstOrDefault(m => m.Name == name)
-            ?? throw new CliException($"There is no {name} in the peers file. Name this institution by --name as it is there.");
-        var key = IdentityKey.Load(Path.Combine(keys, $"{name}.key"));
+        var key = IdentityKey.Load(Path.Combine(keys, $"{self.Name}.key"));
         AgreedJournal? journal = null;
         var chain = new AgreedChain(TimeProvider.System, (line, stop) => journal!.AppendAsync(line, stop));
         try

@@ -1,0 +1,74 @@
+using System.Numerics;
+using Nethereum.ABI;
+using Nethereum.Util;
+
+namespace DemoFl.Market;
+
+/// <summary>Sender, value and arguments of <c>order</c>, which <c>ModelEscrow.sol</c> documents.</summary>
+internal sealed record EscrowOrder(
+    Account Buyer,
+    BigInteger Money,
+    ReadOnlyMemory<byte> Terms,
+    Account Aggregator,
+    IReadOnlyList<Account> Owners,
+    IReadOnlyList<BigInteger> Guaranteed,
+    int Trainers,
+    BigInteger Minimum,
+    BigInteger Fee,
+    DateTimeOffset Deadline,
+    long LargestError
+)
+{
+    /// <summary>Derives every parameter from the signed request and consents.</summary>
+    public static EscrowOrder Of(Sale sale)
+    {
+        var (request, terms) = (sale.Request, sale.Terms);
+        BigInteger validatorFee = request.PartOf(request.ValidatorsPart) / terms.Validators.Count;
+        BigInteger FloorOf(Account owner) => BigInteger.Max(request.MinimumReward, sale.Consents[owner].LeastPay);
+        return new EscrowOrder(
+            request.Buyer,
+            request.Money,
+            sale.Hash,
+            terms.Aggregator,
+            [.. terms.Trainers, .. terms.Validators],
+            [.. terms.Trainers.Select(FloorOf), .. terms.Validators.Select(v => BigInteger.Max(FloorOf(v), validatorFee))],
+            terms.Trainers.Count,
+            request.MinimumReward,
+            request.PartOf(request.AggregatorPart),
+            request.Deadline,
+            (long)BigInteger.Min(sale.Offer().LargestError, long.MaxValue)
+        );
+    }
+
+    /// <summary>The ID that the contract gives this order.</summary>
+    public BigInteger Id() =>
+        ContractCall.NumberIn(
+            new ABIEncode().GetSha3ABIEncoded(
+                new ABIValue("address", Buyer.Address),
+                new ABIValue("uint256", Money),
+                new ABIValue("bytes32", Sha3Keccack.Current.CalculateHash(Call().ToBytes()))
+            ),
+            word: 0
+        );
+
+    public ContractCall Call() =>
+        new ContractCall("order(bytes32,address,address[],uint256[],uint8,uint256,uint256,uint64,uint64)")
+            .With(Terms.Span)
+            .With(Aggregator)
+            .With(Owners)
+            .With(Guaranteed)
+            .With(Trainers)
+            .With(Minimum)
+            .With(Fee)
+            .With(Deadline.ToUnixTimeSeconds())
+            .With(LargestError);
+
+    /// <summary>The buyer's cost if the order were settled at these errors, up to rounding of one wei per trainer.</summary>
+    public BigInteger CostAt(long baseline, long best)
+    {
+        BigInteger committed = Guaranteed.Aggregate(Fee, BigInteger.Add);
+        return best > LargestError ? (Minimum * Owners.Count) + BigInteger.Min(Fee, Minimum)
+            : best < baseline ? committed + ((Money - committed) * (baseline - best) / baseline)
+            : committed;
+    }
+}

@@ -1,0 +1,91 @@
+using System.Net;
+using System.Text;
+using System.Text.Json.Nodes;
+using Nethereum.JsonRpc.Client;
+using Nethereum.JsonRpc.Client.RpcMessages;
+using Newtonsoft.Json;
+using Newtonsoft.Json.Linq;
+
+namespace DemoFl.Market;
+
+/// <summary>
+/// HTTP transport for Nethereum's RPC requests, which adds cancellation and retries. Only a revert or a lack of funds is a
+/// <see cref="ContractRefusalException"/>; every other error is an <see cref="HttpRequestException"/> and says nothing about the contract.
+/// </summary>
+internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToken stop) : ClientBase
+{
+    private const int Attempts = 3;
+
+    private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
+    private static readonly JsonSerializerSettings Settings = new() { NullValueHandling = NullValueHandling.Ignore };
+
+    /// <summary>The URL without user, path and query, any of which may hold an API key.</summary>
+    public static string Redacted(Uri address) => $"{address.Scheme}://{address.Authority}/";
+
+    public override async Task<RpcResponseMessage> SendAsync(RpcRequestMessage request, string? route = null)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                var response = await PostAsync(JsonConvert.SerializeObject(request, Settings));
+                return response["error"] is { } error
+                    ? throw ExceptionOf(error)
+                    : new RpcResponseMessage(request.Id, JToken.Parse(response["result"]?.ToJsonString() ?? "null"));
+            }
+            catch (HttpRequestException e) when (attempt < Attempts && e.StatusCode >= HttpStatusCode.TooManyRequests)
+            {
+                await Task.Delay(Backoff * attempt * attempt, stop);
+            }
+        }
+    }
+
+    /// <summary>Sends one request and returns the response, which may be a JSON-RPC error.</summary>
+    public async Task<JsonObject> PostAsync(string request)
+    {
+        try
+        {
+            using var content = new StringContent(request, Encoding.UTF8, "application/json");
+            using var answer = await web.PostAsync(address, content, stop);
+            if (!answer.IsSuccessStatusCode)
+            {
+                throw new HttpRequestException(
+                    $"{Redacted(address)} returned HTTP {(int)answer.StatusCode}. Check that it is an Ethereum JSON-RPC endpoint.",
+                    inner: null,
+                    answer.StatusCode
+                );
+            }
+
+            var response = JsonNode.Parse(await answer.Content.ReadAsStringAsync(stop)) as JsonObject;
+            return response is not null && (response.ContainsKey("result") || response.ContainsKey("error")) ? response : throw NoNode();
+        }
+        catch (System.Text.Json.JsonException)
+        {
+            throw NoNode();
+        }
+        catch (OperationCanceledException) when (!stop.IsCancellationRequested)
+        {
+            throw new HttpRequestException($"{Redacted(address)} did not answer in time.");
+        }
+    }
+
+    protected override Task<RpcResponseMessage[]> SendAsync(RpcRequestMessage[] requests) => Task.WhenAll(requests.Select(r => SendAsync(r)));
+
+    private HttpRequestException NoNode() => new($"The service at {Redacted(address)} is not an Ethereum node.");
+
+    /// <summary>Classifies by text, because clients use the code -32000 for reverts and transient errors alike.</summary>
+    private Exception ExceptionOf(JsonNode error)
+    {
+        string message = $"{(error as JsonObject)?["message"] ?? error}";
+        string data = $"{(error as JsonObject)?["data"]}";
+        bool Says(string words) => $"{message} {data}".Contains(words, StringComparison.OrdinalIgnoreCase);
+        string hex = data.Split("0x")[^1];
+        string? reason =
+            hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? ContractRefusalException.ReasonIn(Convert.FromHexString(hex)) : null;
+        return Says("nonce") ? new HttpRequestException($"The nonce was rejected: {message}", inner: null, HttpStatusCode.Conflict)
+            : reason is not null || Says("revert") ? new ContractRefusalException(reason ?? message)
+            : Says("insufficient funds") || Says("OutOfFunds") || Says("exceeds allowance")
+                ? new ContractRefusalException("The account has too little Ether for the transaction and its fee.")
+            : new HttpRequestException($"{Redacted(address)} is busy: {message}", inner: null, HttpStatusCode.ServiceUnavailable);
+    }
+}

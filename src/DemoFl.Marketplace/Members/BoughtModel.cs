@@ -1,0 +1,108 @@
+using DemoFl.Learning;
+using DemoFl.Market;
+using DemoFl.Tables;
+
+namespace DemoFl.Marketplace.Members;
+
+/// <summary>A decrypted model in the form of the product's tabular models, so that <c>demofl model</c> opens it.</summary>
+internal sealed class BoughtModel
+{
+    private readonly ParameterLayout _layout;
+    private readonly float[] _values;
+    private readonly Dictionary<string, string> _metadata;
+
+    /// <param name="columns">Features and target.</param>
+    /// <param name="weights">Standardised weights, starting with the intercept.</param>
+    /// <param name="means">Standardised means, starting with the target's; null under release 2's rules.</param>
+    public BoughtModel(ModelColumns columns, IReadOnlyList<double> weights, IReadOnlyList<double>? means)
+    {
+        var (task, own, scales) = (new TableTask(SchemaOf(columns.Schema)), columns.InOwnUnits(weights), columns.Scales);
+        var inputs = task.Inputs.All.Select((input, i) => InputOf(task.Schema.Fields[input.Field], input, own[i + 1], scales[i].Centre));
+        Inputs = [.. inputs.Select((x, i) => means is null ? x : x with { Usual = scales[i].Centre + (scales[i].Spread * means[i + 1]) })];
+        Intercept = own[0];
+
+        // The model file encodes a blank date as no month, weekday or hour. Centring each such group makes that the average.
+        double[] dense = [.. weights.Skip(1), weights[0]];
+        bool IsDatePart(int i) => Inputs[i].Level is not null && task.Schema.Fields[task.Inputs.All[i].Field].Type == FieldType.Date;
+        foreach (var part in Enumerable.Range(0, Inputs.Count).Where(IsDatePart).GroupBy(i => Inputs[i].Column))
+        {
+            double average = part.Sum(i => dense[i] * Inputs[i].Usual);
+            dense[^1] += average;
+            part.ToList().ForEach(i => dense[i] -= average);
+        }
+
+        // The tensors of PreparationLayer, then those of the dense layer.
+        double[] values =
+        [
+            .. scales.Select(s => s.Centre),
+            .. scales.Select(s => 1 / s.Spread),
+            .. Inputs.Select(i => i.Usual),
+            columns.Target.Centre,
+            columns.Target.Spread,
+            .. dense,
+        ];
+        string spec = Models.Prepared("linear");
+        (_layout, _values) = (task.Build(spec).Layout, [.. values.Select(v => (float)v)]);
+        _metadata = new() { ["model"] = spec, [TableTask.Fact] = task.Text };
+    }
+
+    public double Intercept { get; }
+
+    public IReadOnlyList<BoughtInput> Inputs { get; }
+
+    public TableModel Open() => TableModel.Of(_layout, _values, _metadata)!;
+
+    public byte[] ToSafetensors()
+    {
+        using var file = new MemoryStream();
+        Safetensors.Write(file, _layout, _values, _metadata);
+        return file.ToArray();
+    }
+
+    /// <summary>
+    /// Marks categories as imputed, so that a blank gets their frequencies. A yes/no target becomes a number with its own name: least
+    /// squares gives a score, which a classifier's file would present as a probability.
+    /// </summary>
+    private static TableSchema SchemaOf(TableSchema schema)
+    {
+        var target = schema.Fields[schema.Target!.Value];
+        target = target.IsNumeric ? target : new SchemaField($"linear score of {target.Name}={target.Levels[1]}", FieldType.Number);
+        var features = schema.Inputs.Select(i => schema.Fields[i]).Select(f => f.HasLevels ? f with { Fill = FillIn.MostFrequent } : f);
+        return new TableSchema([.. features, target], target.Name);
+    }
+
+    /// <summary>Without means, a number defaults to its coarse centre, and categories to equal frequencies.</summary>
+    private static BoughtInput InputOf(SchemaField field, ModelInput input, double coefficient, double centre)
+    {
+        if (!input.Name.StartsWith($"{field.Name}=", StringComparison.Ordinal))
+        {
+            return new(input.Name, coefficient, centre, input.Name, IsDate: field.Type == FieldType.Date && input.IsMeasured);
+        }
+
+        string level = input.Name[(field.Name.Length + 1)..];
+        if (field.HasLevels)
+        {
+            return new(input.Name, coefficient, 1.0 / field.Levels.Length, field.Name, level, field.Type == FieldType.YesNo ? field.Levels[0] : null);
+        }
+
+        var part = field.Parts.First(p => DateLevels.Of(p).Contains(level));
+        return new(input.Name, coefficient, 1.0 / DateLevels.Of(part).Length, $"{field.Name}: {part}", level);
+    }
+}
+
+/// <param name="Name">The feature's name.</param>
+/// <param name="Adds">Coefficient, in original units.</param>
+/// <param name="Usual">The value of a blank input: the mean over the trainers' rows.</param>
+/// <param name="Column">The column or date component that the feature encodes.</param>
+/// <param name="Level">The category that sets the feature to 1; null for a number.</param>
+/// <param name="Otherwise">The other category of a yes/no column.</param>
+/// <param name="IsDate">Whether the number counts days since 1970.</param>
+internal sealed record BoughtInput(
+    string Name,
+    double Adds,
+    double Usual,
+    string Column,
+    string? Level = null,
+    string? Otherwise = null,
+    bool IsDate = false
+);

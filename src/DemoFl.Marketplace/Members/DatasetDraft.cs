@@ -1,0 +1,92 @@
+using System.Globalization;
+using DemoFl.Tables;
+
+namespace DemoFl.Marketplace.Members;
+
+/// <summary>
+/// An owner's file, read through a schema and a mapping. Sharing stores a copy of the chosen columns in the schema's names, units and
+/// categories, so no order can reach another column or an unlisted category.
+/// </summary>
+internal sealed class DatasetDraft
+{
+    private readonly string _path;
+    private readonly TableSchema _schema;
+
+    /// <param name="path">The owner's file.</param>
+    /// <param name="schema">The schema; null to infer one.</param>
+    /// <param name="mapping">The owner's mapping, which proposals complete; null for none.</param>
+    /// <param name="columns">The columns to share; null for all that the file has.</param>
+    /// <exception cref="InvalidDataException">The file is not a table, or the mapping does not fit it.</exception>
+    public DatasetDraft(string path, TableSchema? schema, TableMapping? mapping, IReadOnlyCollection<string>? columns)
+    {
+        (_path, _schema) = (path, schema ?? TableDescription.Of(path, options: mapping?.Complete(null)));
+        Check = TableCheck.WithRareAsMissing(path, _schema, mapping);
+        using var rows = SchemaRows.Open(path, _schema, Check.Mapping);
+        Usable = [.. _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "").ExceptBy(Check.NotLearned.Select(n => n.Column), f => f.Name)];
+        Chosen = [.. Usable.Where(f => columns?.Contains(f.Name) != false)];
+
+        // An inferred schema was agreed with nobody: cells that violate it only count as missing.
+        Problems = [.. Check.Findings.Where(f => schema is not null && Chosen.Any(c => c.Name == f.Field)).Select(f => f.Text)];
+        if (Chosen.Count < 2)
+        {
+            Problems = [.. Problems, "A model needs a target and a feature. Share at least two columns."];
+        }
+    }
+
+    public TableCheck Check { get; }
+
+    /// <summary>The schema's columns that the file has, without identifiers and free text.</summary>
+    public IReadOnlyList<SchemaField> Usable { get; }
+
+    public IReadOnlyList<SchemaField> Chosen { get; }
+
+    /// <summary>Reasons why the file cannot be shared yet, each with its fix.</summary>
+    public IReadOnlyList<string> Problems { get; }
+
+    /// <summary>The chosen columns' cells as models will read them; empty where missing.</summary>
+    public IEnumerable<string[]> Rows()
+    {
+        int[] indices = [.. Chosen.Select(f => _schema.Fields.IndexOf(f))];
+        using var rows = SchemaRows.Open(_path, _schema, Check.Mapping);
+        (rows.BelievesBounds, rows.Warns) = (true, false);
+        while (rows.Read())
+        {
+            yield return [.. indices.Select(i => CellOf(_schema.Fields[i], rows[i]))];
+        }
+    }
+
+    /// <summary>Writes the copy as CSV, and returns its schema, which is published.</summary>
+    /// <exception cref="InvalidDataException">There are <see cref="Problems"/>.</exception>
+    public TableSchema WriteTo(string path)
+    {
+        if (Problems.Count > 0)
+        {
+            throw new InvalidDataException(string.Join(' ', Problems));
+        }
+
+        var lines = Rows().Prepend([.. Chosen.Select(f => f.Name)]);
+        File.WriteAllLines(path, lines.Select(cells => string.Join(',', cells.Select(Quoted))));
+        return new TableSchema([.. Chosen.Select(Published)], Chosen.LastOrDefault(f => f.IsNumeric)?.Name);
+    }
+
+    private static string CellOf(SchemaField field, double value) =>
+        double.IsNaN(value) ? ""
+        : field.HasLevels ? field.Levels[(int)value]
+        : field.Type == FieldType.Date
+            ? DateTime.UnixEpoch.AddSeconds(Math.Round(value * TimeSpan.SecondsPerDay)).ToString("s", CultureInfo.InvariantCulture)
+        : value.ToString("R", CultureInfo.InvariantCulture);
+
+    private static string Quoted(string cell) =>
+        cell.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-') ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>The field without questions, descriptions and notations, which may quote the file.</summary>
+    private SchemaField Published(SchemaField field) =>
+        new(field.Name, field.IsNumeric && Check.Mapping.Of(field.Name).Converts ? FieldType.Number : field.Type)
+        {
+            Unit = field.Unit,
+            Levels = field.Levels,
+            Parts = field.Parts,
+            Minimum = field.Minimum,
+            Maximum = field.Maximum,
+        };
+}

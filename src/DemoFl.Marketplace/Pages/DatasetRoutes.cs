@@ -1,0 +1,108 @@
+using DemoFl.Market;
+using DemoFl.Marketplace.Members;
+using DemoFl.Tables;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Routing;
+
+namespace DemoFl.Marketplace.Pages;
+
+/// <summary>Uploading, previewing, sharing and withdrawing datasets.</summary>
+internal sealed class DatasetRoutes(Member member, Uploads uploads)
+{
+    private const long MostFileBytes = 4L * 1024 * 1024 * 1024;
+    private const int PreviewRows = 5;
+    private const string ShownName = "Your file";
+
+    public void Map(RouteGroupBuilder api)
+    {
+        api.MapPost("/tables/drafts", DescribeAsync)
+            .WithSummary("Uploads a dataset's file and infers its columns. Nothing leaves this machine.");
+        api.MapPost("/tables", ShareAsync).WithSummary("Shares a dataset: others see its columns.");
+        api.MapPut("/tables/{table}/rules", (string table, RulesView rules, CancellationToken stop) =>
+                member.ChangeAsync(table, Of(rules), stop)
+            )
+            .WithSummary("Changes a dataset's rules.");
+        api.MapDelete("/tables/{table}", (string table, CancellationToken stop) => member.WithdrawAsync(table, stop))
+            .WithSummary("Withdraws a dataset.");
+        api.MapPost("/tables/drafts/{draft}/preview", Preview)
+            .WithSummary("Reads an uploaded file through a schema and a mapping, and shows the listing that sharing would publish.");
+    }
+
+    private static OwnerRules Of(RulesView rules) =>
+        new()
+        {
+            LeastPay = MemberRoutes.MoneyOf(rules.LeastPay),
+            Purposes = [.. rules.Purposes.Select(p => p.Trim()).Where(p => p.Length > 0)],
+            Buyers = [.. rules.Buyers.Select(b => new Account(b.Trim()))],
+            AsksAlways = rules.AsksAlways,
+        };
+
+    private Task<DraftView> DescribeAsync(HttpContext http, string file, CancellationToken stop, string? @decimal = null)
+    {
+        var mark = @decimal switch
+        {
+            null or "" => DecimalMark.Unknown,
+            "point" => DecimalMark.Point,
+            "comma" => DecimalMark.Comma,
+            _ => throw new InvalidDataException("The parameter decimal must be point or comma."),
+        };
+        http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MostFileBytes;
+        return uploads.ReceiveAsync(http.Request.Body, file, Describe, stop);
+
+        DraftView Describe(Uploads.Scratch upload)
+        {
+            var columns = TableDescription.Of(upload.Path, options: new TableOptions(Mark: mark)).Fields.Select(f => ViewOfMember.Of(f));
+            var view = new DraftView(Path.GetFileName(upload.Path), Member.CountRows(upload.Path), [.. columns]);
+            upload.IsKept = true;
+            return view;
+        }
+    }
+
+    private PreviewView Preview(string draft, PreviewRequest request)
+    {
+        var dataset = Open(draft, request);
+        var check = dataset.Check;
+        using var copy = uploads.Create(".csv");
+        var listing = dataset.Problems.Count > 0 ? null : OwnTable.Of(copy.Path, request.Name, dataset.WriteTo(copy.Path), new()).Shown();
+        return new PreviewView(
+            [.. dataset.Usable.Select(f => ViewOfMember.Of(f))],
+            [.. dataset.Chosen.Select(f => f.Name)],
+            [.. dataset.Rows().Take(PreviewRows)],
+            dataset.Problems,
+            [
+                .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why})."),
+                .. check.Findings.Select(f => f.Text).Except(dataset.Problems),
+                .. check.Notes,
+                .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),
+            ],
+            check.Mapping.ToJson(),
+            listing is null ? null : ViewOfMember.Of(listing, member)
+        );
+    }
+
+    private async Task<TableView> ShareAsync(ShareTableRequest request, CancellationToken stop)
+    {
+        using var copy = uploads.Create(".csv");
+        var schema = Open(request.Draft, new PreviewRequest(request.Name, request.Columns, request.Schema, request.Mapping)).WriteTo(copy.Path);
+        var table = await member.ShareAsync(copy.Path, request.Name, schema, Of(request.Rules), stop);
+        File.Delete(uploads.PathOf(request.Draft));
+        return ViewOfMember.Of(table, member);
+    }
+
+    private DatasetDraft Open(string draft, PreviewRequest request)
+    {
+        string path = uploads.PathOf(draft);
+        var schema = request.Schema is null ? null : ViewOfMember.SchemaOf(request.Schema);
+        var mapping = request.Mapping is null ? null : MappingOf(request.Mapping);
+        return Uploads.Read(path, ShownName, () => new DatasetDraft(path, schema, mapping, request.Columns));
+    }
+
+    private TableMapping MappingOf(string json)
+    {
+        using var file = uploads.Create(".json");
+        File.WriteAllText(file.Path, json);
+        return Uploads.Read(file.Path, "The mapping file", () => TableMapping.Read(file.Path));
+    }
+}

@@ -1,0 +1,77 @@
+using System.Security.Cryptography;
+using DemoFl.Marketplace.Members;
+
+namespace DemoFl.Marketplace.Pages;
+
+/// <summary>Uploaded and temporary files, in a private subfolder of the member's folder.</summary>
+internal sealed class Uploads
+{
+    private static readonly string[] Kinds = [".csv", ".tsv", ".txt", ".xlsx", ".parquet", ".gz"];
+
+    private readonly DirectoryInfo _folder;
+
+    public Uploads(MemberFolder folder)
+    {
+        _folder = Directory.CreateDirectory(folder.FileFor("drafts"));
+        if (!OperatingSystem.IsWindows())
+        {
+            _folder.UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        }
+    }
+
+    /// <summary>Runs a reader. Its errors show the user's name for the file instead of the internal path.</summary>
+    public static T Read<T>(string path, string shown, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception e) when (e is InvalidDataException or FormatException)
+        {
+            throw new InvalidDataException(e.Message.Replace(path, shown, StringComparison.Ordinal), e);
+        }
+    }
+
+    public Scratch Create(string extension) =>
+        new(Path.Combine(_folder.FullName, RandomNumberGenerator.GetHexString(16, lowercase: true) + extension));
+
+    /// <summary>Stores an uploaded table for a reader, and deletes drafts that were abandoned a day ago.</summary>
+    public async Task<T> ReceiveAsync<T>(Stream body, string file, Func<Scratch, T> read, CancellationToken stop)
+    {
+        string kind = Path.GetExtension(file).ToLowerInvariant();
+        if (!Kinds.Contains(kind))
+        {
+            throw new InvalidDataException($"{kind} is not a supported file type. Save it as CSV, Excel (.xlsx) or Parquet.");
+        }
+
+        _folder.GetFiles().Where(f => f.LastWriteTimeUtc < DateTime.UtcNow.AddDays(-1)).ToList().ForEach(f => f.Delete());
+        using var upload = Create(kind);
+        await using (var rows = new FileStream(upload.Path, FileMode.CreateNew))
+        {
+            await body.CopyToAsync(rows, stop);
+        }
+
+        return Read(upload.Path, file, () => read(upload));
+    }
+
+    public string PathOf(string draft) =>
+        Path.GetFileName(draft) != draft || !Kinds.Contains(Path.GetExtension(draft)) ? throw new KeyNotFoundException()
+        : Path.Combine(_folder.FullName, draft) is var path && File.Exists(path) ? path
+        : throw new InvalidDataException("The file is not here any more. Choose it again.");
+
+    /// <summary>A file that is deleted on disposal, unless it is kept.</summary>
+    public sealed class Scratch(string path) : IDisposable
+    {
+        public string Path => path;
+
+        public bool IsKept { get; set; }
+
+        public void Dispose()
+        {
+            if (!IsKept)
+            {
+                File.Delete(path);
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+using DemoFl.Market;
+using DemoFl.Marketplace.Members;
+using DemoFl.Marketplace.Pages;
+using DemoFl.Tables;
+
+namespace DemoFl.Marketplace.Tests;
+
+/// <summary>Guaranteed pay, absent members, checks before payment, and sales with members of release 2.</summary>
+public sealed class FairSaleTests
+{
+    private const string Heading = "dose,progression";
+
+    [Fact]
+    public async Task Sale_WithLeastPayAndAThreshold_PaysTheFloorOrWithholdsTheModel()
+    {
+        await using var market = await OpenAsync(3, new OwnerRules { LeastPay = 3 * MarketSettings.Unit / 2 });
+        foreach (var (threshold, stage, earned) in new[] { (0.001, SaleStage.Ended, 0.25), (50, SaleStage.Paid, 1.5) })
+        {
+            string sale = await market.OrderAsync(2, 3, r => r with { LargestError = threshold });
+            await market.AgreeAsync(sale);
+            var terms = (await new ViewOfMember(market.Owners.First()).ReadAsync(0, default)).Requests.Single(r => r.Id == sale).Terms;
+            Assert.Equal((threshold, 1.5, 0.25, null), (terms.LargestError, terms.Guaranteed, terms.Minimum, terms.Warning));
+            Assert.Equal(stage, (await market.EndOfAsync(sale)).Stage);
+            Assert.All((await market.Buyer.PayAsync(sale, default)).Take(3), pay => Assert.Equal(earned, pay.Earned));
+            var order = (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.Single(o => o.Id == sale);
+            Assert.Equal(stage == SaleStage.Paid ? 5.0 : null, order.Status.PaidSoFar);
+            var refusal = await Record.ExceptionAsync(() => market.Buyer.Links.Client.ModelAsync(sale, default));
+            Assert.Equal(stage == SaleStage.Ended, refusal is InvalidDataException);
+        }
+    }
+
+    [Fact]
+    public async Task Sale_MembersGoOffline_ContinuesBeforePaymentAndIsRefundedAfter()
+    {
+        var (clock, timers) = (new JumpingClock(), new List<Timer>());
+        await using var market = await OpenAsync(4, clock: clock);
+        Member[] owners = [.. market.Owners];
+        string sale = await market.OrderAsync(60, 4, r => r with { Checks = 20 }),
+            later = await market.OrderAsync(2, 3);
+        await market.Until(owners[0], m => m.Requests.ContainsKey(sale));
+        await owners[0].AgreeAsync(sale, default);
+        await LeaveAsync(owners[0]);
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Away?.Contains("clinic 1") == true));
+        Assert.DoesNotContain(await market.Buyer.OthersAsync(default), table => table.Owner == owners[0].Account);
+
+        await market.AgreeAsync(sale);
+        await market.Until(market.Buyer, m => m.Known(sale).Facts.Stage == SaleStage.Training);
+        await LeaveAsync(owners[1]);
+        var end = await market.EndOfAsync(sale);
+        Assert.Equal(("clinic 1 was offline for too long.", "clinic 2 was offline for too long."), (end.Dropped![0].Reason, end.Reason));
+        Assert.Equal(5, (await market.Buyer.PayAsync(sale, default))[^1].Earned);
+
+        // An owner reveals its secret for one draw only.
+        var redraw = new DrawQuestion([.. end.Consents.Skip(1)]);
+        Assert.IsType<RefusalAnswer>(owners[3].Owner.Reveal(owners[3].Known(sale), redraw));
+
+        await LeaveAsync(market.Buyer);
+        await timers[0].DisposeAsync();
+        market.Join(owners[0].Name);
+        await market.AgreeAsync(later);
+        await market.Until(owners[3], m => m.FailureOf(later) is not null);
+        Assert.Equal(("buyer was offline for too long.", null), (owners[3].FailureOf(later), owners[3].Known(later).Agreed));
+        timers.ForEach(timer => timer.Dispose());
+
+        async Task LeaveAsync(Member member)
+        {
+            await market.LeaveAsync(member);
+
+            // Repeated, because a call that was in flight may still end.
+            timers.Add(new Timer(_ => clock.Rewound(() => market.Server.Presence.Touch(member.Account)), null, 0, 50));
+        }
+    }
+
+    [Fact]
+    public async Task Sale_OwnersWithDistantTargets_IsRefusedBeforeConsentOrScaledForAll()
+    {
+        await using var market = await OpenAsync(3);
+        var unbounded = new TableSchema([new("dose", FieldType.Number), new("progression", FieldType.Number)], "progression");
+        string early = await market.OrderAsync(2, 4, r => r with { Schema = unbounded.ToJson() });
+        var far = await market.ListAsync("far", Heading, i => $"{i * 7 % 23},{5000 + (i * 7 % 23)}");
+        await market.Until(far, m => m.Requests.ContainsKey(early));
+        var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => far.AgreeAsync(early, default));
+        Assert.Contains("'progression' are too far", refusal.Message, StringComparison.Ordinal);
+
+        string sale = await market.OrderAsync(2, 5);
+        await market.AgreeAsync(sale);
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Consents.Count == 4));
+        await market.Buyer.BeginAsync(sale, default);
+        Assert.Equal(SaleStage.Paid, (await market.EndOfAsync(sale)).Stage);
+    }
+
+    [Fact]
+    public async Task Sale_WithAnOwnerOfRelease2_WarnsAndUsesTheFirstContract()
+    {
+        await using var market = await OpenAsync(3, new OwnerRules { AsksAlways = false });
+        var (old, other) = (market.Owners.First(), market.Owners.Last());
+        await old.Links.Client.ShareAsync(old.Tables.Single().Shown() with { Protocol = 0 }, default);
+        string sale = await market.OrderAsync(2, 3), refunded = await market.OrderAsync(3, 3);
+        await market.AgreeAsync(sale);
+        Assert.Equal((SaleStage.Paid, 1), ((await market.EndOfAsync(sale)).Stage, (int)market.Buyer.Known(sale).Facts.Number));
+
+        // The buyer is known by now, yet a person must see the warning.
+        await other.Owner.ReactAsync(other.Known(refunded), default);
+        var shown = (await new ViewOfMember(other).ReadAsync(0, default)).Requests.Single(r => r.Id == refunded);
+        Assert.Equal((RequestState.Ready, SaleWarnings.OldRules), (shown.State, shown.Terms.Warning));
+
+        // A refund is not a sale.
+        await old.AgreeAsync(refunded, default);
+        await market.LeaveAsync(old);
+        await market.AgreeAsync(refunded);
+        await market.Until(market.Buyer, m => m.Known(refunded).Facts.Stage == SaleStage.Ordered);
+        await market.Buyer.Links.Contract.GiveBackAsync(market.Buyer.Links.Wallet, 2, default);
+        Assert.Equal("The order was refunded.", (await market.EndOfAsync(refunded)).Reason);
+    }
+
+    private static async Task<TriedMarket> OpenAsync(int owners, OwnerRules? rules = null, TimeProvider? clock = null)
+    {
+        var market = await TriedMarket.OpenAsync(clinics: 0, clock: clock);
+        for (int owner = 1; owner <= owners; owner++)
+        {
+            await market.ListAsync($"clinic {owner}", Heading, i => $"{i * 7 % 23},{(3 * (i * 7 % 23)) + (i % 5)}", rows: 24, rules);
+        }
+
+        return market;
+    }
+
+    /// <summary>Fires timers early, and backdates one member's last call, so that a slow machine makes no other member absent.</summary>
+    private sealed class JumpingClock : TimeProvider
+    {
+        private readonly AsyncLocal<long> _seconds = new();
+
+        public void Rewound(Action action)
+        {
+            _seconds.Value = 3600;
+            action();
+            _seconds.Value = 0;
+        }
+
+        public override long GetTimestamp() => base.GetTimestamp() - (_seconds.Value * TimestampFrequency);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime / 100, period > TimeSpan.Zero ? period / 100 : period);
+    }
+}
