@@ -27,7 +27,7 @@ public sealed class MarketKillTests
             await market.ShareAsync($"clinic {i}", path);
         }
 
-        string sale = await market.OrderAsync("buyer", Steps, Clinics);
+        string sale = await market.OrderAsync("buyer", Steps, Clinics, sample: 0.2);
         await KillAsync("server");
         for (int i = 1; i <= Clinics; i++)
         {

@@ -72,7 +72,7 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
             [.. dataset.Rows().Take(PreviewRows)],
             dataset.Problems,
             [
-                .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why})."),
+                .. check.Proposals.Select(p => $"{p.Field}: {p.What} ({p.Why.Replace(" on request", "", StringComparison.Ordinal)})."),
                 .. check.Findings.Select(f => f.Text).Except(dataset.Problems),
                 .. check.Notes,
                 .. check.NotLearned.Select(n => $"{n.Column} is not shared: {n.Reason}."),

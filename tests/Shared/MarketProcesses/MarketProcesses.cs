@@ -123,7 +123,7 @@ internal sealed class MarketProcesses : IAsyncDisposable
     }
 
     /// <summary>Orders a model of diabetes progression.</summary>
-    public async Task<string> OrderAsync(string buyer, int steps, int owners)
+    public async Task<string> OrderAsync(string buyer, int steps, int owners, double sample = 1)
     {
         var columns = (await ReadAsync(await _members[buyer].Web.GetAsync("api/offers")))!["columns"]!.AsArray();
         var ordered = await PostAsync(
@@ -138,6 +138,7 @@ internal sealed class MarketProcesses : IAsyncDisposable
                 ["money"] = 5,
                 ["owners"] = owners,
                 ["steps"] = steps,
+                ["sample"] = sample,
             }
         );
         return (string)ordered!["id"]!;

@@ -43,7 +43,7 @@ export async function drawModel({ orders }, id) {
     $('model-buttons').replaceChildren()
     return
   }
-  set($('model-title'), { text: o.title })
+  set($('model-title'), { text: o.sample < 1 ? `${o.title} (trial)` : o.title })
   set($('model-detail'), { text: `${orderState[o.stage][0]}. ${detailOf(o)}` })
   set($('model-progress'), { hidden: !['Ordered', 'Training'].includes(o.stage), 'aria-valuemax': o.ofSteps, 'aria-valuenow': o.steps })
   $('model-progress').firstElementChild.style.width = `${100 * o.steps / o.ofSteps}%`

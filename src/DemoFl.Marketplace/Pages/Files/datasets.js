@@ -74,10 +74,10 @@ async function preview(hasColumns) {
   const row = (kind, cells) => html('tr', {}, ...cells.map(text => html(kind, { text: text || '–' })))
   if (!hasColumns) columnBoxes($('share-columns'), seen.columns, () => true)
   $('share-preview').replaceChildren(html('table', {}, row('th', seen.chosen), ...seen.rows.map(cells => row('td', cells))))
-  drawNotes($('share-problems'), seen.problems)
+  drawNotes($('share-problems'), [...seen.problems, seen.problems.length > 0 && 'Or choose other columns or another schema above.'])
   drawNotes($('share-notes'), seen.notes)
   offerText($('save-mapping'), seen.mapping)
-  if (seen.published) $('share-published').append(html('h3', { text: 'Published to the market' }), ...listingOf(seen.published))
+  if (seen.published) $('share-published').append(html('h3', { text: 'Sharing will publish' }), ...listingOf(seen.published))
 }
 
 async function open(file) {
