@@ -23,7 +23,7 @@ public readonly record struct Usual(double Centre, double Spread)
         return new Usual(Math.Round(mean / spread) * spread, spread);
     }
 
-    /// <summary>Combines several datasets: the median centre, and a scale that covers their scales and the distances between them.</summary>
+    /// <summary>Combines datasets: the median centre, and a scale that covers their scales and the distances between them.</summary>
     public static Usual Of(IReadOnlyCollection<Usual> told)
     {
         double median = told.Select(t => t.Centre).Order().ElementAt(told.Count / 2);

@@ -74,7 +74,7 @@ internal sealed class OfferedColumns
         if (having.Length < ModelRequest.FewestOwners)
         {
             throw new InvalidDataException(
-                $"A model needs {ModelRequest.FewestOwners} owners with all these columns; the market has {having.Length}. Choose fewer columns."
+                $"A model needs {ModelRequest.FewestOwners} owners with all these columns, but found {having.Length}. Choose fewer columns."
             );
         }
 

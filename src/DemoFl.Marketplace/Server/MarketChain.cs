@@ -70,7 +70,7 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
             DurableFile.Write(Path.Combine(folder, name), file => file.Write(Encoding.ASCII.GetBytes($"{text}\n")));
     }
 
-    /// <summary>Answers a member's JSON-RPC request from the market's own chain, or relays it so that the node's URL stays secret.</summary>
+    /// <summary>Answers a member's JSON-RPC request from the market's own chain, or relays it to keep the node's URL secret.</summary>
     public async Task<JsonObject> AnswerAsync(JsonObject request, CancellationToken stop)
     {
         if (_speech is not null)
