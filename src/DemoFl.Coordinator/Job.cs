@@ -83,9 +83,12 @@ public sealed record Job(
         : Rules.Options is { IsLbfgs: true } ? TrainingDeclarations.Linear
         : TrainingDeclarations.Averaging;
 
+    /// <inheritdoc cref="TableRun.Level"/>
+    internal Privacy.ProtectionLevel? PreparationLevel { get; init; }
+
     private IRoundSubject AboutAverages =>
         Table is { IsAgreed: true }
-            ? new TableRun(Rules, Table, Model!, HeldOut, IsJudgedByOwners) { Strategy = Strategy }
+            ? new TableRun(Rules, Table, Model!, HeldOut, IsJudgedByOwners) { Strategy = Strategy, Level = PreparationLevel }
             : new TrainingRun(Rules, Model, HeldOut) { Strategy = Strategy, Tensors = Parameters };
 
     /// <summary>Checkpoint metadata, apart from the round number.</summary>

@@ -12,7 +12,8 @@ internal static class JobContradictions
 
     public static readonly IReadOnlyList<JobContradiction> All =
     [
-        new([TaskRegistry.Key, "model"], "keys of other tasks keep their defaults", TaskRegistry.Objection),
+        new([TaskRegistry.Key, "model"], "the task has the level, and keys of other tasks keep their defaults",
+            values => LevelKey.Objection(values) ?? TaskRegistry.Objection(values)),
         new([QueueKeys.Sites, "parties"], "parties is at most the number of sites", QueueKeys.Objection),
         new(["clip", "clip-min", "clip-max"], "clip lies between clip-min and clip-max", Clip),
         new(["k-min", "parties", "fraction"], "k-min is at most parties, and at most the ceil(parties x fraction) selected per round", KMin),

@@ -58,7 +58,7 @@ public static class JobFactory
             (text, first) = (text + more, isNewOfTables ? PrivateJob.Prepared(table!, model, first) : first);
         }
 
-        return WithRule(new Job(text, model.Layout, first, rules, model, heldOut) { Table = table }, values);
+        return WithRule(new Job(text, model.Layout, first, rules, model, heldOut) { Table = table, PreparationLevel = values.NamedLevel() }, values);
     }
 
     /// <summary>Builds a non-training job.</summary>

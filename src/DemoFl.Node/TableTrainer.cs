@@ -25,6 +25,13 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <inheritdoc cref="EmbeddedTrainer.Spending"/>
     public SpendingRule? Spending { get; init; }
 
+    /// <summary>The disclosure log for the preparation; by default that of <see cref="Spending"/>. Set it before the table is read.</summary>
+    internal PreparationLog? Log
+    {
+        get => field ?? (Spending is { } rule ? new PreparationLog(() => rule.Book, SmallestCount.Usual, Author: "") : null);
+        set;
+    }
+
     /// <inheritdoc/>
     public bool HasValidationData => _trainer is { HasValidationData: true };
 
@@ -58,12 +65,14 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
         Read.EvaluateAsync(parameters, spec, cancellation);
 
-    private static Dictionary<string, IPartySubject> SubjectsOf(TableTask table, string model, Dataset rows, Dataset heldOut)
+    private Dictionary<string, IPartySubject> SubjectsOf(TableTask table, string model, Dataset rows, Dataset heldOut)
     {
-        var preparation = new PreparationParty(table, rows);
+        var preparation = new PreparationParty(table, rows) { Log = Log is { } log ? log with { HeldOut = heldOut.Count } : null };
         return new()
         {
             [TableRun.Preparation] = preparation,
+            [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Audited)] = preparation,
+            [QueryLevels.SubjectOf(TableRun.Preparation, ProtectionLevel.Strict)] = preparation,
             [TableRun.Filling] = preparation,
             [TableRun.Evaluation] = new EvaluationParty(table, model, heldOut),
         };

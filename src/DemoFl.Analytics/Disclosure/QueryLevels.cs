@@ -6,6 +6,8 @@ namespace DemoFl.Learning;
 /// <summary>Protection levels in round requests. A level of null stands for the rounds of release 2.</summary>
 internal static class QueryLevels
 {
+    public const int DryRunLength = 1;
+
     public static string NameOf(ProtectionLevel? level) => level?.Name() ?? "release-2";
 
     public static string SubjectOf(string task, ProtectionLevel? level) => level is { } named ? $"{task}-{named.Name()}" : task;
@@ -21,6 +23,16 @@ internal static class QueryLevels
         {
             TakesAll = true,
             Exactly = [.. parties.Select(party => new NodeId(new Hash256(Convert.FromHexString(party))))],
+        };
+
+    /// <summary>
+    /// Asks for a dry run: a round of zeros, in which every owner can refuse before anybody has answered. A query that names no level is
+    /// strict, unless a release 2 node is connected: then it starts with its first round of that release, of the given length.
+    /// </summary>
+    public static SubjectQuestion DryRun(string task, ProtectionLevel? level, SubjectState state, int oldLength, string[] parties) =>
+        Question(SubjectOf(task, level ?? ProtectionLevel.Strict), state, DryRunLength, parties) with
+        {
+            LegacyTerms = level is null ? new SubjectTerms(task, state.Hash, oldLength) : null,
         };
 
     /// <summary>Refuses a request that contradicts its query, since the gate has seen only the request.</summary>

@@ -30,8 +30,9 @@ internal sealed class QueryLog(OwnerTableSource source)
     }
 
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
-    public void Check(RoundOrder order, TableQuery query, ulong? noisyQuestion = null) =>
-        ExactGroup.Enter(() => Book.Check(EntryOf(order, query), query.Level == ProtectionLevel.Audited ? null : noisyQuestion));
+    public void Check(RoundOrder order, TableQuery? query, ulong? noisyQuestion = null) =>
+        ExactGroup.Enter(() =>
+            Book.Check(query is null ? null : EntryOf(order, query), query?.Level == ProtectionLevel.Audited ? null : noisyQuestion));
 
     /// <summary>Logs an exact answer before it leaves. Repeating the last call costs nothing.</summary>
     public void Record(RoundOrder order, TableQuery query)

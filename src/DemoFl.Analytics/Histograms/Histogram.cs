@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -14,6 +15,8 @@ public sealed class Histogram : IRoundSubject
     /// <summary>The maximum number of bins.</summary>
     public const int MaxBins = 500;
 
+    internal const string Task = "histogram";
+
     /// <summary>Power-of-two edges of both signs, from 2^-20 to 2^62, which covers Unix time in nanoseconds.</summary>
     private static readonly double[] Powers =
     [
@@ -25,7 +28,10 @@ public sealed class Histogram : IRoundSubject
     public static int LongestAnswer => Math.Max(Powers.Length, (3 * MaxBins) + 3) + 2;
 
     /// <inheritdoc/>
-    public string Name => "histogram";
+    public string Name => QueryLevels.SubjectOf(Task, IsAudited ? ProtectionLevel.Audited : null);
+
+    /// <summary>Whether the first state has a minimum row count.</summary>
+    internal bool IsAudited { get; init; }
 
     /// <summary>Creates the initial state.</summary>
     /// <param name="column">The column's name in every dataset.</param>
@@ -45,8 +51,14 @@ public sealed class Histogram : IRoundSubject
     public NextStep Next(SubjectState state)
     {
         var current = HistogramState.In(state.Content);
+        if (current is { MinRows: { } least, Counts: [] })
+        {
+            return new NextStep.End(false, $"'{current.Column}' has fewer than {least} values; choose another column, or add sites");
+        }
+
         return current.Counts is { } counts
             ? new NextStep.End(true, $"{counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows counted")
+            : IsAudited ? new NextStep.Ask(QueryLevels.Question(Name, state, current.AnswerLength, current.Parties ?? []))
             : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(Name, state.Hash, current.AnswerLength)));
     }
 
@@ -59,15 +71,11 @@ public sealed class Histogram : IRoundSubject
             throw new UnusableSumException("a histogram bin has a negative count");
         }
 
-        var next = current.Edges.AsSpan().SequenceEqual(Powers)
-            ? current with
-            {
-                Edges = EdgesFor(counts, current.Bins),
-            }
-            : current with
-            {
-                Counts = counts,
-            };
+        var next =
+            IsAudited && current.Parties is null ? current with { Parties = QueryLevels.PartiesOf(order) }
+            : current.Edges.AsSpan().SequenceEqual(Powers) ? current with { Edges = EdgesFor(counts, current.Bins, current.MinRows ?? 1) }
+            : current.MinRows is { } least ? Merged(current, counts, least)
+            : current with { Counts = counts };
         return new SubjectStep(next.ToState(), new RoundTotals(0, 0, 0, 0, 0));
     }
 
@@ -75,28 +83,47 @@ public sealed class Histogram : IRoundSubject
     public SubjectReport Show(SubjectState state)
     {
         var current = HistogramState.In(state.Content);
-        return current.Counts is null ? new SubjectReport() : new SubjectReport { Plot = PlotOf(current, current.Counts) };
+        return current.Counts is null or [] ? new SubjectReport() : new SubjectReport { Plot = PlotOf(current, current.Counts) };
     }
 
-    /// <summary>Bin edges that cover all non-empty coarse bins, in steps of 1, 2 or 5 times a power of ten.</summary>
-    private static double[] EdgesFor(long[] counts, int bins)
+    /// <summary>Removes edges until every bin has at least m rows or none. Small counts are never stored.</summary>
+    private static HistogramState Merged(HistogramState current, long[] counts, int least)
     {
-        int first = Array.FindIndex(counts, 1, Powers.Length - 1, c => c > 0),
-            last = Array.FindLastIndex(counts, Powers.Length - 1, Powers.Length - 1, c => c > 0);
+        // Empty bins beyond the first and last edge stay, so that the others remain bounded.
+        var (first, end) = (counts[0] == 0 ? 1 : 0, counts.Length - (counts[^2] == 0 ? 2 : 1));
+        var bins = NumberGrid.Merged(counts.AsSpan(first..end), new SmallestCount(least, 1) { IsExact = true });
+        int[] cuts = [.. bins.Select(bin => first + bin.First).Prepend(0).Append(end).Append(counts.Length - 1).Distinct()];
+        return current with
+        {
+            Edges = [.. cuts[1..^1].Select(cut => current.Edges[cut - 1])],
+            Counts = bins.Count == 0 ? [] : [.. cuts.Zip(cuts.Skip(1), (from, to) => counts[from..to].Sum()), counts[^1]],
+        };
+    }
+
+    /// <summary>
+    /// Bin edges in steps of 1, 2 or 5 times a power of ten. They cover the coarse bins, except for tails of fewer than
+    /// <paramref name="least"/> rows, so that they need not reveal an outlier.
+    /// </summary>
+    private static double[] EdgesFor(long[] counts, int bins, int least)
+    {
+        long below = 0, above = 0;
+        int low = Array.FindIndex(counts, 1, Powers.Length - 1, c => (below += c) >= least),
+            high = Array.FindLastIndex(counts, Powers.Length - 1, Powers.Length - 1, c => (above += c) >= least);
+        var (first, last) = (Math.Min(low, high), Math.Max(low, high));
         var (from, to) = first < 0 ? (0, 1) : (Powers[first - 1], Powers[last]);
         return NiceBinEdges.Between(from, to, bins);
     }
 
     private static Plot PlotOf(HistogramState current, long[] counts)
     {
-        var edges = current.Edges;
+        var (edges, beyond) = (current.Edges, current.MinRows is null ? "above" : "from");
         var bars = Enumerable
-            .Range(1, edges.Length - 1)
+            .Range(1, Math.Max(0, edges.Length - 1))
             .Select(i => new PlotBar($"{Text(edges[i - 1])} to {Text(edges[i])}", counts[i]))
             .ToList();
         bars = [.. bars.SkipWhile(b => b.Value == 0).Reverse().SkipWhile(b => b.Value == 0).Reverse()];
-        bars.InsertRange(0, counts[0] > 0 ? [new PlotBar($"below {Text(edges[0])}", counts[0])] : []);
-        bars.AddRange(counts[^2] > 0 ? [new PlotBar($"above {Text(edges[^1])}", counts[^2])] : []);
+        bars.InsertRange(0, counts[0] > 0 ? [new PlotBar(edges is [] ? "all" : $"below {Text(edges[0])}", counts[0])] : []);
+        bars.AddRange(counts[^2] > 0 && edges.Length > 0 ? [new PlotBar($"{beyond} {Text(edges[^1])}", counts[^2])] : []);
         bars.AddRange(counts[^1] > 0 ? [new PlotBar("missing", counts[^1])] : []);
         return new Plot($"{current.Column}, {counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows", [.. bars]);
     }
@@ -111,6 +138,12 @@ public sealed class Histogram : IRoundSubject
 /// <param name="Counts">Counts of underflow, each bin, overflow and missing values; null until aggregated.</param>
 internal sealed record HistogramState(string Column, int Bins, double[] Edges, long[]? Counts)
 {
+    /// <summary>Level audited: the minimum row count m of a bin. Otherwise null.</summary>
+    public int? MinRows { get; init; }
+
+    /// <summary>Level audited: the parties of the dry run, once it is over.</summary>
+    public string[]? Parties { get; init; }
+
     /// <summary>The number of bins plus the underflow, overflow and missing counts.</summary>
     [JsonIgnore]
     public int AnswerLength => Edges.Length + 2;
@@ -122,7 +155,8 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
         {
             return
                 JsonSerializer.Deserialize(content.Span, HistogramJson.Default.HistogramState)
-                    is { Column: not null, Edges: { Length: > 1 } edges } state
+                    is { Column: not null, Edges: { } edges } state
+                && (edges.Length > 1 || state.Counts is not null)
                 && edges.Zip(edges.Skip(1)).All(pair => pair.First < pair.Second)
                 ? state
                 : throw new InvalidDataException("The histogram query is invalid.");

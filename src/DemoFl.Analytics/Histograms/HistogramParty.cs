@@ -14,18 +14,23 @@ public sealed class HistogramParty(Func<string, IReadOnlyList<double>> column) :
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
         var question = HistogramState.In(await content.BytesAsync(cancellation));
+        return new ExactAnswer(Count(question, column(question.Column), cancellation));
+    }
+
+    /// <inheritdoc/>
+    public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    internal static long[] Count(HistogramState question, IEnumerable<double> values, CancellationToken cancellation)
+    {
         long[] counts = new long[question.AnswerLength];
-        foreach (double value in column(question.Column))
+        foreach (double value in values)
         {
             cancellation.ThrowIfCancellationRequested();
             counts[BinOf(value, question.Edges)]++;
         }
 
-        return new ExactAnswer(counts);
+        return counts;
     }
-
-    /// <inheritdoc/>
-    public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
     private static int BinOf(double value, double[] edges)
     {

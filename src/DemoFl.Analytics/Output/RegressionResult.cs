@@ -5,8 +5,12 @@ namespace DemoFl.Analytics.Output;
 /// <summary>A regression as a task's result.</summary>
 internal static class RegressionResult
 {
-    public static TaskResult Of(Regression regression)
+    public static TaskResult Of(RegressionPlan plan)
     {
+        var regression = Regression.Of(plan);
+        string dropped =
+            $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
+            + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before a study's first question.";
         var coefficients = new ResultTable(
             "coefficients",
             "Coefficients",
@@ -15,9 +19,10 @@ internal static class RegressionResult
         );
         return new TaskResult($"Regression of {regression.Target}, {regression.Rows:N0} rows", [coefficients])
         {
+            Warnings = regression.Spared > 0 ? [dropped] : [],
             Notes = [.. RegressionText.Notes(regression)],
             Details = RegressionJson.Of(regression),
             Text = output => RegressionText.Write(regression, output),
-        };
+        }.AtLevel(plan.State.Level, plan.State.Parties.Length);
     }
 }

@@ -77,12 +77,7 @@ internal static class RegressionText
 
         if (!regression.Barred.IsEmpty)
         {
-            yield return $"{regression.BarredRows} rows have a rare category, and were not used: {string.Join(", ", regression.Barred)}.";
-        }
-
-        if (regression.Spared > 0)
-        {
-            yield return $"{regression.Spared} more rows were dropped at random to prevent a differencing attack: earlier answers covered nearly the same rows.";
+            yield return $"{regression.BarredRows} rows were not used, because these categories are rare or empty: {string.Join(", ", regression.Barred)}.";
         }
     }
 

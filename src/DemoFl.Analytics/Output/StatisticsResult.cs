@@ -7,16 +7,38 @@ internal static class StatisticsResult
 {
     private const string Missing = "(missing)";
 
-    public static TaskResult Of(TableStatistics statistics)
+    public static TaskResult Of(StatisticsPlan plan)
     {
+        var statistics = TableStatistics.Of(plan);
         ResultTable[] tables = [Numbers(statistics), Categories(statistics), Crossed(statistics), Correlated(statistics.Correlations)];
         return new TaskResult($"Statistics of {statistics.Rows} rows", [.. tables.Where(table => table.Rows.Count > 0)])
         {
+            Warnings = [.. Warnings(plan, statistics)],
             Notes = [$"Counts that are not exact have noise of about {statistics.Noise:0} rows."],
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),
             Page = StatisticsPage.Of(statistics),
-        };
+        }.AtLevel(plan.State.Level, plan.State.Parties.Length);
+    }
+
+    private static IEnumerable<string> Warnings(StatisticsPlan plan, TableStatistics statistics)
+    {
+        if (statistics.Correlations is { LeftOut: > 0 and var dropped })
+        {
+            yield return $"Up to {dropped} rows were dropped at random from the correlations, to prevent differencing. "
+                + "To use all rows, ask at level audited.";
+        }
+
+        if (plan.ExactWord(AnswerPart.WithheldProducts) != 0)
+        {
+            yield return "Correlations are withheld, because an earlier answer covered nearly the same rows. Ask at level audited.";
+        }
+
+        if (plan.Numbers.Where(field => plan.ExactWord(AnswerPart.WithheldBins, field) != 0).ToArray() is [_, ..] fields)
+        {
+            yield return $"The histograms and quantiles of {string.Join(", ", fields.Select(field => plan.Schema.Fields[field].Name))} "
+                + "come from noisy counts, because an earlier exact answer may have had other bin edges. For exact ones, ask at level audited.";
+        }
     }
 
     private static ResultTable Numbers(TableStatistics statistics)

@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Learning;
 
 /// <summary>
-/// A party's noisy row counts for the first round. They determine the design matrix before any cross product is computed.
+/// A party's first row counts, noisy except at level audited. They determine the design matrix before any cross product is computed.
 /// </summary>
 internal sealed class RegressionCounts(RegressionPlan plan, RegressionRows rows, CountNoise noise)
 {
@@ -17,8 +17,8 @@ internal sealed class RegressionCounts(RegressionPlan plan, RegressionRows rows,
     public long[] Make(CancellationToken cancellation)
     {
         long incomplete = _table.Rows - rows.Complete;
-        _answer[RegressionPlan.Complete] = rows.Used.Length + noise.Of(_used, 0, _used);
-        _answer[RegressionPlan.Incomplete] = incomplete + noise.Of(_used, 1, _used);
+        _answer[RegressionPlan.Complete] = rows.Used.Length + Noise(_used, 0, _used);
+        _answer[RegressionPlan.Incomplete] = incomplete + Noise(_used, 1, _used);
         _answer[RegressionPlan.AnyIncomplete] = Any(incomplete);
         _answer[RegressionPlan.Spared] = rows.Spared;
         foreach (var (term, range) in plan.Terms.Zip(plan.Sizes))
@@ -29,6 +29,28 @@ internal sealed class RegressionCounts(RegressionPlan plan, RegressionRows rows,
 
         return _answer;
     }
+
+    /// <summary>
+    /// Level audited: replaces the aggregated counts by stand-ins that give the same design matrix, so that no small count is stored or can
+    /// be derived from the others.
+    /// </summary>
+    public static void Censor(RegressionPlan plan, long[] sum)
+    {
+        int least = plan.State.Least;
+        if (sum[RegressionPlan.Complete] < least)
+        {
+            Array.Clear(sum);
+        }
+
+        foreach (var (term, range) in plan.Terms.Zip(plan.Sizes))
+        {
+            long[] counts = sum[range][..(term.HasLevels ? term.Levels.Length : 1)];
+            long rare = counts.Where(rows => rows < least).Sum() < least ? 0 : least - 1;
+            Array.ConvertAll(counts, rows => rows < least ? rare : least + counts.Count(other => other < rows)).CopyTo(sum.AsSpan(range));
+        }
+    }
+
+    private long Noise(ulong column, ulong cell, ulong counted) => plan.Least.IsExact ? 0 : noise.Of(column, cell, counted);
 
     private void Count(RegressionTerm term, Span<long> answer)
     {
@@ -47,7 +69,7 @@ internal sealed class RegressionCounts(RegressionPlan plan, RegressionRows rows,
         {
             // Summed over parties, the rows that differ from the local mode bound from below the rows that differ from any one value.
             var mode = cells.Values.OrderByDescending(c => c.Count).ThenBy(c => c.Rows).FirstOrDefault();
-            answer[0] = rows.Used.Length - mode.Count + noise.Of(column, 0, _used - mode.Rows);
+            answer[0] = rows.Used.Length - mode.Count + Noise(column, 0, _used - mode.Rows);
             return;
         }
 
@@ -57,12 +79,12 @@ internal sealed class RegressionCounts(RegressionPlan plan, RegressionRows rows,
             var cell = cells.GetValueOrDefault(level);
             answer[level] =
                 cell.Count
-                + noise.Of(
+                + Noise(
                     column,
                     term.Part is { } part ? ((ulong)part << 32) + (ulong)level : _table.LevelHash(term.Field, level),
                     cell.Rows
                 );
-            answer[levels + level] = Any(cell.Count);
+            answer[levels + level] = plan.State.Level == ProtectionLevel.Strict ? 0 : Any(cell.Count);
         }
     }
 

@@ -11,8 +11,11 @@ namespace DemoFl.Learning;
 /// <param name="least">The minimum number of rows, over all parties, behind any coefficient.</param>
 public sealed class RegressionParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IPartySubject
 {
-    /// <summary>The cached rows, with the schema and inputs that they were read for.</summary>
-    private (string Schema, int[] Inputs, RegressionRows Rows, OwnerBook Book)? _read;
+    /// <summary>The query's snapshot, with the schema and inputs that it was read for.</summary>
+    private (string Schema, int[] Inputs, RegressionRows Rows, QueryLog Log)? _read;
+
+    /// <summary>The log's entry for the chosen rows, which is the same in every step.</summary>
+    private TableQuery? _query;
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"sums are made in 64 bits, and not in {order.RingBits}";
@@ -28,51 +31,72 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
-    private ExactAnswer Answer(RoundOrder order, RegressionState state, CancellationToken cancellation)
+    private PartyAnswer Answer(RoundOrder order, RegressionState state, CancellationToken cancellation)
     {
+        bool isFirst = state.Parties is [],
+            isDryRun = (isFirst || state.NeedsCheck) && QueryLevels.Of(order) is not null;
+        state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
         var plan = new RegressionPlan(state);
-        if (plan.Length != order.Length)
+        QueryLevels.Require(order, state.Level, isDryRun ? QueryLevels.DryRunLength : plan.Length);
+        bool isNoisy = state.Stage == RegressionStage.Sizes && !plan.Least.IsExact;
+        if (isDryRun || !isNoisy)
         {
-            throw new NoAnswerException($"the query needs an answer of {plan.Length} numbers, and the round asks for {order.Length}");
+            ExactGroup.Require(order, isFirst && isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
         }
 
-        if (state.Stage == RegressionStage.Sizes)
-        {
-            var (counted, noised) = Read(plan, order, cancellation);
-            ExactGroup.Enter(() => noised.EnterNoised(counted.DigestOf(plan.Fields)));
-            return new ExactAnswer(new RegressionCounts(plan, counted, new CountNoise(noised.Key)).Make(cancellation)) { Book = noised };
-        }
-
-        ExactGroup.Require(order, state.Parties, state.Least, least);
         if (plan.Refusal is { } refusal)
         {
             throw new NoAnswerException(refusal);
         }
 
-        var (rows, book) = Read(plan, order, cancellation);
-        ExactGroup.Enter(() => book.Enter(rows.Answers(plan, ExactGroup.Of(order))));
-        var sums = new RegressionSums(plan, rows);
-        return new ExactAnswer(state.Stage == RegressionStage.Scales ? sums.Scales() : sums.Step(cancellation)) { Book = book };
-    }
-
-    /// <summary>Returns the rows counted at the start of the query; a new query rereads the file.</summary>
-    private (RegressionRows Rows, OwnerBook Book) Read(RegressionPlan plan, RoundOrder order, CancellationToken cancellation)
-    {
-        if (
-            _read is not { } read
-            || read.Schema != plan.State.Schema
-            || !read.Inputs.SequenceEqual(plan.State.Inputs)
-            || plan.State.Stage == RegressionStage.Sizes
-        )
+        var (rows, log) = Read(plan, order, cancellation);
+        if (state.Stage != RegressionStage.Steps || _query is null || (_query.Level, _query.MinRows) != (state.Level, state.Least))
         {
-            _read = null;
-            var from = source();
-            var book = OwnerBook.Open(from.Book);
-            using var file = from.Open(plan.Schema, plan.Fields);
-            var table = OwnerTable.Read(file, plan.Fields, from.Path, book.Salt, row => row % from.Parts == from.Part, cancellation);
-            _read = read = (plan.State.Schema, plan.State.Inputs, RegressionRows.Choose(table, plan, book, ExactGroup.Of(order)), book);
+            _query = rows.QueryOf(plan);
         }
 
-        return (read.Rows, read.Book);
+        var sums = new RegressionSums(plan, rows);
+        if (isDryRun)
+        {
+            sums.RequireValidTarget();
+            log.Check(order, _query, rows.DigestOf(plan.Fields));
+            return log.Blank;
+        }
+
+        if (isNoisy)
+        {
+            log.RecordNoisy(rows.DigestOf(plan.Fields));
+        }
+        else
+        {
+            log.Record(order, _query);
+        }
+
+        return log.Answer(
+            state.Stage == RegressionStage.Sizes ? new RegressionCounts(plan, rows, log.Noise).Make(cancellation)
+            : state.Stage == RegressionStage.Scales ? sums.Scales()
+            : sums.Step(cancellation)
+        );
+    }
+
+    /// <summary>A new query rereads the file. Its rows are chosen while they are being counted, and then kept.</summary>
+    private (RegressionRows Rows, QueryLog Log) Read(RegressionPlan plan, RoundOrder order, CancellationToken cancellation)
+    {
+        var state = plan.State;
+        if (_read is not { } read || read.Schema != state.Schema || !read.Inputs.SequenceEqual(state.Inputs) || state.Parties is [])
+        {
+            (_read, _query) = (null, null);
+            var log = new QueryLog(source());
+            read = (state.Schema, state.Inputs, Choose(log.Read(plan.Schema, plan.Fields, cancellation), log), log);
+        }
+        else if (state.Stage == RegressionStage.Sizes)
+        {
+            read.Rows = Choose(read.Rows.Table, read.Log);
+        }
+
+        _read = read;
+        return (read.Rows, read.Log);
+
+        RegressionRows Choose(OwnerTable table, QueryLog log) => RegressionRows.Choose(table, plan, log.Book, ExactGroup.Of(order));
     }
 }

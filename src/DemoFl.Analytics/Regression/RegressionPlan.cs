@@ -38,7 +38,7 @@ internal sealed class RegressionPlan
         (State, Schema, Least) = (
             state,
             TableSchema.Parse(Encoding.UTF8.GetBytes(state.Schema)),
-            new SmallestCount(state.Least, Math.Max(1, state.Parties.Length))
+            new SmallestCount(state.Least, Math.Max(1, state.Parties.Length)) { IsExact = state.Level == ProtectionLevel.Audited }
         );
         int target =
             Schema.Target is { } field && state.Inputs.Length > 0 && Array.TrueForAll(state.Inputs, Schema.Inputs.Contains)
@@ -100,8 +100,8 @@ internal sealed class RegressionPlan
     public RegressionTerm Target { get; }
 
     /// <summary>
-    /// The range of each of the <see cref="Terms"/> in the first answer. A categorical term has a count per category, then non-empty flags;
-    /// a numeric term has the count of rows that differ from the mode.
+    /// The range of each of the <see cref="Terms"/> in the first answer. A categorical term has a count per category, then non-empty flags
+    /// (zeros at level strict); a numeric term has the count of rows that differ from the mode.
     /// </summary>
     public ImmutableArray<Range> Sizes { get; }
 
@@ -120,25 +120,37 @@ internal sealed class RegressionPlan
     /// <summary>The reason to refuse exact answers, or null.</summary>
     public string? Refusal =>
         State.Stage == RegressionStage.Sizes ? null
+        : Least.IsExact && State.Sizes[Complete] < State.Least ? $"fewer than {State.Least} rows are complete; choose fewer columns"
         : !Least.IsReachedBy(State.Sizes[Complete])
             ? $"too few complete rows: the noisy count is {Math.Max(0, State.Sizes[Complete])}, and {Least.Threshold()} are needed for --min-rows {State.Least}; choose fewer columns"
         : !IsTargetSpread()
-            ? $"'{Target.Name}' is nearly constant: fewer than {State.Least} rows may differ, and the sums would expose them"
-        : Columns.IsEmpty ? $"no column is left: each may be constant in all rows but fewer than {State.Least}"
+            ? $"'{Target.Name}' is nearly constant: fewer than {State.Least} rows may differ, and the sums would expose them; choose another target"
+        : Columns.IsEmpty ? $"no column is left: each may be constant in all rows but fewer than {State.Least}; choose other columns"
         : Width > MaxCoefficients
             ? $"it would have {Width} coefficients, and the maximum is {MaxCoefficients}; choose fewer columns, or some with fewer categories"
         : State.Stage == RegressionStage.Steps && State.Scales[Used] < RowsPerCoefficient * Width
             ? $"it has {Width} coefficients and {State.Scales[Used]} rows, and needs {RowsPerCoefficient} rows for each; choose fewer columns"
+        : State is { Level: not null, Stage: RegressionStage.Scales } && MostRows < RowsPerCoefficient * Width
+            ? $"it has {Width} coefficients and at most {MostRows} rows, and needs {RowsPerCoefficient} rows for each; choose fewer columns"
         : null;
 
+    /// <summary>An upper bound on the rows used, known before any exact sum.</summary>
+    private long MostRows => State.Sizes[Complete] + Least.Threshold() - State.Least;
+
     /// <summary>Whether the exact number of incomplete rows is revealed.</summary>
-    public bool HasUnused => State.Sizes[AnyIncomplete] == 0 || Least.IsReachedBy(State.Sizes[Incomplete]);
+    public bool HasUnused => Least.IsExact || State.Sizes[AnyIncomplete] == 0 || Least.IsReachedBy(State.Sizes[Incomplete]);
 
     /// <summary>The categories of a term that get a coefficient. Available from the second round on.</summary>
     public RegressionLevels LevelsOf(int term)
     {
         var counts = State.Sizes.AsSpan(Sizes[term]);
-        return RegressionLevels.Of(counts[..(counts.Length / 2)], counts[(counts.Length / 2)..], Least, mayBar: !State.IsRecount);
+        int levels = counts.Length / 2;
+
+        // At level strict, only a category whose rows were excluded is known to be empty.
+        long[] any = State.Level == ProtectionLevel.Strict
+            ? [.. Enumerable.Range(0, levels).Select(level => State.Barred.ElementAtOrDefault(term)?.Contains(level) == true ? 0L : 1)]
+            : [.. counts[levels..]];
+        return RegressionLevels.Of(counts[..levels], any, Least, mayBar: !State.IsRecount && !Least.IsExact);
     }
 
     /// <summary>Whether a row is excluded because of a rare category.</summary>

@@ -18,12 +18,19 @@ internal sealed record RegressionRows(OwnerTable Table, int[] Used, int Complete
     {
         var complete = NoisedAnswer.CompleteRows(table, plan.Fields);
         int[] usable = [.. complete.Where(row => !plan.IsBarred(table, row))];
-        int[] used = RowSuppression.Choose(table, usable, plan.State.Least, book, rows => Answers(table, rows, plan, group));
+        int[] used = plan.Least.IsExact ? usable : RowSuppression.Choose(table, usable, plan.State.Least, book, rows => Answers(table, rows, plan, group));
         return new RegressionRows(table, used, complete.Count, usable.Length - used.Length);
     }
 
     /// <summary>The disclosure-log entry for exact sums over these rows.</summary>
-    public ExactAnswers Answers(RegressionPlan plan, string group) => Answers(Table, Used, plan, group);
+    public TableQuery QueryOf(RegressionPlan plan)
+    {
+        string text = $"regression of {plan.Target.Name} on {string.Join(", ", plan.State.Inputs.Select(f => plan.Schema.Fields[f].Name))}";
+        return new TableQuery(plan.State.Level, text, plan.State.Least, Table, plan.Fields, Used)
+        {
+            Sketches = plan.Least.IsExact ? null : Table.VersionOfRows(plan.Fields, Used, plan.State.AreNearlyAllUsed),
+        };
+    }
 
     /// <summary>A digest of the row set and these columns' contents. The counts' noise changes whenever it does.</summary>
     public ulong DigestOf(IEnumerable<int> fields) =>

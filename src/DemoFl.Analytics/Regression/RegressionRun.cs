@@ -13,11 +13,14 @@ public sealed class RegressionRun : IRoundSubject
     /// <summary>The task's name, by which owners allow it.</summary>
     public const string Subject = "regression";
 
-    /// <summary>The typical number of rounds: two for setup and six Newton iterations.</summary>
+    /// <summary>The typical number of rounds without dry runs: two for setup and six Newton iterations.</summary>
     public const int Rounds = 2 + 6;
 
     /// <inheritdoc/>
-    public string Name => Subject;
+    public string Name => QueryLevels.SubjectOf(Subject, Level);
+
+    /// <summary>The level that the job names, as in its first state; null for strict with a fallback to release 2.</summary>
+    internal ProtectionLevel? Level { get; init; }
 
     /// <summary>Creates the initial state.</summary>
     /// <param name="schema">The columns and the target.</param>
@@ -67,12 +70,12 @@ public sealed class RegressionRun : IRoundSubject
     public NextStep Next(SubjectState state)
     {
         var plan = new RegressionPlan(RegressionState.In(state.Content));
+        var (level, parties) = (plan.State.Level, plan.State.Parties);
         return plan.State.Stage != RegressionStage.Done
                 ? new NextStep.Ask(
-                    new SubjectQuestion(new SubjectTerms(Name, state.Hash, plan.Length))
-                    {
-                        Exactly = [.. plan.State.Parties.Select(p => new NodeId(new Hash256(Convert.FromHexString(p))))],
-                    }
+                    parties is [] || plan.State.NeedsCheck
+                        ? QueryLevels.DryRun(Subject, level, state, plan.Length, parties)
+                        : QueryLevels.Question(QueryLevels.SubjectOf(Subject, level), state, plan.Length, parties)
                 )
             : plan.State.Refusal is { } refusal ? new NextStep.End(false, refusal)
             : new NextStep.End(true, $"{plan.State.Scales[RegressionPlan.Used]} rows used");
@@ -89,14 +92,25 @@ public sealed class RegressionRun : IRoundSubject
             );
         }
 
+        if ((plan.State.Parties is [] || plan.State.NeedsCheck) && QueryLevels.Of(order) is { } level)
+        {
+            var accepted = plan.State with { Level = level, Parties = QueryLevels.PartiesOf(order), NeedsCheck = false };
+            return new SubjectStep(accepted.ToState(), new RoundTotals(0, 0, 0, 0, 0));
+        }
+
         long[] answer = sum.Integers();
+        if (plan.State is { Stage: RegressionStage.Sizes, Level: ProtectionLevel.Audited })
+        {
+            RegressionCounts.Censor(plan, answer);
+        }
+
         var next = plan.State.Stage switch
         {
             RegressionStage.Sizes => AfterSizes(
                 plan.State with
                 {
                     Stage = RegressionStage.Scales,
-                    Parties = [.. order.Participants.Select(p => p.Value.ToString())],
+                    Parties = QueryLevels.PartiesOf(order),
                     Sizes = answer,
                 }
             ),
@@ -108,6 +122,7 @@ public sealed class RegressionRun : IRoundSubject
             next = next with { Stage = RegressionStage.Done, Refusal = refusal };
         }
 
+        next = next with { NeedsCheck = next is { Stage: RegressionStage.Scales, Level: ProtectionLevel.Strict } };
         return new SubjectStep(next.ToState(), new RoundTotals(0, 0, 0, 0, 0));
     }
 
@@ -119,7 +134,7 @@ public sealed class RegressionRun : IRoundSubject
     /// </summary>
     private static RegressionState AfterSizes(RegressionState state)
     {
-        if (state.IsRecount)
+        if (state.IsRecount || state.Level == ProtectionLevel.Audited)
         {
             return state;
         }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
 
@@ -27,6 +28,14 @@ internal enum RegressionStage
 internal sealed record RegressionState(string Schema, int[] Inputs, RegressionFamily Family, int Least)
 {
     public RegressionStage Stage { get; init; }
+
+    /// <summary>The protection level; null for the rounds of release 2, and before a query without a named level has begun.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ProtectionLevel? Level { get; init; }
+
+    /// <summary>Whether the rows are now chosen, and a second dry run must precede the first exact sum.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeedsCheck { get; init; }
 
     /// <summary>Ids of the parties that answered the first round. All later rounds use exactly these.</summary>
     public string[] Parties { get; init; } = [];

@@ -14,15 +14,19 @@ internal sealed class RegressionSums(RegressionPlan plan, RegressionRows rows)
 
     private readonly double[] _target = [.. rows.Used.Select(row => plan.Target.ValueOf(rows.Table[plan.Target.Field][row]))];
 
-    /// <summary>The answer to the second round.</summary>
     /// <exception cref="NoAnswerException">A Poisson target is negative.</exception>
-    public long[] Scales()
+    public void RequireValidTarget()
     {
         if (plan.State.Family == RegressionFamily.Poisson && Array.Exists(_target, y => y < 0))
         {
-            throw new NoAnswerException($"'{plan.Target.Name}' has negative values, and Poisson regression needs counts");
+            throw new NoAnswerException($"'{plan.Target.Name}' has negative values, and Poisson regression needs counts; choose another family");
         }
+    }
 
+    /// <summary>The first exact answer: row counts and moments.</summary>
+    public long[] Scales()
+    {
+        RequireValidTarget();
         long[] answer = new long[plan.Length];
         answer[RegressionPlan.Used] = rows.Used.Length;
         answer[RegressionPlan.Unused] = plan.HasUnused ? rows.Table.Rows - rows.Complete : 0;
@@ -94,7 +98,9 @@ internal sealed class RegressionSums(RegressionPlan plan, RegressionRows rows)
 
         if (_target.Length >= plan.State.Least && largest > MaxWeightFraction * weight)
         {
-            throw new NoAnswerException("one of its rows dominates the regression weights, and the sums would expose it");
+            throw new NoAnswerException(
+                "one of its rows dominates the regression weights, and the sums would expose it; leave out columns with extreme outliers"
+            );
         }
 
         long[] answer = new long[plan.Length];

@@ -24,10 +24,10 @@ internal enum AnswerPart
     /// <summary>The count of rows that have this column but not all correlated columns.</summary>
     Incomplete,
 
-    /// <summary>Non-empty flags for <see cref="Levels"/>: 0 for an empty category, otherwise a random word.</summary>
+    /// <summary>Release 2: non-empty flags for <see cref="Levels"/>: 0 for an empty category, otherwise a random word.</summary>
     AnyOfLevels,
 
-    /// <summary>Non-empty flags for <see cref="Crossed"/>.</summary>
+    /// <summary>Release 2: non-empty flags for <see cref="Crossed"/>.</summary>
     AnyOfCrossed,
 
     /// <summary>The non-empty flag for <see cref="Incomplete"/>.</summary>
@@ -41,6 +41,27 @@ internal enum AnswerPart
 
     /// <summary>A column's cross products with itself and each later correlated column.</summary>
     Products,
+
+    /// <summary>Level strict: a flag for a column with missing values. The result gives their number anyway.</summary>
+    AnyMissing,
+
+    /// <summary>Level audited: the counts of all and of complete rows. See <see cref="ExactScreening"/>.</summary>
+    ScreenedRows,
+
+    /// <summary>Level audited: a column's value count, then its category counts or the count of values other than the mode.</summary>
+    ScreenedField,
+
+    /// <summary>Level audited: a contingency table.</summary>
+    ScreenedCrossed,
+
+    /// <summary>Level strict: not 0 if a party has replaced a column's exact histogram by random words.</summary>
+    WithheldBins,
+
+    /// <summary>Level strict: likewise for the sums of the correlations.</summary>
+    WithheldProducts,
+
+    /// <summary>Level strict: the rows that <see cref="RowSuppression"/> has dropped from the correlations.</summary>
+    Dropped,
 }
 
 /// <summary>The layout of an answer's consecutive sections.</summary>

@@ -24,9 +24,7 @@ internal sealed class CellSuppression
             Parts.Add(AnswerPart.Values, field, 1);
             if (plan.Schema.Fields[field].HasLevels)
             {
-                _levels[field] = HasValues(field)
-                    ? OpenLevels(plan.SizesOf(AnswerPart.Levels, field), plan.FineOf(AnswerPart.AnyOfLevels, field), _least)
-                    : [];
+                _levels[field] = HasValues(field) ? OpenLevels(field) : [];
                 Parts.Add(AnswerPart.Levels, field, _levels[field].Length);
             }
             else
@@ -34,12 +32,16 @@ internal sealed class CellSuppression
                 _cells[field] = HasValues(field) ? NumberGrid.Merged(plan.FineOf(AnswerPart.Numbers, field), _least) : [];
                 Parts.Add(AnswerPart.Numbers, field, _cells[field].Count);
                 Parts.Add(AnswerPart.Moments, field, HasMoments(field) ? 2 * ExactSum.Words : 0);
+                if (IsStrict && _cells[field].Count > 1)
+                {
+                    Parts.Add(AnswerPart.WithheldBins, field, 1);
+                }
             }
         }
 
         foreach (var (index, pair) in plan.State.Crossed.Index())
         {
-            if (AreAllOpen(plan.SizesOf(AnswerPart.Crossed, index), plan.FineOf(AnswerPart.AnyOfCrossed, index)))
+            if (HasRows && AreAllOpen(index, pair))
             {
                 _crossed.Add(index);
                 Parts.Add(AnswerPart.Crossed, index, StatisticsPlan.CellsOf(plan.Schema, pair));
@@ -62,12 +64,18 @@ internal sealed class CellSuppression
     public int LeftOut { get; private set; }
 
     /// <summary>Whether the exact row count is revealed.</summary>
-    public bool HasRows => _least.IsReachedBy(_plan.SizesOf(AnswerPart.Rows)[0]);
+    public bool HasRows => IsAudited ? _plan.FineOf(AnswerPart.ScreenedRows)[0] != 0 : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Rows)[0]);
+
+    private bool IsAudited => _plan.State.Level == ProtectionLevel.Audited;
+
+    private bool IsStrict => _plan.State.Level == ProtectionLevel.Strict;
 
     /// <summary>
     /// Whether a column's exact value count is revealed. It implies the missing count, even a small one, but the mean requires it.
     /// </summary>
-    public bool HasValues(int field) => HasRows && _least.IsReachedBy(_plan.SizesOf(AnswerPart.Values, field)[0]);
+    public bool HasValues(int field) =>
+        HasRows
+        && (IsAudited ? _plan.FineOf(AnswerPart.ScreenedField, field)[0] != 0 : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Values, field)[0]));
 
     /// <summary>Whether each category's count is revealed; empty if the column's value count is suppressed.</summary>
     public ImmutableArray<bool> LevelsOf(int field) => _levels[field];
@@ -81,10 +89,10 @@ internal sealed class CellSuppression
     /// <summary>
     /// Whether a column's mean and standard deviation are revealed. For a nearly constant column they would expose the few differing rows.
     /// </summary>
-    public bool HasMoments(int field) => _cells[field].Count > 1;
+    public bool HasMoments(int field) => IsAudited ? _plan.FineOf(AnswerPart.ScreenedField, field)[1] != 0 : _cells[field].Count > 1;
 
     /// <summary>
-    /// Reveals categories that are empty or have at least m rows. The total implies the sum of the suppressed counts, so secondary
+    /// Reveals categories that are known to be empty or have at least m rows. The total implies the sum of the suppressed counts, so secondary
     /// suppression hides more categories until that sum reaches m.
     /// </summary>
     internal static ImmutableArray<bool> OpenLevels(ReadOnlySpan<long> noised, ReadOnlySpan<long> any, SmallestCount least)
@@ -118,37 +126,54 @@ internal sealed class CellSuppression
         return [.. open];
     }
 
-    private bool AreAllOpen(ReadOnlySpan<long> noised, ReadOnlySpan<long> any)
+    private ImmutableArray<bool> OpenLevels(int field)
     {
-        for (int i = 0; i < noised.Length; i++)
-        {
-            if (any[i] != 0 && !_least.IsReachedBy(noised[i]))
-            {
-                return false;
-            }
-        }
+        var noised = _plan.SizesOf(AnswerPart.Levels, field);
+        return IsAudited ? [.. _plan.FineOf(AnswerPart.ScreenedField, field)[1..].ToArray().Select(verdict => verdict != 0)]
+            : IsStrict ? OpenLevels(noised, [.. Enumerable.Repeat(1L, noised.Length)], _least)
+            : OpenLevels(noised, _plan.FineOf(AnswerPart.AnyOfLevels, field), _least);
+    }
 
-        return HasRows;
+    private bool AreAllOpen(int index, int[] pair)
+    {
+        var (lines, columns) = (_plan.Schema.Fields[pair[0]].Levels.Length, _plan.Schema.Fields[pair[1]].Levels.Length);
+        return IsAudited
+            ? _plan.FineOf(AnswerPart.ScreenedCrossed, index)[0] != 0
+            : _plan.SizesOf(AnswerPart.Crossed, index).ToArray().Index().All(cell => _least.IsReachedBy(cell.Item) || IsEmpty(cell.Index));
+
+        bool IsEmpty(int cell) =>
+            IsStrict
+                ? (cell / (columns + 1) == lines && IsComplete(pair[0])) || (cell % (columns + 1) == columns && IsComplete(pair[1]))
+                : _plan.FineOf(AnswerPart.AnyOfCrossed, index)[cell] == 0;
+
+        bool IsComplete(int field) => _plan.FineOf(AnswerPart.AnyMissing, field)[0] == 0;
     }
 
     private void AddCompared()
     {
-        bool isSafe = _plan.Compared.All(f =>
+        bool isSafe = IsAudited || _plan.Compared.All(f =>
             _plan.FineOf(AnswerPart.AnyIncomplete, f)[0] == 0 || _least.IsReachedBy(_plan.FineOf(AnswerPart.Incomplete, f)[0])
         );
         LeftOut = isSafe ? 0 : _plan.State.Least;
         ImmutableArray<int> compared = [.. _plan.Compared.Where(HasMoments)];
 
         // Each party may have to exclude m more rows because of its earlier answers.
-        if (
-            compared.Length < 2
-            || !_least.IsReachedBy(_plan.FineOf(AnswerPart.Complete)[0] - ((long)(LeftOut + _plan.State.Least) * _least.Parties))
-        )
+        bool areEnough = IsAudited
+            ? _plan.FineOf(AnswerPart.ScreenedRows)[1] != 0
+            : _least.IsReachedBy(_plan.FineOf(AnswerPart.Complete)[0] - ((long)(LeftOut + _plan.State.Least) * _least.Parties));
+        if (compared.Length < 2 || !areEnough)
         {
             return;
         }
 
         Compared = compared;
+        if (IsStrict)
+        {
+            // A party that withholds the correlations overwrites everything from here on.
+            Parts.Add(AnswerPart.WithheldProducts, 0, 1);
+            Parts.Add(AnswerPart.Dropped, 0, 1);
+        }
+
         Parts.Add(AnswerPart.Complete, 0, 1);
         foreach (var (index, field) in compared.Index())
         {

@@ -1,3 +1,5 @@
+using DemoFl.Tables;
+
 namespace DemoFl.Learning;
 
 /// <summary>A party's exact counts and sums, with zeros in suppressed cells.</summary>
@@ -41,13 +43,7 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
         {
             if (_open.HasCrossed(index))
             {
-                CountCrossed(
-                    PartOf(AnswerPart.Crossed, index),
-                    table[pair[0]],
-                    table[pair[1]],
-                    plan.Schema.Fields[pair[0]].Levels.Length,
-                    plan.Schema.Fields[pair[1]].Levels.Length
-                );
+                CountCrossed(PartOf(AnswerPart.Crossed, index), table, plan.Schema, pair);
             }
         }
 
@@ -162,8 +158,11 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
         }
     }
 
-    private static void CountCrossed(Span<long> counts, double[] down, double[] across, int lines, int width)
+    /// <summary>Counts a contingency table, row-major, with missing values last.</summary>
+    public static void CountCrossed(Span<long> counts, OwnerTable table, TableSchema schema, int[] pair)
     {
+        var (down, across) = (table[pair[0]], table[pair[1]]);
+        var (lines, width) = (schema.Fields[pair[0]].Levels.Length, schema.Fields[pair[1]].Levels.Length);
         for (int row = 0; row < down.Length; row++)
         {
             int line = double.IsNaN(down[row]) ? lines : (int)down[row],

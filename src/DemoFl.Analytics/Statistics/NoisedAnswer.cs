@@ -38,6 +38,11 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         }
 
         PutComplete();
+        if (plan.Parts.Has(AnswerPart.ScreenedRows))
+        {
+            ExactScreening.Count(plan, table, _answer);
+        }
+
         return _answer;
     }
 
@@ -64,7 +69,7 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
 
     private void PutLevels(int field)
     {
-        if (!plan.Parts.Has(AnswerPart.Levels, field) && !plan.Parts.Has(AnswerPart.AnyOfLevels, field))
+        if (!plan.Parts.Has(AnswerPart.Levels, field) && !plan.Parts.Has(AnswerPart.AnyOfLevels, field) && !plan.Parts.Has(AnswerPart.AnyMissing, field))
         {
             return;
         }
@@ -80,6 +85,7 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         PutValues(field, cells.AsSpan(0, levels));
         Put(AnswerPart.Levels, field, table.DigestOf(field), cells.AsSpan(0, levels), level => table.LevelHash(field, level));
         PutAny(AnswerPart.AnyOfLevels, field, cells.AsSpan(0, levels));
+        PutAny(AnswerPart.AnyMissing, field, cells.AsSpan(levels));
     }
 
     private void PutNumbers(int field)

@@ -120,7 +120,7 @@ internal sealed class NumberGrid(double[] edges)
     }
 
     /// <summary>Zeroes the counts that are indistinguishable from noise. Sparse data exceed it only in windows of several bins.</summary>
-    private static long[] Denoised(long[] counts, SmallestCount least)
+    public static long[] Denoised(long[] counts, SmallestCount least)
     {
         long[] kept = new long[counts.Length];
         foreach (int width in Windows)

@@ -67,7 +67,15 @@ internal sealed class OwnerTable
             }
         }
 
-        rows.Misfits.RequireNone(path);
+        if (rows.Clamps)
+        {
+            rows.RequireColumns(path);
+        }
+        else
+        {
+            rows.Misfits.RequireNone(path);
+        }
+
         var (table, columns) = (new OwnerTable(own.Count, salt), own.ToColumns());
         foreach (var (index, field) in fields.Index())
         {

@@ -13,6 +13,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>This party's zero-based shard index.</summary>
     public int Part { get; init; }
 
+    /// <summary>Opens the file for a schema that uses the file's own column names, as a histogram does; null if it has no mapping.</summary>
+    internal Func<TableSchema, SchemaRows>? OpenUnmapped { get; init; }
+
     /// <summary>The job's author, for the log; empty if unknown.</summary>
     internal string Author { get; init; } = "";
 

@@ -1,6 +1,7 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
-using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
@@ -12,8 +13,7 @@ namespace DemoFl.Learning;
 /// <param name="least">The minimum number of rows, over all parties, behind any exact value.</param>
 public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IPartySubject
 {
-    /// <summary>The cached dataset and the schema that it was read with.</summary>
-    private (string Schema, OwnerTable Table, OwnerBook Book)? _read;
+    private Snapshot? _read;
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
@@ -30,66 +30,120 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
-    private ExactAnswer Answer(RoundOrder order, StatisticsState state, CancellationToken cancellation)
+    private PartyAnswer Answer(RoundOrder order, StatisticsState state, CancellationToken cancellation)
     {
+        bool isDryRun = state.Parties is [] && QueryLevels.Of(order) is not null;
+        state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
         var plan = new StatisticsPlan(state);
-        if (plan.Parts.Length != order.Length)
-        {
-            throw new NoAnswerException($"the query needs an answer of {plan.Parts.Length} numbers, and the round asks for {order.Length}");
-        }
-
-        bool isExact = state.Stage == StatisticsStage.Exact || (state.Stage == StatisticsStage.Fine && !state.IsNoised);
+        QueryLevels.Require(order, state.Level, isDryRun ? QueryLevels.DryRunLength : plan.Parts.Length);
+        bool isExact = state.Stage >= StatisticsStage.Exact || (!state.IsNoised && (isDryRun || state.Stage == StatisticsStage.Fine));
         if (isExact)
         {
-            ExactGroup.Require(order, state.Parties, state.Least, least);
+            ExactGroup.Require(order, isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
         }
 
-        var (table, book) = Read(state, plan.Schema, cancellation);
-        int[]? compared = plan.Open is { Compared.IsEmpty: false }
-            ? RowSuppression.Choose(table, ExactNumbers.ComparedRows(plan, table), state.Least, book, AnswersOf)
-            : null;
+        var (_, log, query) = Read(plan, cancellation);
+        query = query with { Level = state.Level, MinRows = state.Least, Text = TextOf(plan) };
+        ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
+        if (isDryRun)
+        {
+            log.Check(order, isExact ? query : null, state.Level == ProtectionLevel.Audited ? null : question);
+            return log.Blank;
+        }
+
         if (isExact)
         {
-            ExactGroup.Enter(() => book.Enter(AnswersOf(compared)));
+            RequireOldBins(plan, query.Table, log.Book);
+            log.Record(order, query);
         }
 
-        if (state.Stage != StatisticsStage.Exact)
+        if (state.Stage == StatisticsStage.Exact)
         {
-            ExactGroup.Enter(() =>
-                book.EnterNoised(plan.Fields.Aggregate(plan.Question, (question, field) => question + table.DigestOf(field)))
-            );
-            return new ExactAnswer(new NoisedAnswer(plan, table, new CountNoise(book.Key)).Make(cancellation)) { Book = book };
+            return log.Answer(Exact(order, plan, log, query, cancellation));
         }
 
-        long[] answer = new ExactNumbers(plan, table).Make(compared ?? [], cancellation);
-        _read = null;
-        return new ExactAnswer(answer) { Book = book };
+        if (state.Level != ProtectionLevel.Audited)
+        {
+            log.RecordNoisy(question);
+        }
 
-        ExactAnswers AnswersOf(int[]? rows) =>
-            new(
-                ExactGroup.Of(order),
-                state.Least,
-                table.VersionOf(plan.Fields).AddRange(rows is null ? [] : table.VersionOfRows(plan.Open!.Compared, rows))
-            );
+        return log.Answer(new NoisedAnswer(plan, query.Table, log.Noise).Make(cancellation));
     }
+
+    /// <summary>
+    /// The last answer. At level strict it is not refused, because others may have answered: the parts that the log forbids are withheld.
+    /// </summary>
+    private static long[] Exact(RoundOrder order, StatisticsPlan plan, QueryLog log, TableQuery query, CancellationToken cancellation)
+    {
+        var (table, fields) = (query.Table, plan.Open!.Compared);
+        int[] complete = fields.IsEmpty ? [] : [.. ExactNumbers.ComparedRows(plan, table)];
+        bool isGuarded = !fields.IsEmpty && query.Level != ProtectionLevel.Audited;
+        int[] rows = isGuarded ? RowSuppression.Choose(table, complete, query.MinRows, log.Book, EntryOf) : complete;
+        long[] answer = new ExactNumbers(plan, table).Make(rows, cancellation);
+        var entry = isGuarded ? EntryOf(rows) : null;
+        if (plan.Parts.Has(AnswerPart.Dropped))
+        {
+            answer[plan.Parts[AnswerPart.Dropped].Start] = complete.Length - rows.Length;
+        }
+
+        if (plan.Parts.Has(AnswerPart.WithheldProducts) && log.Book.RefusalOf(entry!) is not null)
+        {
+            Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldProducts].Start));
+        }
+        else if (!fields.IsEmpty)
+        {
+            log.Record(order, query with { Subsets = [rows], Sketches = entry?.Columns });
+        }
+
+        int[] binned = [.. plan.Numbers.Where(field => plan.Parts.Has(AnswerPart.WithheldBins, field))];
+        var histograms = Array.ConvertAll(binned, f => table.BinsOf(f, plan.Open.CellsOf(f).Select(bin => plan.GridOf(f).From(bin.First))));
+        foreach (var (field, _) in binned.Zip(log.Book.Admit(histograms, records: true)).Where(admitted => !admitted.Second))
+        {
+            Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldBins, field]));
+            Withhold(answer.AsSpan(plan.Parts[AnswerPart.Numbers, field]));
+        }
+
+        return answer;
+
+        ExactAnswers EntryOf(int[] used) =>
+            new(ExactGroup.Of(order), query.MinRows, query.Sketches!.AddRange(table.VersionOfRows(fields, used)));
+    }
+
+    /// <summary>Random words make the sum unreadable. Zeros would reveal the other parties' sum.</summary>
+    private static void Withhold(Span<long> words) => RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(words));
+
+    /// <summary>The rounds of release 2 cannot withhold a histogram, so they are refused after one with today's edges.</summary>
+    private static void RequireOldBins(StatisticsPlan plan, OwnerTable table, OwnerBook book) =>
+        ExactGroup.Enter(() =>
+        {
+            var histograms = plan.Numbers.Select(field => table.BinsOf(field, edges: null));
+            if (plan.State.Level is null && book.Admit([.. histograms], records: plan.Open is not null).Contains(false))
+            {
+                throw new BookRefusalException(
+                    "its dataset has answered exact histograms at level strict, and the bin edges of release 2 would expose the rows "
+                        + "between two edges; upgrade the server and all nodes, or ask with --noised"
+                );
+            }
+        });
+
+    private static string TextOf(StatisticsPlan plan) =>
+        $"statistics of {string.Join(", ", plan.Fields.Select(field => plan.Schema.Fields[field].Name))}"
+        + string.Concat(plan.State.Crossed.Select(pair => $"; {plan.Schema.Fields[pair[0]].Name} by {plan.Schema.Fields[pair[1]].Name}"));
 
     /// <summary>Returns the snapshot from the start of the query; a new query rereads the file.</summary>
-    private (OwnerTable Table, OwnerBook Book) Read(StatisticsState state, TableSchema schema, CancellationToken cancellation)
+    private Snapshot Read(StatisticsPlan plan, CancellationToken cancellation)
     {
-        if (_read is not { } read || read.Schema != state.Schema || state.Stage == StatisticsStage.Sizes)
+        if (_read?.Schema != plan.State.Schema || plan.State.Parties is [])
         {
             _read = null;
-            var from = source();
-            var book = OwnerBook.Open(from.Book);
-            var fields = StatisticsPlan.FieldsOf(schema);
-            using var rows = from.Open(schema, fields);
-            _read = read = (
-                state.Schema,
-                OwnerTable.Read(rows, fields, from.Path, book.Salt, row => row % from.Parts == from.Part, cancellation),
-                book
-            );
+            var log = new QueryLog(source());
+            var table = log.Read(plan.Schema, plan.Fields, cancellation);
+            var query = new TableQuery(plan.State.Level, TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
+            _read = new Snapshot(plan.State.Schema, log, query with { Sketches = table.VersionOf(plan.Fields) });
         }
 
-        return (read.Table, read.Book);
+        return _read;
     }
+
+    private sealed record Snapshot(string Schema, QueryLog Log, TableQuery Query);
 }

@@ -105,6 +105,9 @@ internal sealed class StatisticsPlan
     /// <summary>A section of the final-grid round's aggregate.</summary>
     public ReadOnlySpan<long> FineOf(AnswerPart part, int index = 0) => State.Fine.AsSpan(Fine[part, index]);
 
+    /// <summary>A single word of the exact round's aggregate; 0 if the level lacks that section.</summary>
+    public long ExactWord(AnswerPart part, int index = 0) => Parts.Has(part, index) ? State.Exact[Parts[part, index].Start] : 0;
+
     private bool IsCompared(int field) =>
         Schema.Fields[field].IsNumeric && SizesOf(AnswerPart.Values, field)[0] >= ComparedShare * SizesOf(AnswerPart.Rows)[0];
 
@@ -145,6 +148,32 @@ internal sealed class StatisticsPlan
             return parts;
         }
 
+        if (State.Level == ProtectionLevel.Audited)
+        {
+            ExactScreening.AddParts(this, parts);
+            return parts;
+        }
+
+        AddFlags(parts);
+        parts.Add(AnswerPart.Complete, 0, 1);
+        foreach (int field in Compared)
+        {
+            parts.Add(AnswerPart.Incomplete, field, 1);
+            parts.Add(AnswerPart.AnyIncomplete, field, 1);
+        }
+
+        return parts;
+    }
+
+    /// <summary>Level strict does not ask which cells are empty: the only non-empty cell of a rare category is one person's.</summary>
+    private void AddFlags(AnswerParts parts)
+    {
+        if (State.Level is not null)
+        {
+            State.Crossed.SelectMany(pair => pair).Distinct().ToList().ForEach(field => parts.Add(AnswerPart.AnyMissing, field, 1));
+            return;
+        }
+
         foreach (int field in Fields.Where(f => Schema.Fields[f].HasLevels))
         {
             parts.Add(AnswerPart.AnyOfLevels, field, Schema.Fields[field].Levels.Length);
@@ -154,15 +183,6 @@ internal sealed class StatisticsPlan
         {
             parts.Add(AnswerPart.AnyOfCrossed, index, CellsOf(Schema, pair));
         }
-
-        parts.Add(AnswerPart.Complete, 0, 1);
-        foreach (int field in Compared)
-        {
-            parts.Add(AnswerPart.Incomplete, field, 1);
-            parts.Add(AnswerPart.AnyIncomplete, field, 1);
-        }
-
-        return parts;
     }
 
     /// <summary>Adds one word per bin, plus the row count so that the answer is never empty.</summary>

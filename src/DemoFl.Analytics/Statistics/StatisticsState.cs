@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
 
@@ -12,7 +13,7 @@ internal enum StatisticsStage
     /// <summary>Noisy histograms on the search grid.</summary>
     Look,
 
-    /// <summary>Noisy histograms on the final grid, and flags that tell empty cells from small ones.</summary>
+    /// <summary>Noisy histograms on the final grid, and the screening that the level adds.</summary>
     Fine,
 
     /// <summary>Exact counts and sums for the cells whose noisy count is large enough.</summary>
@@ -30,6 +31,10 @@ internal enum StatisticsStage
 internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed, bool IsNoised)
 {
     public StatisticsStage Stage { get; init; }
+
+    /// <summary>The protection level; null for the rounds of release 2, and before a query without a named level has begun.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ProtectionLevel? Level { get; init; }
 
     /// <summary>The number of range-search rounds so far.</summary>
     public int Looks { get; init; } = 1;
@@ -56,7 +61,7 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
         {
             return
                 JsonSerializer.Deserialize(content.Span, StatisticsStateJson.Default.StatisticsState)
-                    is { Schema: not null, Least: > 0, Crossed: not null, Grids: not null } state
+                    is { Schema: not null, Least: > 0, Crossed: not null, Grids: not null, Parties: not null } state
                 && Array.TrueForAll(state.Grids, grid =>
                     grid is not null && grid.Length <= NumberGrid.MaxEdges && grid.Zip(grid.Skip(1)).All(pair => pair.First < pair.Second)
                 )

@@ -94,6 +94,7 @@ public sealed record TableStatistics(
 
     private static ImmutableArray<CountedCell> CellsOf(StatisticsPlan plan, CellSuppression? open, int field)
     {
+        open = plan.ExactWord(AnswerPart.WithheldBins, field) == 0 ? open : null;
         var grid = plan.GridOf(field);
         long[] noised = plan.FineOf(AnswerPart.Numbers, field).ToArray();
         long[] exact = open is null ? [] : plan.State.Exact[open.Parts[AnswerPart.Numbers, field]];
@@ -145,7 +146,7 @@ public sealed record TableStatistics(
 
     private static Correlations? CorrelationsOf(StatisticsPlan plan)
     {
-        if (plan.Open is not { Compared: { IsEmpty: false } fields } open)
+        if (plan.Open is not { Compared: { IsEmpty: false } fields } open || plan.ExactWord(AnswerPart.WithheldProducts) != 0)
         {
             return null;
         }
@@ -170,7 +171,7 @@ public sealed record TableStatistics(
         return new Correlations(
             [.. fields.Select(f => plan.Schema.Fields[f])],
             rows,
-            open.LeftOut * plan.Least.Parties,
+            (open.LeftOut * plan.Least.Parties) + (int)plan.ExactWord(AnswerPart.Dropped),
             [
                 .. fields.Select(
                     (_, one) =>

@@ -16,14 +16,17 @@ public sealed class TableStatisticsRun : IRoundSubject
     /// <summary>The maximum number of cells in a contingency table.</summary>
     public const int MostCrossedCells = 10_000;
 
-    /// <summary>The typical number of rounds. Columns with a narrow range far from zero need more.</summary>
+    /// <summary>The typical number of rounds after the dry run. Columns with a narrow range far from zero need more.</summary>
     public const int Rounds = 4;
 
     /// <summary>The maximum number of range-search rounds.</summary>
     private const int MaxSearchRounds = 5;
 
     /// <inheritdoc/>
-    public string Name => Subject;
+    public string Name => QueryLevels.SubjectOf(Subject, Level);
+
+    /// <summary>The level that the job names, as in its first state; null for strict with a fallback to release 2.</summary>
+    internal ProtectionLevel? Level { get; init; }
 
     /// <summary>Creates the initial state.</summary>
     /// <param name="schema">The columns.</param>
@@ -63,7 +66,8 @@ public sealed class TableStatisticsRun : IRoundSubject
         int compared = Math.Min(StatisticsPlan.MaxCorrelated, plan.Numbers.Length);
         return checked(
             plan.Parts.Length
-            + 1
+            + 3
+            + plan.Fields.Length
             + (plan.Numbers.Length * (NumberGrid.MaxEdges + 1 + (2 * ExactSum.Words)))
             + (compared * (2 + (ExactSum.Words * (1 + compared))))
         );
@@ -73,13 +77,13 @@ public sealed class TableStatisticsRun : IRoundSubject
     public NextStep Next(SubjectState state)
     {
         var plan = new StatisticsPlan(StatisticsState.In(state.Content));
+        var (level, parties) = (plan.State.Level, plan.State.Parties);
         return plan.State.Stage == StatisticsStage.Done
             ? new NextStep.End(true, $"{TableStatistics.Of(plan).Rows} rows counted")
             : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, plan.Parts.Length))
-                {
-                    Exactly = [.. plan.State.Parties.Select(party => new NodeId(new Hash256(Convert.FromHexString(party))))],
-                }
+                parties is []
+                    ? QueryLevels.DryRun(Subject, level, state, plan.Parts.Length, parties)
+                    : QueryLevels.Question(QueryLevels.SubjectOf(Subject, level), state, plan.Parts.Length, parties)
             );
     }
 
@@ -95,9 +99,16 @@ public sealed class TableStatisticsRun : IRoundSubject
             );
         }
 
+        if (plan.Parts.Has(AnswerPart.ScreenedRows))
+        {
+            ExactScreening.Decide(plan, answer);
+        }
+
+        string[] parties = QueryLevels.PartiesOf(order);
         var next = plan.State.Stage switch
         {
-            StatisticsStage.Sizes => AfterSizes(plan, answer, [.. order.Participants.Select(p => p.Value.ToString())]),
+            _ when plan.State.Parties is [] && QueryLevels.Of(order) is { } level => plan.State with { Level = level, Parties = parties },
+            StatisticsStage.Sizes => AfterSizes(plan, answer, parties),
             StatisticsStage.Look => AfterLook(plan, answer),
             StatisticsStage.Fine => plan.State with
             {
@@ -130,10 +141,10 @@ public sealed class TableStatisticsRun : IRoundSubject
 
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {
-        double[]?[] closer =
-        [
-            .. plan.Numbers.Select(f => plan.GridOf(f).Closer(answer[plan.Parts[AnswerPart.Numbers, f]], plan.Least, IsInteger(plan, f))),
-        ];
+        bool isOld = plan.State.Level is null;
+        var columns = plan.Numbers.Select(f => (Grid: plan.GridOf(f), Counts: answer[plan.Parts[AnswerPart.Numbers, f]], IsWhole: IsInteger(plan, f))).ToArray();
+        var closer = Array.ConvertAll(columns, c =>
+            isOld ? EqualWidthGrid.Closer(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Closer(c.Counts, plan.Least, c.IsWhole));
         return plan.State.Looks < MaxSearchRounds && Array.Exists(closer, grid => grid is not null)
             ? plan.State with
             {
@@ -143,12 +154,8 @@ public sealed class TableStatisticsRun : IRoundSubject
             : plan.State with
             {
                 Stage = StatisticsStage.Fine,
-                Grids =
-                [
-                    .. plan.Numbers.Select(f =>
-                        plan.GridOf(f).Fine(answer[plan.Parts[AnswerPart.Numbers, f]], plan.Least, IsInteger(plan, f))
-                    ),
-                ],
+                Grids = Array.ConvertAll(columns, c =>
+                    isOld ? EqualWidthGrid.Fine(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Fine(c.Counts, plan.Least, c.IsWhole)),
             };
     }
 
@@ -162,7 +169,10 @@ public sealed class TableStatisticsRun : IRoundSubject
             Stage = StatisticsStage.Look,
             Parties = parties,
             Sizes = answer,
-            Grids = [.. plan.Numbers.Select(f => NumberGrid.Look(answer[plan.Parts[AnswerPart.Numbers, f]], least, IsInteger(plan, f)))],
+            Grids = [.. plan.Numbers.Select(f => GridOf(f, answer[plan.Parts[AnswerPart.Numbers, f]]))],
         };
+
+        double[] GridOf(int field, long[] powers) =>
+            plan.State.Level is null ? EqualWidthGrid.Look(powers, least) : NumberGrid.Look(powers, least, IsInteger(plan, field));
     }
 }

@@ -97,7 +97,7 @@ internal static class InstitutionCommand
         var (rules, record, books) = owner.Open(name);
         var settings = new InstitutionSettings
         {
-            Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = datasets.OnlyTrainer(), Owner = rules, Record = record,
+            Peers = peers, Proxy = parsed.GetValue(Proxy)!, Key = key, Address = address, Port = port, HttpPort = parsed.GetValue(HttpPort), Trainer = datasets.OnlyTrainer(parsed.GetValue(MinRows)), Owner = rules, Record = record,
             Folder = folder, OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older,
             Subjects = handlers, AllowedByName = parsed.GetValue(Allow)!, Books = books,
             SealedModels = (owner.ModelsOf(name), path => Console.Error.WriteLine($"Saved the model as {path}")),

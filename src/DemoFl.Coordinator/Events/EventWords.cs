@@ -37,6 +37,7 @@ public static class EventWords
             "aborted" => $"round {line["round"]} aborted: {line["reason"]}",
             "legacyNodes" => $"WARNING: nodes before version 0.3 are connected ({Some(line["names"]!.AsArray())}), so updates are clipped, "
                 + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging.",
+            "preparationLimited" => $"WARNING: {line["reason"]}. See docs/concepts/protection-levels.md.",
             "sgdFallback" => $"WARNING: {line["reason"]}. See docs/guides/linear-models.md.",
             "calibrated" => $"round {line["round"]}: {line["parties"]} parties calibrated the fixed-point scales in {Seconds(line)}",
             "evaluated" => line.Deserialize<EvaluationRow>()!.Describe(),

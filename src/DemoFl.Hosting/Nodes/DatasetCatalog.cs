@@ -33,12 +33,18 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     }
 
     /// <summary>The trainer of a process with one party, dataset and job. It carries the privacy budget.</summary>
-    public ITrainer OnlyTrainer()
+    public ITrainer OnlyTrainer(int minRows)
     {
         var spending = First.SpendingOf(0, owner.Budget);
         if (First is LocalDataset local)
         {
-            return local.TrainerFor(0, default, spending);
+            var trainer = local.TrainerFor(0, default, spending);
+            if (trainer is TableTrainer { Log: { } log } table)
+            {
+                table.Log = log with { MinRows = minRows };
+            }
+
+            return trainer;
         }
 
         _trainers[0].Spending = spending;

@@ -34,9 +34,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         );
         var written = dataset.LastWrite();
         var view = dataset.ViewFor(party, host.MinRows, host.KeepsBook) with { Author = offer.Brief.Author };
+        var trainer = dataset.TrainerFor(party, offer.Run);
+        if (trainer is Node.TableTrainer table && host.KeepsBook)
+        {
+            table.Log = new(() => dataset.SpendingOf(party, host.Owner.Budget)!.Book, host.MinRows, offer.Brief.Author);
+        }
+
         SpendingRule? spending = null;
         return new JobData(
-            dataset.TrainerFor(party, offer.Run),
+            trainer,
             TaskRegistry.HandlersFor(host.Owner.Subjects.Union(host.Allowed), view),
             () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? host.Owner.Budget : null),
             () => dataset.LastWrite() != written

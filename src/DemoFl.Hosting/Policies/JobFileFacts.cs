@@ -48,6 +48,7 @@ internal static class JobFileFacts
             {
                 Model = job.Model,
                 Epochs = job.Epochs,
+                Protection = job.Level() == ProtectionLevel.Audited ? Protection.Audited : facts.Protection,
                 Standardizes = job.Standardize || job is { HasSchema: true, IsPrivate: false },
             }
             : facts;

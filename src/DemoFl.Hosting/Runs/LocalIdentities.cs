@@ -15,6 +15,10 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
     public string RosterFile => Path.Combine(folder, "roster.txt");
 
+    private string PolicyFile => Path.Combine(KeyFolder, "policy.yaml");
+
+    private bool IsAudited => job.Level() == Privacy.ProtectionLevel.Audited;
+
     public string KeyFileOf(string server) => Path.Combine(folder, $"{server}.key");
 
     public static string ProcessName(int process) => string.Create(CultureInfo.InvariantCulture, $"node-{process + 1:D3}");
@@ -32,6 +36,11 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     public NodeNames Prepare()
     {
         Directory.CreateDirectory(KeyFolder);
+        if (IsAudited)
+        {
+            File.WriteAllText(PolicyFile, "level: audited\n");
+        }
+
         var roster = Roster.Empty;
         foreach (string server in servers)
         {
@@ -69,7 +78,8 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
             // Who starts the run has all tables.
             .. job.Task.ConsentFor(job) is { } task ? ["--allow", task, "--min-rows", job.Texts["min-rows"]] : Array.Empty<string>(),
-            .. job.Task is not TrainingTask || job.IsPrivate ? ["--no-book"] : Array.Empty<string>(),
+            .. IsAudited ? ["--policy", PolicyFile] : Array.Empty<string>(),
+            "--no-book",
         ];
     }
 

@@ -1,7 +1,10 @@
 using System.Globalization;
+using DemoFl.Analytics.Output;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Tables;
 
 namespace DemoFl.Jobs;
 
@@ -17,29 +20,61 @@ internal sealed class HistogramTask : QueryTask
         QueryKey.Text("range", "FROM,TO", "the first and last bin edge; with none, an extra round finds them", ','),
     ];
 
-    public override IReadOnlyList<string> SharedKeys => [];
+    public override IReadOnlyList<string> SharedKeys => ["min-rows", PrivateJob.Key, "delta"];
 
     public override IReadOnlyList<string> RequiredKeys => ["column"];
 
     public override bool NeedsEveryParty => false;
 
-    public override IEnumerable<PartyHandler> Handlers => [new(Name, Name, dataset => new HistogramParty(dataset.Column))];
+    public override IEnumerable<PartyHandler> Handlers =>
+        HandlersByLevel((level, dataset) => level switch
+        {
+            ProtectionLevel.Dp => new PrivateQueryParty(dataset.Source),
+            ProtectionLevel.Audited => new AuditedHistogramParty(dataset.Column, dataset.LoggedSource, dataset.MinRows),
+            _ => new HistogramParty(dataset.Column),
+        });
 
     public override string? Objection(JobValues values) =>
-        values.TextOf("range") is { } text && RangeOf(values) is null ? $"range is {text}. Give two numbers, the smaller first: 0,120." : null;
+        values.TextOf("range") is { } text && RangeOf(values) is null ? $"range is {text}. Give two numbers, the smaller first: 0,120."
+        : values.IsPrivate && RangeOf(values) is null ? "level dp needs public bin edges. Set range, or give --from and --to."
+        : values.Level() == ProtectionLevel.Strict && !JobSettings.All.First(s => s.Key == "min-rows").IsDefaultIn(values)
+            ? "min-rows is set, but a histogram merges small bins only at level audited. Set that level, or leave min-rows out."
+        : PrivateQueryJob.Objection(values);
 
     public override Job Create(JobValues values)
     {
         var (column, range) = (values.Texts["column"], RangeOf(values));
-        var begin = Histogram.Begin(column, values.IntegerOf("bins"), range);
-        return JobFactory.Make(values, new Histogram(), begin, Histogram.LongestAnswer, range is null ? 2 : 1, $"histogram of {column}");
+        var (bins, rounds, title) = (values.IntegerOf("bins"), range is null ? 2 : 1, $"histogram of {column}");
+        if (values.IsPrivate)
+        {
+            var schema = new TableSchema([new SchemaField(column, FieldType.Number) { Minimum = range?.From, Maximum = range?.To }]);
+            return PrivateQueryJob.Create(values, new PrivateQuery(schema.ToJson(), [], bins), title);
+        }
+
+        var begin = Histogram.Begin(column, bins, range);
+        if (values.Level() != ProtectionLevel.Audited)
+        {
+            return JobFactory.Make(values, new Histogram(), begin, Histogram.LongestAnswer, rounds, title);
+        }
+
+        begin = (HistogramState.In(begin.Content) with { MinRows = values.IntegerOf("min-rows") }).ToState();
+        return JobFactory.Make(values, new Histogram { IsAudited = true }, begin, Histogram.LongestAnswer, 1 + rounds, title, Attempts);
     }
 
     public override TaskResult Result(string checkpoint)
     {
-        var plot = new Histogram().Show(new SubjectState(File.ReadAllBytes(checkpoint))).Plot!;
+        byte[] state = File.ReadAllBytes(checkpoint);
+        if (PrivateQuery.IsIn(state))
+        {
+            return PrivateQueryResult.Of(state);
+        }
+
+        var plot = new Histogram().Show(new SubjectState(state)).Plot!;
         var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
-        return new TaskResult(plot.Title, [bins]) { Text = output => output.WriteLine(string.Join(output.NewLine, PlotText.Of(plot))) };
+        var result = new TaskResult(plot.Title, [bins]) { Text = output => output.WriteLine(string.Join(output.NewLine, PlotText.Of(plot))) };
+        return HistogramState.In(state).Parties is { } parties
+            ? result.AtLevel(ProtectionLevel.Audited, parties.Length)
+            : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");
     }
 
     private static (double From, double To)? RangeOf(JobValues values) =>

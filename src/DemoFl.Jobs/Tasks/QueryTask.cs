@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
@@ -25,4 +27,8 @@ internal abstract class QueryTask : JobTask
 
     /// <summary>Reads the result from the last checkpoint of a run that succeeded.</summary>
     public abstract TaskResult Result(string checkpoint);
+
+    /// <summary>One handler for each of the task's declarations, made for its level.</summary>
+    protected IEnumerable<PartyHandler> HandlersByLevel(Func<ProtectionLevel?, PartyDataset, IPartySubject> create) =>
+        Declarations.OfTask(Name).Select(declared => new PartyHandler(Name, declared.Subject, dataset => create(declared.Level, dataset)));
 }

@@ -17,7 +17,7 @@ internal sealed class RegressionTask : QueryTask
     ];
 
     public override IEnumerable<PartyHandler> Handlers =>
-        [new(Name, RegressionRun.Subject, dataset => new RegressionParty(dataset.Source, dataset.MinRows))];
+        HandlersByLevel((_, dataset) => new RegressionParty(dataset.LoggedSource, dataset.MinRows));
 
     public override Job Create(JobValues values)
     {
@@ -25,8 +25,11 @@ internal sealed class RegressionTask : QueryTask
         var columns = values.TextOf("columns") is { } list ? ColumnList.Names(schema, list) : null;
         RegressionFamily? family = Enum.TryParse(values.TextOf("family"), ignoreCase: true, out RegressionFamily named) ? named : null;
         var begin = RegressionRun.Begin(schema, columns, family, values.IntegerOf("min-rows"));
-        return JobFactory.Make(values, new RegressionRun(), begin, RegressionRun.LongestAnswer(begin), RegressionRun.Rounds, Name, Attempts);
+        var run = new RegressionRun { Level = values.NamedLevel() };
+        begin = (RegressionState.In(begin.Content) with { Level = run.Level }).ToState();
+        return JobFactory.Make(values, run, begin, RegressionRun.LongestAnswer(begin), 2 + RegressionRun.Rounds, Name, Attempts);
     }
 
-    public override TaskResult Result(string checkpoint) => RegressionResult.Of(Regression.Read(checkpoint));
+    public override TaskResult Result(string checkpoint) =>
+        RegressionResult.Of(new RegressionPlan(RegressionState.In(File.ReadAllBytes(checkpoint))));
 }

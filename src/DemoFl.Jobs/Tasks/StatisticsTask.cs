@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Output;
 using DemoFl.Learning;
+using DemoFl.Privacy;
 using DemoFl.Relay;
 using DemoFl.Reporting;
 
@@ -8,6 +9,8 @@ namespace DemoFl.Jobs;
 /// <summary>Descriptive statistics of every column.</summary>
 internal sealed class StatisticsTask : QueryTask
 {
+    private const string Title = "statistics of tables";
+
     public override string Name => "statistics";
 
     public override IReadOnlyList<JobSetting> Settings { get; } =
@@ -16,17 +19,29 @@ internal sealed class StatisticsTask : QueryTask
         QueryKey.Choice("noised", "only noisy counts, without means; owners can still answer after a few rows changed", "false", "true"),
     ];
 
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, PrivateJob.Key, "delta"];
+
     public override IEnumerable<PartyHandler> Handlers =>
-        [new(Name, TableStatisticsRun.Subject, dataset => new StatisticsParty(dataset.Source, dataset.MinRows))];
+        HandlersByLevel((level, dataset) =>
+            level == ProtectionLevel.Dp ? new PrivateQueryParty(dataset.Source) : new StatisticsParty(dataset.LoggedSource, dataset.MinRows));
+
+    public override string? Objection(JobValues values) => PrivateQueryJob.Objection(values);
 
     public override Job Create(JobValues values)
     {
         var schema = values.ReadSchema(values.Schema);
         var pairs = values.TextOf("cross") is { } list ? ColumnList.Pairs(schema, list) : [];
         var begin = TableStatisticsRun.Begin(schema, values.IntegerOf("min-rows"), pairs, values.TextOf("noised") == "true");
-        int longest = TableStatisticsRun.LongestAnswer(begin);
-        return JobFactory.Make(values, new TableStatisticsRun(), begin, longest, TableStatisticsRun.Rounds, "statistics of tables", Attempts);
+        var state = StatisticsState.In(begin.Content) with { Level = values.NamedLevel() };
+        var (run, longest) = (new TableStatisticsRun { Level = state.Level }, TableStatisticsRun.LongestAnswer(begin));
+        return values.IsPrivate
+            ? PrivateQueryJob.Create(values, new PrivateQuery(state.Schema, state.Crossed, Bins: 0), Title)
+            : JobFactory.Make(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title, Attempts);
     }
 
-    public override TaskResult Result(string checkpoint) => StatisticsResult.Of(TableStatistics.Read(checkpoint));
+    public override TaskResult Result(string checkpoint)
+    {
+        byte[] state = File.ReadAllBytes(checkpoint);
+        return PrivateQuery.IsIn(state) ? PrivateQueryResult.Of(state) : StatisticsResult.Of(new StatisticsPlan(StatisticsState.In(state)));
+    }
 }

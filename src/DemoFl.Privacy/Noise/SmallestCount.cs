@@ -29,8 +29,11 @@ public sealed class SmallestCount(int least, int parties)
     /// <summary>The standard deviation of an aggregated noisy count.</summary>
     public double Deviation => Math.Sqrt(2 * parties * Math.Exp(-Noise.Epsilon)) / (1 - Math.Exp(-Noise.Epsilon));
 
+    /// <summary>Whether counts have no noise, as at level audited, so that the threshold is m itself.</summary>
+    internal bool IsExact { get; init; }
+
     /// <summary>The threshold for a noisy count, or for a sum of several, whose noise adds up.</summary>
-    public long Threshold(int counts = 1) => least + Bound(counts, Rarity);
+    public long Threshold(int counts = 1) => least + (IsExact ? 0 : Bound(counts, Rarity));
 
     /// <summary>Whether a noisy count shows at least m rows, with high probability.</summary>
     public bool IsReachedBy(long noised, int counts = 1) => noised >= Threshold(counts);

@@ -149,6 +149,9 @@ public abstract record CoordinatorEvent
     /// <summary>The run uses SGD instead of L-BFGS, because some nodes cannot compute gradients.</summary>
     public sealed record SgdFallback(string Reason) : CoordinatorEvent;
 
+    /// <summary>Disclosure control changed the preparation of tables, or could not be applied.</summary>
+    public sealed record PreparationLimited(string Reason) : CoordinatorEvent;
+
     /// <summary>A leader is gone, and why.</summary>
     public sealed record LeaderLost(
         Term Term, Slot Slot, NodeId Node, string Reason, LossCause Cause = LossCause.Disconnected) : CoordinatorEvent;

@@ -19,6 +19,7 @@ internal sealed class CoordinatorRound
     private TimeSpan? _pausedAt;
     private TimeSpan? _resumesFrom;
     private TimeSpan? _halfIn;
+    private string? _refusal;
     private bool _suspectLeaders;
     private ImmutableArray<Seat> _silent = [];
 
@@ -120,6 +121,7 @@ internal sealed class CoordinatorRound
                 GoOn(now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.Declined m } said when m.Round == Spec.Round && _uploads.Leave(said.Node, OutCause.Declined, m.Reason):
+                _refusal ??= Spec is SubjectOrder ? $"; a party refused: {m.Reason}" : null;
                 effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Refused(Spec.Round, said.Node, m.Reason)));
                 GoOn(now, effects);
                 break;
@@ -260,7 +262,7 @@ internal sealed class CoordinatorRound
         if (uploaded.Count < Spec.KMin)
         {
             HadTooFew = true;
-            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}");
+            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}{_refusal}");
             return;
         }
 

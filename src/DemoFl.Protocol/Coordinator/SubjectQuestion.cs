@@ -8,6 +8,9 @@ public sealed record SubjectQuestion(SubjectTerms Terms) : Question
     /// <summary>Whether every selected party must be in the sum, even without a fixed party list.</summary>
     public bool TakesAll { get; init; }
 
+    /// <summary>The last round in which every selected party must be in the sum; later attempts tolerate dropouts. Null for none.</summary>
+    public Round? TakesAllUntil { get; init; }
+
     /// <summary>Whether leaders are to be elected among the named parties.</summary>
     public bool PartiesLead { get; init; }
 
@@ -25,7 +28,7 @@ public sealed record SubjectQuestion(SubjectTerms Terms) : Question
             Terms,
             rules.Layout,
             parties,
-            Exactly.IsEmpty && !TakesAll ? rules.KMin : parties.Length,
+            Exactly.IsEmpty && !TakesAll && !(round <= TakesAllUntil) ? rules.KMin : parties.Length,
             rules.UploadDeadline,
             rules.CloseDeadline
         );

@@ -3,6 +3,10 @@ namespace DemoFl.Learning;
 /// <summary>The declarations of queries about tables.</summary>
 internal static class AnalyticsDeclarations
 {
+    /// <summary>The caveat of every task at level audited.</summary>
+    public const string Differencing =
+        "Two answers over different rows or sites can show one person's or one site's numbers. Your log flags such pairs, but allows them.";
+
     public static readonly Declaration[] All =
     [
         new("statistics", "statistics", Protection.Release2)
@@ -11,12 +15,50 @@ internal static class AnalyticsDeclarations
             Server = "counts, moments and cross products, with noise on small counts",
             Result = "the summary tables",
             Caveat = "A suppressed cross table can show the server one person's category.",
+            Successor = "statistics-strict",
+        },
+        new("statistics-audited", "statistics", Protection.Audited)
+        {
+            Title = "Statistics",
+            Server = "exact counts, moments and cross products, but stores no small cell",
+            Parties = "the same without small cells",
+            Result = "the summary tables, with noise on suppressed cells",
+            Caveat = Differencing,
+        },
+        new("statistics-strict", "statistics", Protection.Strict)
+        {
+            Title = "Statistics",
+            Server = "noisy counts, then exact counts, moments and cross products of large cells",
+            Result = "the summary tables",
+            Caveat = "Numbers of missing values are exact, and an extreme outlier shows in the standard deviation.",
+        },
+        new("statistics-dp", "statistics", Protection.Dp)
+        {
+            Title = "Statistics",
+            Server = "noisy counts and sums on a public grid",
+            Result = "the summary tables, with noise",
         },
         new("regression", "regression", Protection.Release2)
         {
             Title = "Regression",
             Server = "each step's exact gradient and X'WX",
             Result = "coefficients and standard errors",
+            Successor = "regression-strict",
+        },
+        new("regression-audited", "regression", Protection.Audited)
+        {
+            Title = "Regression",
+            Server = "exact category counts, and each step's gradient and X'WX",
+            Parties = "the same without small counts",
+            Result = "coefficients and standard errors",
+            Caveat = Differencing,
+        },
+        new("regression-strict", "regression", Protection.Strict)
+        {
+            Title = "Regression",
+            Server = "noisy category counts, then each step's exact gradient and X'WX",
+            Result = "coefficients, standard errors and the number of rows used",
+            Caveat = "X'WX shows how often two frequent categories occur together, and an extreme outlier.",
         },
         new("histogram", "histogram", Protection.ByName)
         {
@@ -24,6 +66,20 @@ internal static class AnalyticsDeclarations
             Server = "the exact count of every bin, even of one person",
             Result = "the same counts",
             Caveat = "Two histograms can show who was added.",
+        },
+        new("histogram-audited", "histogram", Protection.Audited)
+        {
+            Title = "Histogram",
+            Server = "the exact count of every bin, but stores no small one",
+            Parties = "the result",
+            Result = "exact counts, with small bins merged",
+            Caveat = Differencing,
+        },
+        new("histogram-dp", "histogram", Protection.Dp)
+        {
+            Title = "Histogram",
+            Server = "noisy counts on a public grid",
+            Result = "the same counts",
         },
     ];
 }

@@ -13,6 +13,23 @@ internal static class PreparationDeclarations
             Caveat = "A column with one value reveals that value.",
             Standardizes = true,
         },
+        new("preparation-audited", Declarations.Training, Protection.Audited)
+        {
+            Title = "Preparation of tables",
+            Server = "each column's exact count, mean and standard deviation",
+            Parties = "the result",
+            Result = "the means and standard deviations of columns with ten non-zero values",
+            Caveat = AnalyticsDeclarations.Differencing,
+            Standardizes = true,
+        },
+        new("preparation-strict", Declarations.Training, Protection.Strict)
+        {
+            Title = "Preparation of tables",
+            Server = "each column's count, mean and standard deviation over the sites with enough values, noisy after small changes",
+            Result = "the means and standard deviations",
+            Caveat = "An extreme outlier shows in them.",
+            Standardizes = true,
+        },
         new("filling", Declarations.Training, Protection.Training)
         {
             Title = "Imputation",

@@ -9,7 +9,7 @@ internal static class TrainingDeclarations
         Server = "each round's summed update, example count, metrics and rounded per-tensor magnitudes",
         Result = "the model",
         Caveat =
-            "Updates have no disclosure control: a weight that only one row affects, as for a rare category or a column with one value, "
+            "Updates have no disclosure control: a weight that only one row affects, as for a rare category or an outlier, "
             + "can reveal that row's value and outcome.",
     };
 
@@ -19,7 +19,7 @@ internal static class TrainingDeclarations
         Server = "each round's exact total loss and gradient, and so the count of every category by class, even of one person",
         Result = "the coefficients, also of rare categories",
         Caveat =
-            "The gradient of a column with one value reveals that value. If a party drops out near convergence, the change in the sum "
+            "The gradient of a rare category reveals its rows' outcomes. If a party drops out near convergence, the change in the sum "
             + "is close to that party's gradient; a k-min of all parties prevents that.",
     };
 

@@ -7,6 +7,8 @@ internal static class CasesOfPrivacy
 
     public static readonly Dictionary<string, Func<TemporaryFolder, string[]>> All = new(StringComparer.Ordinal)
     {
+        ["epsilon is {n}, which needs more noise than leaders can sample. Raise epsilon."] = _ =>
+            "stats histogram --column age --from 0 --to 9 --epsilon 0.0001 --set delta=1e-15".Split(' '),
         ["epsilon is set, and layout {layout} has no leaders to add noise. Set layout to masked or rotating."] = f =>
             ["run", "--set", "epsilon=1", "--set", "layout=plain"],
         ["epsilon is set, and layout coopetitive adds no noise. Set layout to masked or rotating, or leave epsilon out."] =

@@ -31,19 +31,19 @@ public sealed class TablesTests : FolderTests
             address,
             "alice",
             "",
-            ["age,sex,well", .. Rows(i => $"{20 + (i % 50)},{(i % 2 == 0 ? "m" : "f")},{(i % 4 == 0 ? "no" : "yes")}")]
+            ["age,sex,well", .. Rows(i => $"{20 + (i % 50)},{(i % 2 == 0 ? "m" : "f")},{(i % 4 < 2 ? "no" : "yes")}")]
         );
         using var bob = Node(
             address,
             "bob",
             "",
-            ["well;age;sex", .. Rows(i => $"{(i % 4 == 0 ? 0 : 1)};{20 + (i % 50)};{(i % 2 == 0 ? "M" : "F")}")]
+            ["well;age;sex", .. Rows(i => $"{(i % 4 < 2 ? 0 : 1)};{20 + (i % 50)};{(i % 2 == 0 ? "M" : "F")}")]
         );
         using var carol = Node(
             address,
             "carol",
             $",mapping={Folder["mapping.json"]}",
-            ["sex,years,well", .. Rows(i => $"{(i % 2 == 0 ? 1 : 2)},{(i % 5 == 0 ? -9 : 20 + (i % 50))},{(i % 4 == 0 ? "no" : "yes")}")]
+            ["sex,years,well", .. Rows(i => $"{(i % 2 == 0 ? 1 : 2)},{(i % 5 == 0 ? -9 : 20 + (i % 50))},{(i % 4 < 2 ? "no" : "yes")}")]
         );
         foreach (var node in new[] { alice, bob, carol })
         {

@@ -62,6 +62,23 @@ public sealed class TableTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task Run_AfterOnePatientWithdrew_TrainsWithNoisyScales()
+    {
+        foreach (int withdrawn in (int[])[0, 1])
+        {
+            await using var federation = await Federation.StartAsync(JobOf(Layout.Masked));
+            federation.JoinAll(Owners.Select((rows, i) =>
+            {
+                var trainer = TrainerOf($"n-{i}", Clean($"{i}.csv", rows[(i == 0 ? withdrawn : 0)..]));
+                trainer.Log = new(() => _folder[$"{i}.book"], MinRows: 10, Author: "");
+                return trainer;
+            }));
+            await federation.CompleteAsync();
+            Assert.Equal(withdrawn, federation.Events.All.OfType<CoordinatorEvent.PreparationLimited>().Count());
+        }
+    }
+
     /// <summary>Medians and modes come from noisy counts: medians to within a grid cell, modes if one category clearly leads.</summary>
     [Fact]
     public async Task Run_OtherThingsForMissingValues_AreFoundByOneMoreRound()

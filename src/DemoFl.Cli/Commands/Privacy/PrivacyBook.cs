@@ -8,7 +8,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Commands.Privacy;
 
-/// <summary><c>demofl privacy book</c>: shows an owner the privacy budget that a dataset has spent.</summary>
+/// <summary><c>demofl privacy book</c>: shows an owner the privacy budget that a dataset has spent, and the questions that it has answered.</summary>
 internal static class PrivacyBook
 {
     private static readonly Argument<FileInfo> Table = new("TABLE") { Description = "The file or folder that a node trains on." };
@@ -27,6 +27,7 @@ internal static class PrivacyBook
             """
             Show the privacy budget (epsilon) that a dataset has spent over all jobs, from its disclosure log. The log is next
             to the data or, if that folder is read-only, in the node's state folder.
+            Also lists the questions answered exactly, and flags pairs that differ by a few rows or one site.
 
             Example:
               demofl privacy book patients.csv
@@ -59,7 +60,10 @@ internal static class PrivacyBook
         string state = parsed.GetValue(State)!.FullName;
         string? log = new DisclosureLogPlace(book, state).Newest();
         double epsilon = log is null ? 0 : PrivacyLoss.Of(DisclosureLogFile.Read(log).Spent).EpsilonAt(delta);
-        Facts.Write(parsed, Json, new JsonObject { ["epsilon"] = epsilon, ["delta"] = delta }, output =>
+        var questions = log is null ? [] : QuestionLog.Read(log);
+        var json = new JsonObject { ["epsilon"] = epsilon, ["delta"] = delta, ["questions"] = QuestionLines.ToJson(questions) };
+        Facts.Write(parsed, Json, json, output =>
+        {
             output.WriteLine(
                 log is null ? $"No privacy budget has been spent. There is no disclosure log next to the data or in {state} (see --state)."
                 : epsilon == 0 ? "No privacy budget has been spent."
@@ -67,8 +71,9 @@ internal static class PrivacyBook
                         CultureInfo.InvariantCulture,
                         $"Privacy budget spent per row: epsilon at most {NumberText.Trimmed(epsilon)}, at delta {delta}."
                     )
-            )
-        );
+            );
+            QuestionLines.Write(questions, output);
+        });
         return ExitCode.Success;
     }
 }

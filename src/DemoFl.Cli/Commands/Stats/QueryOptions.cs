@@ -17,13 +17,15 @@ internal sealed class QueryOptions(string task)
         DefaultValueFactory = _ => [],
     };
     private readonly Option<FileInfo?> _page = new("--page") { Description = "Also write an HTML report to this file." };
+    private readonly Option<string?> _level = new("--level") { Description = "Protection level: audited, strict or dp. Every owner must accept it." };
+    private readonly Option<double?> _epsilon = new("--epsilon") { Description = "Privacy budget of the query, for tasks that have level dp." };
     private readonly ServerOptions _server = new();
 
     private OperatorOptions Service => field ??= new(_server.Tls);
 
     public void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_parties, _set, _page])
+        foreach (var option in (Option[])[_parties, _level, _epsilon, _set, _page])
         {
             command.Options.Add(option);
         }
@@ -43,6 +45,7 @@ internal sealed class QueryOptions(string task)
         }
 
         keys = [(TaskRegistry.Key, task), ("parties", IsGiven(_parties) ? OwnData.InRange(parsed, _parties, 1, 10_000) : null), .. keys];
+        keys = [.. keys, (LevelKey.Key, parsed.GetValue(_level)), (PrivateJob.Key, parsed.GetValue(_epsilon))];
         var settings = keys.Where(k => k.Value is not (null or "")).Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
         var values = JobFile.Read(path: null, [.. settings, .. parsed.GetValue(_set)!]);
 

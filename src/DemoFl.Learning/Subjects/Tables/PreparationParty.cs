@@ -11,10 +11,13 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     private readonly TablePreparation _preparation = new(task);
     private readonly TableImputation _filling = new(task);
 
+    /// <summary>Null without a disclosure log: the sums are then exact, and only the server suppresses small columns.</summary>
+    internal PreparationLog? Log { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)
     {
-        int length = IsFilling(order) ? _filling.Length : _preparation.Length;
+        int length = IsFilling(order) ? _filling.Length : _preparation.LengthAt(QueryLevels.Of(order));
         return (order.RingBits, order.Length) == (64, length)
             ? null
             : $"preprocessing needs {length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
@@ -25,7 +28,11 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     {
         if (!IsFilling(order))
         {
-            return new ExactAnswer(await HeavyWork.OnThreadOfItsOwn(() => _preparation.Measure(rows, cancellation)));
+            var level = QueryLevels.Of(order);
+            return await HeavyWork.OnThreadOfItsOwn(() =>
+                level is not null && Log is not null
+                    ? Log.Answer(order, _preparation, rows, cancellation)
+                    : new ExactAnswer(_preparation.Measure(rows, level, cancellation)));
         }
 
         var bytes = await content.BytesAsync(cancellation);

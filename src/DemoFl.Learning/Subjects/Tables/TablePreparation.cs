@@ -1,83 +1,145 @@
+using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
 /// <summary>
-/// Derives the preprocessing constants from each column's aggregated count, sum and sum of squares. The result is bit-identical however the
-/// rows are partitioned among parties.
+/// Derives the preprocessing constants from each column's aggregated count, sum and sum of squares. A column with too few values gets
+/// none, because its mean would be somebody's value.
 /// </summary>
+/// <remarks>
+/// An answer is the row count and each column's moments; release 2 ends there. The levels put a flag for noisy moments in place of the row
+/// count, and append each column's screening: its support, then the noisy counts of <see cref="StrictMoments"/>.
+/// </remarks>
 internal sealed class TablePreparation
 {
+    /// <summary>The support that a column needs. A party adds its non-zero values up to this number.</summary>
+    public const int FullSupport = SmallestCount.Usual;
+
     /// <summary>A standard deviation below this fraction of the mean is the rounding error of a constant column.</summary>
     private const double MinRelativeStdDev = 1e-7;
 
-    private readonly (int Feature, bool IsScaled, bool IsMode)[] _inputs;
-
-    /// <summary>Residual-based losses use a standardised target; the log link for counts needs no scaling.</summary>
-    private readonly bool _scalesTarget;
+    private readonly int _oldLength, _length;
 
     public TablePreparation(TableTask task)
     {
-        _inputs =
-        [
-            .. task
-                .Inputs.All.Index()
-                .Where(i => i.Item.IsMeasured)
-                .Select(i => (i.Index, i.Item.IsScaled, task.Schema.Fields[i.Item.Field].Fill == FillIn.MostFrequent)),
-        ];
-        _scalesTarget = task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber;
+        var columns = task.Inputs.All.Index().Where(i => i.Item.IsMeasured)
+            .Select(i => new Column(task.Schema.Fields[i.Item.Field], i.Index, i.Item.IsScaled));
+
+        // Residual-based losses use a standardised target; the log link for counts needs no scaling.
+        bool scalesTarget = task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber;
+        Columns = [.. scalesTarget ? columns.Append(new Column(task.Target, null, IsScaled: true)) : columns];
+        _length = _oldLength = 1 + (Columns.Length * ColumnMoments.Words);
+        foreach (var (index, column) in Columns.Index())
+        {
+            int first = 1 + (index * ColumnMoments.Words), screening = 2 + (column.Bounds is null ? PowerOfTwoBins.Count : 0);
+            Columns[index] = column with { Moments = first..(first + ColumnMoments.Words), Screening = _length..(_length += screening) };
+        }
     }
 
-    /// <summary>The answer length in 64-bit words; at least 1.</summary>
-    public int Length => 1 + ((_inputs.Length + (_scalesTarget ? 1 : 0)) * ColumnMoments.Words);
+    public Column[] Columns { get; }
 
-    /// <summary>Computes one party's contribution.</summary>
-    public long[] Measure(Dataset rows, CancellationToken cancellation)
+    /// <summary>The answer length in 64-bit words; at least 1.</summary>
+    public int LengthAt(ProtectionLevel? level) => level is null ? _oldLength : _length;
+
+    /// <summary>Computes one party's exact contribution. The sum is bit-identical however the rows are partitioned.</summary>
+    public long[] Measure(Dataset rows, ProtectionLevel? level, CancellationToken cancellation)
     {
-        long[] answer = new long[Length];
-        answer[0] = rows.Count;
-        for (int i = 0; i < _inputs.Length; i++)
+        long[] answer = new long[LengthAt(level)];
+        answer[0] = level is null ? rows.Count : 0;
+        foreach (var column in Columns)
         {
             cancellation.ThrowIfCancellationRequested();
-            int feature = _inputs[i].Feature;
-            ColumnMoments.Write(
-                Enumerable.Range(0, rows.Count).Select(row => (double)rows.FeaturesOf(row)[feature]),
-                answer.AsSpan(1 + (i * ColumnMoments.Words), ColumnMoments.Words)
-            );
-        }
-
-        if (_scalesTarget)
-        {
-            ColumnMoments.Write(
-                Enumerable.Range(0, rows.Count).Select(row => (double)rows.TargetOf(row)),
-                answer.AsSpan(1 + (_inputs.Length * ColumnMoments.Words), ColumnMoments.Words)
-            );
+            double[] values = column.ValuesIn(rows);
+            ColumnMoments.Write(values, answer.AsSpan(column.Moments));
+            if (level is not null)
+            {
+                answer[column.Screening.Start] = values.Where(value => value is < 0 or > 0).Take(FullSupport).Count();
+            }
         }
 
         return answer;
     }
 
-    /// <summary>Writes the constants into the model's preprocessing layer.</summary>
+    /// <summary>Writes the constants into the model's preprocessing layer, and returns the warnings for the user.</summary>
     /// <exception cref="UnusableSumException">The aggregate is inconsistent.</exception>
-    public void Apply(ReadOnlySpan<long> sum, Span<float> layer)
+    public List<string> Apply(long[] sum, ProtectionLevel? level, int parties, Span<float> layer)
     {
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out var target);
-        for (int i = 0; i < _inputs.Length; i++)
+        var least = new SmallestCount(FullSupport, parties);
+        List<string> ignored = [], rough = [];
+        foreach (var column in Columns)
         {
-            var (_, mean, stdDev) = ColumnMoments.Read(sum.Slice(1 + (i * ColumnMoments.Words), ColumnMoments.Words));
-            var (feature, isScaled, isMode) = _inputs[i];
-            fills[feature] = isMode ? (float)Math.Round(mean) : (float)mean;
-            if (isScaled)
+            var (count, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
+            bool isKnown = (level is null ? count : sum[column.Screening.Start]) >= FullSupport;
+            if (level is not null && !(isKnown && HasSpread(mean, stdDev)) && StrictMoments.Estimate(column, sum, least) is { } estimate)
             {
-                centers[feature] = (float)mean;
-                scales[feature] = stdDev > MinRelativeStdDev * Math.Abs(mean) ? (float)(1 / stdDev) : 0;
+                ((mean, stdDev), isKnown) = (estimate, true);
+                rough.Add(column.Field.Name);
+            }
+
+            (mean, stdDev) = isKnown ? (column.Field.HasLevels ? Math.Clamp(mean, 0, 1) : mean, stdDev) : (0, 0);
+            if (column.Feature is not { } feature)
+            {
+                (mean, stdDev) = isKnown ? (mean, stdDev) : column.Bounds ?? default;
+                (target[0], target[1]) = ((float)mean, HasSpread(mean, stdDev) ? (float)stdDev : 1);
+                continue;
+            }
+
+            bool isIgnored = !isKnown && !column.Field.HasLevels;
+            ignored.AddRange(isIgnored ? [column.Field.Name] : []);
+            fills[feature] = (float)(column.Field.Fill == FillIn.MostFrequent ? Math.Round(mean) : mean);
+            if (column.IsScaled || isIgnored)
+            {
+                (centers[feature], scales[feature]) = ((float)mean, HasSpread(mean, stdDev) ? (float)(1 / stdDev) : 0);
             }
         }
 
-        if (_scalesTarget)
+        return [.. Warnings(level, isNoisy: sum[0] != 0, ignored, rough)];
+    }
+
+    private static bool HasSpread(double mean, double stdDev) => stdDev > MinRelativeStdDev * Math.Abs(mean);
+
+    private static IEnumerable<string> Warnings(ProtectionLevel? level, bool isNoisy, List<string> ignored, List<string> rough)
+    {
+        if (level is null)
         {
-            var (_, mean, stdDev) = ColumnMoments.Read(sum.Slice(1 + (_inputs.Length * ColumnMoments.Words), ColumnMoments.Words));
-            (target[0], target[1]) = ((float)mean, stdDev > MinRelativeStdDev * Math.Abs(mean) ? (float)stdDev : 1);
+            yield return "the columns were measured as in release 2, without the rules of level strict; upgrade every node";
         }
+        else if (isNoisy)
+        {
+            yield return "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "
+                + "a party dropped out, or a disclosure log is unusable; level audited is exact";
+        }
+
+        if (rough.Count > 0)
+        {
+            yield return $"no site has enough values of {Names(rough)} for exact scales, so bounds or noisy counts are used";
+        }
+
+        if (ignored.Count > 0)
+        {
+            yield return $"the model ignores {Names(ignored)}: too few rows have a value other than zero, and a mean would reveal them";
+        }
+    }
+
+    private static string Names(List<string> names) =>
+        string.Join(", ", names.Take(10).Select(name => $"'{name}'")) + (names.Count > 10 ? $" and {names.Count - 10} more" : "");
+
+    /// <summary>A measured input, or without a feature index the target.</summary>
+    internal sealed record Column(SchemaField Field, int? Feature, bool IsScaled)
+    {
+        public Range Moments { get; init; }
+
+        public Range Screening { get; init; }
+
+        /// <summary>The midpoint and half the range of the public bounds, or null.</summary>
+        public (double Center, double Scale)? Bounds =>
+            Field.HasLevels ? (0.5, 0.5)
+            : Field is { Minimum: { } low, Maximum: { } high } && low < high ? ((low + high) / 2, (high - low) / 2)
+            : null;
+
+        public double[] ValuesIn(Dataset rows) =>
+            [.. Enumerable.Range(0, rows.Count).Select(row => (double)(Feature is { } index ? rows.FeaturesOf(row)[index] : rows.TargetOf(row)))];
     }
 }

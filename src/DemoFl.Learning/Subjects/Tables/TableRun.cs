@@ -1,3 +1,4 @@
+using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -30,6 +31,9 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <summary>A custom strategy; null for federated averaging or the job's server optimiser.</summary>
     public IStrategy? Strategy { get; init; }
 
+    /// <summary>The level of the preparation; null for strict with a fallback to release 2.</summary>
+    internal ProtectionLevel? Level { get; init; }
+
     /// <inheritdoc/>
     public string Name => "training";
 
@@ -41,7 +45,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         var current = (TrainingState)state;
         if (current.CommittedRounds < rules.PreparationRounds)
         {
-            return current.CommittedRounds == 0 ? Ask(Preparation, state, _preparation.Length) : Ask(Filling, state, _filling.Length);
+            return current.CommittedRounds == 0 ? AskPreparation(state) : Ask(Filling, state, _filling.Length);
         }
 
         var history = current.HistoryUnder(rules);
@@ -77,6 +81,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
         long[] words = sum.Integers();
         var history = current.HistoryUnder(rules) with { IsEvaluation = false, Measured = null };
+        List<string> warnings = [];
         var next = other.Terms.Subject switch
         {
             Evaluation => new EvaluatedState(current, words)
@@ -85,9 +90,12 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
                 History = history with { IsFinal = true, FinalEvaluations = history.FinalEvaluations + 1 },
             },
             Filling => Prepared(current, order.Round, layer => _filling.Apply(words, layer)),
-            _ => Prepared(current, order.Round, layer => _preparation.Apply(words, layer)),
+            _ => Prepared(current, order.Round, layer => warnings = _preparation.Apply(words, QueryLevels.Of(order), sum.Parties, layer)),
         };
-        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0));
+        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
+        {
+            Notice = warnings.Count > 0 ? new CoordinatorEvent.PreparationLimited(string.Join(". Also, ", warnings)) : null,
+        };
     }
 
     /// <inheritdoc/>
@@ -116,6 +124,18 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
             }
         });
         return state.Preprocessed(prepared, rules, round);
+    }
+
+    /// <summary>Exact sums need every party. After two attempts parties may drop out, and the others answer with noise.</summary>
+    private NextStep.Ask AskPreparation(SubjectState state)
+    {
+        return new(new SubjectQuestion(TermsAt(Level ?? ProtectionLevel.Strict))
+        {
+            TakesAllUntil = new Round(2),
+            LegacyTerms = Level is null ? TermsAt(null) : null,
+        });
+
+        SubjectTerms TermsAt(ProtectionLevel? level) => new(QueryLevels.SubjectOf(Preparation, level), state.Hash, _preparation.LengthAt(level));
     }
 
     private static NextStep.Ask Ask(string subject, SubjectState state, int length) =>

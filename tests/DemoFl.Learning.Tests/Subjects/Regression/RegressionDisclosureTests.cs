@@ -56,7 +56,10 @@ public sealed class RegressionDisclosureTests : FolderTests
         _rows[100][1] = "AB";
         var (regression, _) = await AskAsync();
         Assert.Equal(["(intercept)", "age", "blood=A", "blood=B", "smoker=yes", "dose"], regression!.Coefficients.Select(c => c.Name));
-        Assert.Equal((899, "blood=AB"), (regression.Rows, Assert.Single(regression.Barred)));
+        Assert.Equal(899, regression.Rows);
+
+        // The patient's category cannot be told from the empty ones.
+        Assert.Equal(Blood[3..].Select(group => $"blood={group}"), regression.Barred);
     }
 
     [Fact]
@@ -74,7 +77,7 @@ public sealed class RegressionDisclosureTests : FolderTests
             regression!.Coefficients.Select(c => c.Name)
         );
         Assert.Equal(
-            (900, "0", "B, AB, 0-, A-, B-, AB-"),
+            (900, "0", "B, AB, 0-, A-, B-, AB-, none such"),
             (regression.Rows, regression.Factors[0].Reference, string.Join(", ", regression.Factors[0].Others))
         );
     }
@@ -106,8 +109,8 @@ public sealed class RegressionDisclosureTests : FolderTests
 
         var (regression, reason) = await AskAsync();
         Assert.Null(regression);
-        Assert.Equal("'sick' is nearly constant: fewer than 10 rows may differ, and the sums would expose them", reason);
-        Assert.Single(_play.Seen);
+        Assert.Equal("'sick' is nearly constant: fewer than 10 rows may differ, and the sums would expose them; choose another target", reason);
+        Assert.All(_play.Seen, seen => Assert.Equal(RegressionStage.Sizes, seen.State.Stage));
     }
 
     /// <summary>With as many sums as data values, the rows could be reconstructed.</summary>

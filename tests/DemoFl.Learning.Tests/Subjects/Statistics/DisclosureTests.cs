@@ -53,8 +53,7 @@ public sealed class DisclosureTests : FolderTests
     }
 
     [Fact]
-    public async Task Levels_ThatNobodyHas_AreNobodysSecret() =>
-        Assert.Equal(new RowCount(0, true), (await AskAsync()).Fields[Ward].Cells[3].Rows);
+    public async Task Levels_ThatNobodyHas_CannotBeToldFromRareOnes() => Assert.False((await AskAsync()).Fields[Ward].Cells[3].Rows.IsExact);
 
     /// <summary>A ward's only healthy patient could be inferred from the other cells.</summary>
     [Fact]
@@ -133,9 +132,9 @@ public sealed class DisclosureTests : FolderTests
     {
         Join();
         await _play.AskAsync();
-        long[] first = _play.Seen[0].Sum;
+        long[] first = _play.Seen[1].Sum;
         await _play.AskAsync();
-        Assert.Equal(first, _play.Seen[0].Sum);
+        Assert.Equal(first, _play.Seen[1].Sum);
     }
 
     [Fact]
@@ -179,10 +178,11 @@ public sealed class DisclosureTests : FolderTests
         await Assert.ThrowsAsync<NoAnswerException>(() => _play.RoundAsync(state, more));
     }
 
-    /// <summary>A non-empty cell is signalled by a random number, not by its count.</summary>
+    /// <summary>In the rounds of release 2, a non-empty cell is signalled by a random number, not by its count.</summary>
     [Fact]
     public async Task Emptiness_OfACell_SaysNothingOfHowManyThereAre()
     {
+        _play.HasOldNode = true;
         await AskAsync();
         var (state, sum) = _play.Seen.Single(s => s.State.Stage == StatisticsStage.Fine);
         var words = sum.AsSpan(new StatisticsPlan(state).Parts[AnswerPart.AnyOfLevels, Ward]);

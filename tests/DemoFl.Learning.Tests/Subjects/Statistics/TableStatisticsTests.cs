@@ -118,7 +118,7 @@ public sealed class TableStatisticsTests : FolderTests
     {
         var play = PlayOf(_rows);
         var statistics = await play.AskAsync(isNoised: true, crossed: (Pain, Smokes));
-        Assert.Equal(3, play.Seen.Count);
+        Assert.Equal(4, play.Seen.Count);
         Assert.False(statistics.Rows.IsExact);
         Assert.InRange(statistics.Rows.Rows, _rows.Length - 40, _rows.Length + 40);
         Assert.All(statistics.Fields, f => Assert.DoesNotContain(f.Cells, c => c.Rows.IsExact));

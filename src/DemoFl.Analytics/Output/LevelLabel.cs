@@ -1,0 +1,40 @@
+using System.Net;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Analytics.Output;
+
+/// <summary>Adds the protection level and warnings to every format of a result.</summary>
+internal static class LevelLabel
+{
+    private const string OldRounds =
+        "This query used the rounds of release 2, because a node or the stored run is of that release. They lack rules of level strict. "
+        + "Upgrade every node, and start a new query.";
+
+    public static TaskResult AtLevel(this TaskResult result, ProtectionLevel? level, int sites)
+    {
+        result.Details["sites"] = sites;
+        result = level is null ? result with { Warnings = [.. result.Warnings, OldRounds] } : result;
+        return result.Labelled(QueryLevels.NameOf(level), $"{sites} sites; protection level {QueryLevels.NameOf(level)}.");
+    }
+
+    public static TaskResult Labelled(this TaskResult result, string level, string note)
+    {
+        result.Details["level"] = level;
+        var warnings = result.Warnings.Select(warning => TextTable.Printable($"WARNING: {warning}")).ToList();
+        string html = string.Concat(warnings.Append(note).Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>\n"));
+        return result with
+        {
+            Notes = [.. result.Notes, note],
+            Page = result.Page?.Replace("</h1>", $"</h1>{html}", StringComparison.Ordinal),
+            Text = result.Text is null ? null : Write,
+        };
+
+        void Write(TextWriter output)
+        {
+            warnings.ForEach(output.WriteLine);
+            result.Text!(output);
+            output.WriteLine(note);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using DemoFl.Privacy;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Cell suppression at level audited, at exactly m rows. Parties send exact counts, and the server reduces each to a verdict, 1 for
+/// "reveal", before it stores or broadcasts anything.
+/// </summary>
+internal static class ExactScreening
+{
+    public static void AddParts(StatisticsPlan plan, AnswerParts parts)
+    {
+        parts.Add(AnswerPart.ScreenedRows, 0, 2);
+        foreach (int field in plan.Fields)
+        {
+            var of = plan.Schema.Fields[field];
+            parts.Add(AnswerPart.ScreenedField, field, 1 + (of.HasLevels ? of.Levels.Length : 1));
+        }
+
+        foreach (var (index, pair) in plan.State.Crossed.Index())
+        {
+            parts.Add(AnswerPart.ScreenedCrossed, index, StatisticsPlan.CellsOf(plan.Schema, pair));
+        }
+    }
+
+    /// <summary>Adds a party's counts to its answer.</summary>
+    public static void Count(StatisticsPlan plan, OwnerTable table, Span<long> answer)
+    {
+        var rows = answer[plan.Parts[AnswerPart.ScreenedRows]];
+        (rows[0], rows[1]) = (table.Rows, NoisedAnswer.CompleteRows(table, plan.Compared).Count);
+        foreach (int field in plan.Fields)
+        {
+            var counts = answer[plan.Parts[AnswerPart.ScreenedField, field]];
+            var values = table[field].Where(value => !double.IsNaN(value)).CountBy(value => value).ToList();
+            counts[0] = values.Sum(value => value.Value);
+            if (!plan.Schema.Fields[field].HasLevels)
+            {
+                counts[1] = counts[0] - values.Select(value => value.Value).DefaultIfEmpty().Max();
+                continue;
+            }
+
+            foreach (var (category, count) in values)
+            {
+                counts[1 + (int)category] = count;
+            }
+        }
+
+        foreach (var (index, pair) in plan.State.Crossed.Index())
+        {
+            ExactNumbers.CountCrossed(answer[plan.Parts[AnswerPart.ScreenedCrossed, index]], table, plan.Schema, pair);
+        }
+    }
+
+    /// <summary>Replaces the aggregated counts by verdicts.</summary>
+    public static void Decide(StatisticsPlan plan, long[] sum)
+    {
+        var least = new SmallestCount(plan.State.Least, plan.Least.Parties) { IsExact = true };
+        Replace(AnswerPart.ScreenedRows, 0, counts => counts.Select(IsEnough));
+        foreach (int field in plan.Fields)
+        {
+            Replace(AnswerPart.ScreenedField, field, counts =>
+                !IsEnough(counts[0]) ? new bool[counts.Length]
+                : plan.Schema.Fields[field].HasLevels ? CellSuppression.OpenLevels(counts.AsSpan(1), counts.AsSpan(1), least).Prepend(true)
+                : counts.Select(IsEnough));
+        }
+
+        for (int pair = 0; pair < plan.State.Crossed.Length; pair++)
+        {
+            Replace(AnswerPart.ScreenedCrossed, pair, counts => Enumerable.Repeat(counts.All(n => n == 0 || IsEnough(n)), counts.Length));
+        }
+
+        bool IsEnough(long rows) => least.IsReachedBy(rows);
+
+        void Replace(AnswerPart part, int index, Func<long[], IEnumerable<bool>> verdicts) =>
+            verdicts(sum[plan.Parts[part, index]]).Select(isOpen => isOpen ? 1L : 0).ToArray().CopyTo(sum.AsSpan(plan.Parts[part, index]));
+    }
+}

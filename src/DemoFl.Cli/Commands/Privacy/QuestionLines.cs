@@ -1,0 +1,56 @@
+using System.Text.Json.Nodes;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Commands.Privacy;
+
+/// <summary>The question log as <c>demofl privacy book</c> shows it.</summary>
+internal static class QuestionLines
+{
+    public static JsonArray ToJson(LoggedQuestion[] questions) => new([.. questions.Select(JsonOf)]);
+
+    public static void Write(LoggedQuestion[] questions, TextWriter output)
+    {
+        if (questions.Length > 0)
+        {
+            output.WriteLine();
+            output.WriteLine($"Questions answered exactly: {questions.Length}; flagged: {questions.Count(q => q.Flags.Length > 0)}.");
+        }
+
+        foreach (var q in questions)
+        {
+            string author = q.Author.Length > 0 ? q.Author : "(no author)";
+            string[] lines =
+            [
+                $"{q.Number,4}  {q.Time:u}  {author}, level {q.Level}, {Count(q.Sites.Length, "site")}, {q.Subsets[0].Rows:N0} of your rows",
+                $"      {q.Text}",
+                .. q.Flags.Select(flag => $"      FLAGGED: {TextOf(flag, q.Number)}"),
+            ];
+            Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));
+        }
+    }
+
+    private static string TextOf(DifferencingFlag flag, int number)
+    {
+        (int Count, string Unit)[] differences = [(flag.Rows, "row"), (flag.Sites, "site")];
+        string by = string.Join(" and ", differences.Where(d => d.Count > 0).Select(d => Count(d.Count, d.Unit)));
+        return flag.Question == number ? $"two of its own sums differ by {by}" : $"differs from question {flag.Question} by {by}";
+    }
+
+    private static string Count(int count, string unit) => count == 1 ? $"1 {unit}" : $"{count} {unit}s";
+
+    private static JsonObject JsonOf(LoggedQuestion question) =>
+        new()
+        {
+            ["number"] = question.Number,
+            ["time"] = question.Time,
+            ["run"] = question.Run,
+            ["author"] = question.Author,
+            ["text"] = question.Text,
+            ["level"] = question.Level,
+            ["sites"] = JsonOutput.ArrayOf(question.Sites),
+            ["rows"] = question.Subsets[0].Rows,
+            ["flags"] = new JsonArray([
+                .. question.Flags.Select(flag => new JsonObject { ["question"] = flag.Question, ["rows"] = flag.Rows, ["sites"] = flag.Sites }),
+            ]),
+        };
+}

@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using System.Text;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>Answers the preparation of training under an owner's disclosure log. Level strict adds noise where a query is refused.</summary>
+/// <param name="Book">Locates the log.</param>
+/// <param name="MinRows">The owner's minimum row count m.</param>
+/// <param name="Author">The job's author; empty if unknown.</param>
+/// <param name="HeldOut">The number of this party's rows that are not trained on.</param>
+internal sealed record PreparationLog(Func<string> Book, int MinRows, string Author, int HeldOut = 0)
+{
+    public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
+    {
+        bool isAudited = QueryLevels.Of(order) == ProtectionLevel.Audited;
+        var (book, isExact) = (OwnerBook.Transient(), false);
+        try
+        {
+            book = OwnerBook.Open(Book());
+            if (isAudited || order.KMin == order.Participants.Length)
+            {
+                Record(order, preparation, rows, book);
+                isExact = true;
+            }
+        }
+        catch (Exception e) when (e is BookRefusalException or IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // An answer that is not in the log must not be exact.
+        }
+
+        // The server's threshold is the default one, so an owner with a higher one withholds small columns itself.
+        long[] answer = isExact && isAudited && MinRows <= TablePreparation.FullSupport
+            ? preparation.Measure(rows, ProtectionLevel.Audited, cancellation)
+            : Screened(preparation, rows, book, isExact, cancellation);
+        return new ExactAnswer(answer) { Book = isExact ? book : null };
+    }
+
+    private long[] Screened(TablePreparation preparation, Dataset rows, OwnerBook book, bool isExact, CancellationToken cancellation)
+    {
+        long[] answer = new long[preparation.LengthAt(ProtectionLevel.Strict)];
+        answer[0] = isExact ? 0 : 1;
+        foreach (var column in preparation.Columns)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            double[] values = column.ValuesIn(rows);
+            var (summed, withheld) = StrictMoments.Split(values, MinRows);
+
+            // The same values always get the same noise, so that repeated jobs cannot average it out.
+            string context = $"{SketchKeys.Feature(column.Field.Name)} {rows.Count} {SketchOf(values, book).ValueDigest}";
+            StrictMoments.Screen(summed, withheld, Draws($"counts {context}"), answer.AsSpan(column.Screening));
+            if (isExact)
+            {
+                ColumnMoments.Write(summed, answer.AsSpan(column.Moments));
+            }
+            else
+            {
+                StrictMoments.WriteNoisy(summed, Draws($"moments {context}"), answer.AsSpan(column.Moments));
+            }
+        }
+
+        return answer;
+
+        RandomDraws Draws(string context) => new(new KeyedBytes(book.Key, Encoding.UTF8.GetBytes(context)).Fill);
+    }
+
+    private void Record(RoundOrder order, TablePreparation preparation, Dataset rows, OwnerBook book)
+    {
+        var level = QueryLevels.Of(order);
+        var sketches = preparation.Columns.ToDictionary(column => column.Field.Name, column => SketchOf(column.ValuesIn(rows), book));
+        if (level == ProtectionLevel.Strict && sketches.Count > 0)
+        {
+            var features = ImmutableSortedDictionary.Create<string, ColumnVersion>(StringComparer.Ordinal)
+                .SetItems(sketches.Select(sketch => KeyValuePair.Create(SketchKeys.Feature(sketch.Key), sketch.Value)));
+            bool isSample = (long)HeldOut * order.Participants.Length >= MinRows;
+            book.EnterPreparation(new ExactAnswers(ExactGroup.Of(order), MinRows, features), isSample);
+        }
+
+        var columns = sketches.ToDictionary(s => $"feature {s.Key}", s => new RowSetSketch.Column(s.Value.Digest, RowSetSketch.Pack(s.Value)));
+        var covered = new RowSetSketch(rows.Count, rows.Count, [], columns);
+        string text = $"preparation of training on {string.Join(", ", sketches.Keys)}";
+        book.EnterQuestion(new($"{order.Run}", Author, text, QueryLevels.NameOf(level), MinRows, QueryLevels.PartiesOf(order), [covered]));
+    }
+
+    private static ColumnVersion SketchOf(double[] values, OwnerBook book)
+    {
+        var sketch = new ColumnVersion(book.Salt);
+        foreach (var (row, value) in values.Index())
+        {
+            sketch.Add(row, OwnerTable.HashOf(value, levels: null));
+        }
+
+        return sketch;
+    }
+}

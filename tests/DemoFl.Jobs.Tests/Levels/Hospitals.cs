@@ -1,0 +1,116 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Reporting;
+using DemoFl.Sharing;
+using DemoFl.Tables;
+
+namespace DemoFl.Jobs.Tests.Levels;
+
+/// <summary>Sites with files and disclosure logs, and a server that sums their answers without a network or noise.</summary>
+internal sealed class Hospitals
+{
+    public const string Schema = """
+        {"target": "y", "fields": [
+          {"name": "age", "type": "number", "constraints": {"minimum": 0, "maximum": 120}},
+          {"name": "load", "type": "number"},
+          {"name": "job", "type": "string", "categories": ["clerk", "nurse", "cook", "mayor"]},
+          {"name": "sex", "type": "string", "categories": ["f", "m"]},
+          {"name": "y", "type": "number", "constraints": {"minimum": 0, "maximum": 100}}]}
+        """;
+
+    private readonly TemporaryFolder _folder;
+    private RunId _run;
+
+    public Hospitals(TemporaryFolder folder, int sites = 3, int rows = 150)
+    {
+        var random = new Random(5);
+        string[] jobs = ["clerk", "nurse", "cook"];
+        string Row(int i) => FormattableString.Invariant($"{random.Next(2000, 8000) / 100.0},,{jobs[i % 3]},{"fm"[i % 2]},{random.Next(1, 99)}");
+        (_folder, Rows) = (folder, [.. Enumerable.Range(0, sites).Select(_ => Enumerable.Range(0, rows).Select(Row).ToList())]);
+        folder.Write("schema.json", Schema);
+    }
+
+    /// <summary>Each site's lines. The column load is empty, and nobody is a mayor.</summary>
+    public List<List<string>> Rows { get; }
+
+    public bool HasOldNode { get; set; }
+
+    public bool KeepsBooks { get; set; } = true;
+
+    /// <summary>The last job's rounds: the sum, and the state that the server stores and broadcasts.</summary>
+    public List<(long[] Sum, SubjectState State)> Seen { get; } = [];
+
+    /// <summary>The last job's answers that were not blank.</summary>
+    public int Answers { get; private set; }
+
+    public LoggedQuestion[] QuestionsAt(int site) => QuestionLog.Read(SourceOf(site).Book);
+
+    public OwnerTableSource SourceOf(int site)
+    {
+        string path = _folder.Write($"{site}.csv", $"age,load,job,sex,y\n{string.Join('\n', Rows[site])}\n");
+        return Datasets.TableOf($"csv:{path}", DatasetLimits.None);
+    }
+
+    public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));
+
+    public JobValues ValuesOf(string job) =>
+        JobFile.Read(null, [.. $"task={job}".Split(' '), $"schema={(job.StartsWith('h') ? "none" : _folder["schema.json"])}"]);
+
+    /// <param name="job">The task, then settings.</param>
+    /// <param name="subject">Replaces the name in the round requests.</param>
+    public async Task<TaskResult> AskAsync(string job, string? subject = null)
+    {
+        var values = ValuesOf(job);
+        var (made, parties) = (JobFactory.Make(values), Rows.Select((_, site) => HandlersOf(SourceOf(site))).ToArray());
+        var state = made.Begin!;
+        Seen.Clear();
+        (Answers, _run) = (0, new RunId(_run.Value + 1));
+        while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
+        {
+            var terms = HasOldNode ? question.LegacyTerms ?? question.Terms : question.Terms;
+            var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
+            Assert.InRange(order.Length, 1, made.Parameters.Length);
+            var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);
+            state = made.About.Take(state, order, sum).State;
+            Seen.Add((sum.Integers(), state));
+        }
+
+        return made.About.Next(state) is NextStep.End { Succeeded: false } end
+            ? throw new NoAnswerException(end.Reason)
+            : ((QueryTask)values.Task).Result(_folder.Write("last.state", state.Content.ToArray()));
+    }
+
+    public async Task<string> RefusalAsync(string job, string? subject = null) =>
+        (await Assert.ThrowsAsync<NoAnswerException>(() => AskAsync(job, subject))).Message;
+
+    public SubjectOrder OrderOf(SubjectTerms terms, int dropouts = 0) =>
+        new(_run, new Round(1), terms, Layout.Masked, [.. Rows.Select((_, site) => new NodeId(Hash256.Of([(byte)site])))], Rows.Count - dropouts, default, default);
+
+    public async Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state)
+    {
+        var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
+        foreach (var party in parties)
+        {
+            var (vector, answer) = (new RingVector(RingWidth.Bits64, order.Length), await party.AnswerAsync(order, new Broadcast(state), default));
+            answer.Write(vector, lanes);
+            sum.Add(vector);
+            Answers += answer is BlankAnswer ? 0 : 1;
+        }
+
+        return new RoundSum(Rows.Count, sum, lanes, []);
+    }
+
+    private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source) =>
+        TaskRegistry.HandlersFor(
+            ["statistics", "regression", "histogram"],
+            new PartyDataset(name => Datasets.LoadColumn($"csv:{source.Path}", name, DatasetLimits.None), () => source, 10, KeepsBooks) { Author = "analyst" }
+        );
+
+    private sealed class Broadcast(SubjectState state) : IRoundContent
+    {
+        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
+
+        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,143 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Jobs.Tests.Levels;
+
+/// <summary>The rules of level strict, and its fallback to the rounds of release 2.</summary>
+public sealed class StrictLevelTests : FolderTests
+{
+    private Hospitals Sites => field ??= new(Folder);
+
+    [Fact]
+    public async Task Statistics_APlantedPatient_ShowsInNoExactSum()
+    {
+        Sites.Rows[1].Add("50,48213,mayor,m,50");
+        var result = await Sites.AskAsync("statistics cross=job,sex");
+        var plan = new StatisticsPlan(StatisticsState.In(Sites.Seen[^1].State.Content));
+
+        // A flag for a non-empty cell would be a random word.
+        Assert.All(Sites.Seen[..^1].SelectMany(round => round.Sum), word => Assert.InRange(word, -50, 500));
+        Assert.False(plan.Parts.Has(AnswerPart.Crossed));
+        Assert.Empty(plan.State.Exact[plan.Parts[AnswerPart.Moments, 1]]);
+        Assert.Equal([0, 0, 150, 150], plan.State.Exact[plan.Parts[AnswerPart.Levels, 2]].Order());
+        Assert.Equal("strict", (string?)result.ToJson("statistics")["level"]);
+        Assert.All([result.ToText(), result.ToPage()], text => Assert.Contains("3 sites; protection level strict", text, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Regression_APlantedPatient_ChangesOnlyNoisyCounts()
+    {
+        Sites.KeepsBooks = false;
+        await Sites.AskAsync("regression columns=age,job");
+        var without = Sites.Seen.ConvertAll(round => round.Sum);
+        Sites.Rows[1].Add("117,,mayor,m,99.5");
+        await Sites.AskAsync("regression columns=age,job");
+
+        Assert.All(Sites.Seen[..3].SelectMany(round => round.Sum), word => Assert.InRange(word, -50, 500));
+        Assert.Equal(without[3..], Sites.Seen[3..].Select(round => round.Sum));
+    }
+
+    [Theory]
+    [InlineData("statistics")]
+    [InlineData("regression columns=age")]
+    public async Task Ask_WithAnotherSite_IsRefusedBeforeThatSiteAnswers(string job)
+    {
+        await Sites.AskAsync(job);
+        Sites.Rows.Add(Sites.Rows[0]);
+        File.Delete(Sites.SourceOf(0).Book);
+
+        Assert.Contains("query exactly the same parties", await Sites.RefusalAsync(job), StringComparison.Ordinal);
+        var log = DisclosureLogFile.Read(Sites.SourceOf(0).Book);
+        Assert.Equal((0, 0), (Sites.Answers, log.Marks.Length));
+    }
+
+    [Fact]
+    public async Task Regression_AfterStatisticsAndAWithdrawal_IsRefusedBeforeAnyExactSum()
+    {
+        // Without a second number there are no correlations, so only the second dry run compares with the whole table.
+        Sites.Rows.ForEach(site => Enumerable.Range(0, site.Count).ToList().ForEach(row => site[row] = site[row][site[row].IndexOf(',')..]));
+        await Sites.AskAsync("statistics");
+        Sites.Rows[2].RemoveAt(7);
+        Assert.Contains("in fewer than 10 rows", await Sites.RefusalAsync("regression columns=sex"), StringComparison.Ordinal);
+        Assert.Single(Sites.QuestionsAt(0));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("0")]
+    public async Task Statistics_OneNewValueAmongBlanks_IsRefused(string blank)
+    {
+        await Sites.AskAsync("statistics");
+        Sites.Rows[2].AddRange([.. Enumerable.Repeat($"{blank},,cook,f,5", 20), "77.25,,cook,f,5"]);
+        Assert.Contains("empty cells and zeros do not count", await Sites.RefusalAsync("statistics"), StringComparison.Ordinal);
+        Assert.Equal(0, Sites.Answers);
+    }
+
+    [Fact]
+    public async Task Regression_ThatDropsRowsAtRandom_BeginsWithTheirNumberAndTheWaysOut()
+    {
+        Sites.Rows[0].Add("50,,cook,,50");
+        await Sites.AskAsync("regression columns=age");
+        Assert.Matches(@"^WARNING: \d0 of 450 rows were dropped at random.*audited.*cohort", (await Sites.AskAsync("regression columns=age,sex")).ToText());
+    }
+
+    [Fact]
+    public async Task Statistics_AfterTheBinsOfRelease2_HaveNoisyBinsAndExactMeans()
+    {
+        Sites.HasOldNode = true;
+        var old = await Sites.AskAsync("statistics");
+        Sites.HasOldNode = false;
+        var now = await Sites.AskAsync("statistics");
+        var (before, after) = (old.Details["columns"]![0]!, now.Details["columns"]![0]!);
+
+        Assert.StartsWith("WARNING: This query used the rounds of release 2", old.ToText(), StringComparison.Ordinal);
+        Assert.All(before["cells"]!.AsArray().Skip(1), bin => Assert.Equal(0, (double)bin!["from"]! % 5));
+        Assert.All(after["cells"]!.AsArray(), bin => Assert.False((bool)bin!["rows"]!["exact"]!));
+        var plan = new StatisticsPlan(StatisticsState.In(Sites.Seen[^1].State.Content));
+        Assert.All(plan.State.Exact[plan.Parts[AnswerPart.Numbers, 0]], word => Assert.NotInRange(word, 0, 450));
+        Assert.Equal((double)before["mean"]!, (double)after["mean"]!);
+        Assert.Contains("other bin edges", Assert.Single(now.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Statistics_AfterStrictOnes_AreRepeatedButNotWithTheBinsOfRelease2()
+    {
+        Assert.Equal((await Sites.AskAsync("statistics")).ToText(), (await Sites.AskAsync("statistics")).ToText());
+        Sites.HasOldNode = true;
+        Assert.Contains("the bin edges of release 2", await Sites.RefusalAsync("statistics"), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("statistics level=audited", "statistics-strict")]
+    [InlineData("regression level=audited", "regression")]
+    public async Task Ask_AWeakerQueryThanTheGateSaw_IsRefused(string job, string subject) =>
+        Assert.StartsWith("the query has level audited", await Sites.RefusalAsync(job, subject), StringComparison.Ordinal);
+
+    [Fact]
+    public void Check_RowSubsets_RefusesOnlyThoseThatDifferByAFewRows()
+    {
+        var (log, order) = (new QueryLog(Sites.SourceOf(0)), Sites.OrderOf(new("any", default, 1)));
+        var table = log.Read(Hospitals.ParsedSchema(), [0, 2, 3], default);
+        TableQuery Of(Range rows) => new(ProtectionLevel.Strict, "", 10, table, [0, 2, 3], table.All[rows]);
+        log.Record(order, Of(..70));
+
+        // The other half has nearly the same category counts.
+        log.Check(order, Of(70..141));
+        log.Check(order, Of(..80));
+        Assert.All([0..71, 0..79, 1..70], (Range rows) => Assert.Throws<NoAnswerException>(() => log.Check(order, Of(rows))));
+    }
+
+    [Theory]
+    [InlineData("regression level=dp", "task regression has no level dp and takes no epsilon. Set level to audited or strict.")]
+    [InlineData("regression epsilon=1", "task training with model linear")]
+    [InlineData("histogram column=age level=strict", "task histogram has no level strict. Set level to audited or dp.")]
+    [InlineData("histogram column=age epsilon=1", "level dp needs public bin edges.")]
+    [InlineData("histogram column=age min-rows=20", "only at level audited")]
+    [InlineData("trees level=strict", "task trees has no level strict.")]
+    [InlineData("statistics level=dp", "epsilon is not set")]
+    [InlineData("statistics level=strict epsilon=1", "which means level dp")]
+    [InlineData("statistics epsilon=1 layout=plain", "no leaders to add noise")]
+    [InlineData("statistics epsilon=1 noised=true", "does not apply at level dp")]
+    public void Job_WithALevelThatDoesNotFit_SaysTheWayOut(string job, string expected) =>
+        Assert.Contains(expected, Assert.Throws<SettingsException>(() => Sites.ValuesOf(job)).Message, StringComparison.Ordinal);
+}
