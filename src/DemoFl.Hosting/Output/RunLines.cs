@@ -23,6 +23,12 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
             $"round {report.Round}: {report.Intersection} of {report.Parties} parties, {report.Seconds:0.00} s, "
             + $"{Bytes.Show(report.Traffic.Up)} up, {Bytes.Show(report.Traffic.Down)} down, {AboutOf(report)}"
             + ProgressNote(report.Progress, report.Round.Value));
+
+        // A query prints its own result, and other plots change with every round.
+        if (report is { Subject: TableRun.Evaluation, Plot: { } metrics })
+        {
+            output.WriteLine(string.Join(output.NewLine, Reporting.PlotText.Of(metrics)));
+        }
     }
 
     /// <summary>The progress in brackets; empty if there is none yet, or the round number already tells it.</summary>

@@ -117,7 +117,7 @@ public sealed class EveryHostTests : IDisposable
 
         // Followers may still be fetching the results.
         int server = host == "service" ? 0 : Three.MaxBy(i => console.Lines.ToList().LastIndexOf($"server-{i} coordinates"));
-        return [Directory.GetDirectories(_folder[$"{host}-{server}/jobs"]).Order().ElementAt(number - 1)];
+        return [Directory.GetDirectories(_folder[$"{host}-{server}/jobs"], "0*").Order().ElementAt(number - 1)];
     }
 
     private async Task<string[]> ServerAsync(SharedConsole console, string host, string[] job)
