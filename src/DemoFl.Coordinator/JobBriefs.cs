@@ -1,5 +1,3 @@
-using DemoFl.Relay;
-
 namespace DemoFl.Coordinator;
 
 /// <summary>Describes a job to data owners.</summary>

@@ -13,8 +13,14 @@ internal sealed record ConditionalDefault(string Key, string? Value, string Defa
     public string Label => Value ?? Key;
 
     /// <summary>Human-readable condition.</summary>
-    public string Condition => Value is null ? $"{Key} above 0" : Value == Query ? "a query task" : $"{Key} {Value}";
+    public string Condition =>
+        Value is null ? $"{Key} above 0"
+        : Value == Query ? "a query task"
+        : $"{Key} {Value}";
 
     /// <summary>Whether this value of the controlling key meets the condition.</summary>
-    public bool Holds(string? text) => Value is null ? PrivateJob.IsSet(text) : Value == Query ? TaskRegistry.Find(text) is QueryTask : text == Value;
+    public bool Holds(string? text) =>
+        Value is null ? PrivateJob.IsSet(text)
+        : Value == Query ? TaskRegistry.Find(text) is QueryTask
+        : text == Value;
 }

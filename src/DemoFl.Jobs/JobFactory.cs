@@ -17,7 +17,13 @@ public static class JobFactory
     /// </exception>
     /// <exception cref="InvalidDataException">The dataset or initial model is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static Job Make(JobValues values) => QueueKeys.Apply(values.Task.Create(values), values) with { Settings = values.Texts, TaskName = values.Task.Name, IsQuery = values.Task is QueryTask };
+    public static Job Make(JobValues values) =>
+        QueueKeys.Apply(values.Task.Create(values), values) with
+        {
+            Settings = values.Texts,
+            TaskName = values.Task.Name,
+            IsQuery = values.Task is QueryTask,
+        };
 
     internal static Job Training(JobValues values)
     {
@@ -58,7 +64,10 @@ public static class JobFactory
             (text, first) = (text + more, isNewOfTables ? PrivateJob.Prepared(table!, model, first) : first);
         }
 
-        return WithRule(new Job(text, model.Layout, first, rules, model, heldOut) { Table = table, PreparationLevel = values.NamedLevel() }, values);
+        return WithRule(
+            new Job(text, model.Layout, first, rules, model, heldOut) { Table = table, PreparationLevel = values.NamedLevel() },
+            values
+        );
     }
 
     /// <summary>Builds a non-training job.</summary>

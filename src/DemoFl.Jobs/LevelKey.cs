@@ -32,7 +32,10 @@ internal static class LevelKey
         }
 
         var (level, task) = (values.Level(), values.Task.ConsentFor(values) ?? Declarations.Training);
-        string[] offered = [.. Declarations.OfTask(task).Select(d => d.Level?.Name()).OfType<string>().Distinct().Order(StringComparer.Ordinal)];
+        string[] offered =
+        [
+            .. Declarations.OfTask(task).Select(d => d.Level?.Name()).OfType<string>().Distinct().Order(StringComparer.Ordinal),
+        ];
         string remedy = offered is [] ? "Leave level out." : $"Set level to {string.Join(" or ", offered)}.";
         return values.IsLedger ? "level is set, but does not apply to layout ledger. Leave it out; epsilon-round adds noise."
             : level == ProtectionLevel.Dp && values.Task is QueryTask && !offered.Contains(level.Name())

@@ -105,7 +105,8 @@ internal static class PrivateJob
             ? "epsilon is set, and the columns of data would be scaled by their exact means, which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds."
         : !PrivateTrainerJob.Samples(values) && !PrivateTrainerJob.SampleRate.IsDefaultIn(values)
             ? "sample-rate is set, but applies only to model external with unit record. Leave it out."
-        : Array.Find(OfOthers, key => !PrivateTrainerJob.Uses(key, values) && !JobSettings.All.First(s => s.Key == key).IsDefaultIn(values)) is { } odd
+        : Array.Find(OfOthers, key => !PrivateTrainerJob.Uses(key, values) && !JobSettings.All.First(s => s.Key == key).IsDefaultIn(values))
+            is { } odd
             ? $"{odd} is set, but does not apply to training with epsilon. Leave it out."
         : null;
 
@@ -120,12 +121,13 @@ internal static class PrivateJob
     public static NoiseTerms NoiseOf(JobValues values, bool findsMiddles)
     {
         double deviation = Math.Ceiling(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(values.Rounds) * ClippedSum.MostChange);
-        var noise = deviation <= DiscreteGaussian.MostDeviation
-            ? new NoiseTerms((uint)deviation, values.Rounds, values.GradientClip, values.Unit)
-            {
-                Middles = findsMiddles ? values.Rounds / RoundsForEachOfMiddles : 0,
-            }
-            : throw TooMuchNoise(values);
+        var noise =
+            deviation <= DiscreteGaussian.MostDeviation
+                ? new NoiseTerms((uint)deviation, values.Rounds, values.GradientClip, values.Unit)
+                {
+                    Middles = findsMiddles ? values.Rounds / RoundsForEachOfMiddles : 0,
+                }
+                : throw TooMuchNoise(values);
         return PrivateTrainerJob.Samples(values)
             ? GaussianRounds.Amplify(noise, values.SampleRate, new PrivacyBudget(values.Epsilon, values.Delta))
             : noise;

@@ -34,7 +34,8 @@ internal static class PrivateTreesJob
     ];
 
     public static string? Objection(JobValues values) =>
-        values.IsCoopetitive ? "epsilon is set, and layout coopetitive adds no noise. Set layout to masked or rotating, or leave epsilon out."
+        values.IsCoopetitive
+            ? "epsilon is set, and layout coopetitive adds no noise. Set layout to masked or rotating, or leave epsilon out."
         : UnusedKeyIn(values) is { } key ? $"{key} is set, but does not apply to trees with epsilon. Leave it out."
         : null;
 
@@ -42,8 +43,7 @@ internal static class PrivateTreesJob
     /// <exception cref="SettingsException">The noise is too large to sample.</exception>
     public static Job Make(JobValues values, TableTask task, TreeSettings settings)
     {
-        var run =
-            PrivateTreeRun.Calibrate(task, settings, new PrivacyBudget(values.Epsilon, values.Delta), values.Leaders)
+        var run = PrivateTreeRun.Calibrate(task, settings, new PrivacyBudget(values.Epsilon, values.Delta), values.Leaders)
             ?? throw PrivateJob.TooMuchNoise(values);
         int longest = TreesModel.Bounded(run.LongestAnswer, settings);
         var job = JobFactory.Make(values, run, run.Begin, longest, run.Noise.Rounds, TreesModel.Name, PrivateJob.Attempts);

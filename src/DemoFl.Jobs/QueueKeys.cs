@@ -16,10 +16,18 @@ internal static class QueueKeys
 
     public static readonly IReadOnlyList<JobSetting> Settings =
     [
-        QueryKey.Text(Sites, "NAME[,NAME...]", "the nodes that a server admits to the job (none: any); parties defaults to their number", ',') with
+        QueryKey.Text(
+            Sites,
+            "NAME[,NAME...]",
+            "the nodes that a server admits to the job (none: any); parties defaults to their number",
+            ','
+        ) with
         {
             Shapes = false,
-            Apply = (text, _) => SitesIn(text) is { Length: > 0 } names ? string.Join(',', names) : text == QueryKey.None ? text : null,
+            Apply = (text, _) =>
+                SitesIn(text) is { Length: > 0 } names ? string.Join(',', names)
+                : text == QueryKey.None ? text
+                : null,
         },
         QueryKey.Text(Dataset, "NAME", "the dataset that each node offers by --dataset NAME=DATA (none: its --data or --trainer)") with
         {
@@ -30,7 +38,13 @@ internal static class QueueKeys
         QueryKey.Text(Purpose, $"one line of up to {MaxPurposeLength} characters", "the reason for the job, shown to data owners") with
         {
             Shapes = false,
-            Form = () => new JsonObject { ["type"] = "string", ["minLength"] = 1, ["maxLength"] = MaxPurposeLength },
+            Form = () =>
+                new JsonObject
+                {
+                    ["type"] = "string",
+                    ["minLength"] = 1,
+                    ["maxLength"] = MaxPurposeLength,
+                },
             Apply = (text, _) => text.Trim() is { Length: > 0 and <= MaxPurposeLength } line && !line.Any(char.IsControl) ? line : null,
         },
         JobSetting.Duration(

@@ -30,7 +30,9 @@ public sealed partial class TableReader
                 .Zip(_first)
                 .Where(c => c.First.Contains('.', StringComparison.Ordinal) && !c.Second.TryGetNumber(_columns.Positions[column], out _))
                 .Select(c => c.First)
-                .FirstOrDefault(cell => NumberParser.Read(QuantityText.Read(cell) is { IsDuration: false } q ? q.Digits : cell) is not null);
+                .FirstOrDefault(cell =>
+                    NumberParser.Read(QuantityText.Read(cell) is { IsDuration: false } q ? q.Digits : cell) is not null
+                );
 
     /// <summary>The signed number of the current row's quantity; NaN if its decimal mark is not the column's.</summary>
     /// <exception cref="InvalidDataException">The decimal mark is ambiguous.</exception>

@@ -17,7 +17,11 @@ public sealed class TokenCommandTests : FolderTests
         await SucceedsAsync("\"name\":\"alice\",\"role\":\"analyst\"", admin, "token list --json");
         await SucceedsAsync("no jobs", alice, "job list");
 
-        await FailsAsync("The token '{name}' has the role {role}, and this needs the role {role}. Ask an administrator.", alice, "token list");
+        await FailsAsync(
+            "The token '{name}' has the role {role}, and this needs the role {role}. Ask an administrator.",
+            alice,
+            "token list"
+        );
         await CannotCreateAsync("Cannot write the token to '{file}'. Give --out a new file in an existing folder.", "bob", alice);
         await CannotCreateAsync("The token '{name}' exists already. Revoke it first, or choose another name.", "Alice", other);
         await CannotCreateAsync("A token's name has 1 to {n} characters: an ASCII letter or digit, then also . _ - or @.", "a/b", other);
@@ -30,7 +34,14 @@ public sealed class TokenCommandTests : FolderTests
 
         async Task<(int ExitCode, string Output, string Error)> RunAsync(string token, string line, string[] more)
         {
-            var (code, output, error) = await ConsoleRun.InvokeAsync([.. line.Split(' '), .. more, "--server", address, "--token-file", token]);
+            var (code, output, error) = await ConsoleRun.InvokeAsync([
+                .. line.Split(' '),
+                .. more,
+                "--server",
+                address,
+                "--token-file",
+                token,
+            ]);
             return (code, output, error);
         }
 
@@ -47,6 +58,7 @@ public sealed class TokenCommandTests : FolderTests
             ErrorTable.AssertSays(row, exitCode, error);
         }
 
-        Task CannotCreateAsync(string row, string name, string file) => FailsAsync(row, admin, "token create --role viewer", name, "--out", file);
+        Task CannotCreateAsync(string row, string name, string file) =>
+            FailsAsync(row, admin, "token create --role viewer", name, "--out", file);
     }
 }

@@ -10,7 +10,13 @@ public sealed class JobPageTests(Chromium chromium)
     public async Task StoredJobs_OnAPhone_AreListedAndCompared()
     {
         await using var service = await StoredService.StartAsync();
-        await using var watched = await chromium.OpenAsync(service.Listener.Pages!, new() { ViewportSize = new() { Width = 390, Height = 800 } });
+        await using var watched = await chromium.OpenAsync(
+            service.Listener.Pages!,
+            new()
+            {
+                ViewportSize = new() { Width = 390, Height = 800 },
+            }
+        );
         var page = watched.Page;
         await SaysAsync(page.Locator("#job-list tr").First, "accuracy 75.0 %alice");
         await SaysAsync(page.Locator("#online-title"), "0 nodes online");
@@ -43,7 +49,10 @@ public sealed class JobPageTests(Chromium chromium)
         await SaysAsync(page.Locator(".result tbody"), "<b>age</b>61.23rare–");
 
         var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("result.json").ClickAsync());
-        Assert.Equal(await File.ReadAllTextAsync(service.Folder["jobs/0003/result.json"]), await File.ReadAllTextAsync(await download.PathAsync()));
+        Assert.Equal(
+            await File.ReadAllTextAsync(service.Folder["jobs/0003/result.json"]),
+            await File.ReadAllTextAsync(await download.PathAsync())
+        );
         Assert.Matches("\"user\":\"alice\",\"action\":\"download\",\"job\":3", await File.ReadAllTextAsync(service.Folder["audit.jsonl"]));
 
         watched.Expected = "401";
@@ -75,18 +84,25 @@ public sealed class JobPageTests(Chromium chromium)
         async Task<string> StatusesAsync(string route)
         {
             string?[] tokens = [null, null, "wrong", "viewer", "analyst"];
-            return string.Join(' ', await Task.WhenAll(tokens.Select(async (token, i) =>
-            {
-                using var request = new HttpRequestMessage(HttpMethod.Get, route);
-                request.Headers.Authorization = token is null ? null : new("Bearer", token);
-                if (i > 0)
-                {
-                    request.Headers.Add(StoredService.ProxyHeader.Key, StoredService.ProxyHeader.Value);
-                }
+            return string.Join(
+                ' ',
+                await Task.WhenAll(
+                    tokens.Select(
+                        async (token, i) =>
+                        {
+                            using var request = new HttpRequestMessage(HttpMethod.Get, route);
+                            request.Headers.Authorization = token is null ? null : new("Bearer", token);
+                            if (i > 0)
+                            {
+                                request.Headers.Add(StoredService.ProxyHeader.Key, StoredService.ProxyHeader.Value);
+                            }
 
-                using var response = await http.SendAsync(request);
-                return (int)response.StatusCode;
-            })));
+                            using var response = await http.SendAsync(request);
+                            return (int)response.StatusCode;
+                        }
+                    )
+                )
+            );
         }
     }
 }

@@ -25,13 +25,33 @@ internal sealed class StoredService : IJobDesk, IAsyncDisposable
     public static async Task<StoredService> StartAsync()
     {
         var service = new StoredService();
-        var (folder, result) = (service.Folder, new ResultTable("means", "Means", ["column", "mean"], [["<b>age</b>", 61.23456], ["rare", null]]));
+        var (folder, result) = (
+            service.Folder,
+            new ResultTable(
+                "means",
+                "Means",
+                ["column", "mean"],
+                [
+                    ["<b>age</b>", 61.23456],
+                    ["rare", null],
+                ]
+            )
+        );
         var store = JobStore.Open(folder.Path);
         foreach (uint n in new uint[] { 1, 2, 3 })
         {
-            var job = new JobEntry { Number = n, Name = $"<i>trial</i> {n}", Author = "alice", State = JobState.Succeeded, EndedUnixMs = 1 };
+            var job = new JobEntry
+            {
+                Number = n,
+                Name = $"<i>trial</i> {n}",
+                Author = "alice",
+                State = JobState.Succeeded,
+                EndedUnixMs = 1,
+            };
             store.Take(new JobEntry(job) { Settings = { ["batch"] = $"{16 * n}", ["parties"] = "3" } });
-            new RunReport { Rounds = [new() { Accuracy = 0.1 }, new() { Accuracy = n / 4.0 }] }.Write(Path.Combine(store.FolderOf(n), "report.json"));
+            new RunReport { Rounds = [new() { Accuracy = 0.1 }, new() { Accuracy = n / 4.0 }] }.Write(
+                Path.Combine(store.FolderOf(n), "report.json")
+            );
         }
 
         folder.Write("jobs/0002/model.json", "{}");
@@ -61,5 +81,11 @@ internal sealed class StoredService : IJobDesk, IAsyncDisposable
         Folder.Dispose();
     }
 
-    private static AccessToken Token(string name, AccessRole role) => new() { Name = name, Role = role, Sha256 = TokenRules.HashOf(role.Name()) };
+    private static AccessToken Token(string name, AccessRole role) =>
+        new()
+        {
+            Name = name,
+            Role = role,
+            Sha256 = TokenRules.HashOf(role.Name()),
+        };
 }

@@ -12,7 +12,8 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
     [Fact]
     public async Task Validator_WeightsLongerThanItsMasks_LeaksOnlyUnderTheOldRules()
     {
-        using TriedSale old = await OpenAsync(isLegacy: true), sale = await OpenAsync();
+        using TriedSale old = await OpenAsync(isLegacy: true),
+            sale = await OpenAsync();
         var probe = new SealedModel(0, [1, 1 + (made.Key.Public.N << 200), .. Enumerable.Repeat(BigInteger.One, 9)]);
         var leaked = (ErrorsAnswer)await AskValidatorAsync(old, new ErrorsQuestion("a", probe));
         Assert.Equal(Rows[^1].Rows[0][1], Math.ScaleB((double)made.Key.Open(leaked.Values[0]), -200 - RegressionOrder.RowBits), 1e-6);
@@ -25,7 +26,9 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
         };
         await sale.RunAsync();
         var (first, second) = (steps[0], steps[1]);
-        foreach (var model in new[] { probe, second.Last with { Weights = probe.Weights }, second.Last with { Steps = 0 }, first.Updates[0] })
+        foreach (
+            var model in new[] { probe, second.Last with { Weights = probe.Weights }, second.Last with { Steps = 0 }, first.Updates[0] }
+        )
         {
             await Assert.ThrowsAsync<SaleFailedException>(() => AskValidatorAsync(sale, new ErrorsQuestion("a", model)));
         }
@@ -37,12 +40,30 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
         AttestQuestion[] forged =
         [
             new(0, probe, probe, trained),
-            first with { Updates = trained },
-            first with { Before = probe with { Steps = 1 } },
-            second with { Before = probe },
-            second with { Updates = [second.Updates[0]] },
-            second with { Updates = [second.Updates[0], second.Updates[0]] },
-            second with { Updates = [second.Updates[0], second.Updates[1] with { Weights = probe.Weights }] },
+            first with
+            {
+                Updates = trained,
+            },
+            first with
+            {
+                Before = probe with { Steps = 1 },
+            },
+            second with
+            {
+                Before = probe,
+            },
+            second with
+            {
+                Updates = [second.Updates[0]],
+            },
+            second with
+            {
+                Updates = [second.Updates[0], second.Updates[0]],
+            },
+            second with
+            {
+                Updates = [second.Updates[0], second.Updates[1] with { Weights = probe.Weights }],
+            },
         ];
         foreach (var step in forged)
         {
@@ -56,7 +77,10 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
         using var sale = await OpenAsync();
         await sale.RunAsync();
         var question = new ErrorsQuestion("a", sale.Progress.Sold[0]);
-        var (errors, again) = ((ErrorsAnswer)await AskValidatorAsync(sale, question), (ErrorsAnswer)await AskValidatorAsync(sale, question));
+        var (errors, again) = (
+            (ErrorsAnswer)await AskValidatorAsync(sale, question),
+            (ErrorsAnswer)await AskValidatorAsync(sale, question)
+        );
         Assert.IsType<RefusalAnswer>(sale.Buyer.Answer(new OpenQuestion("a", 1, 2, [errors])));
         var opened = Assert.IsType<OpenAnswer>(sale.Buyer.Answer(new OpenQuestion("a", 0, 2, [errors]))).Errors[0].Numbers;
         BigInteger[] honest = [.. opened.Select(d => sale.Sale.Key.Encrypt(d >> RegressionValidator.Dropped(sale.Sale.Order, 2)))];
@@ -76,18 +100,38 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
     {
         var buyer = AccountKey.Create();
         var draft = DiabetesOwners.Request(Columns, 2) with { Buyer = buyer.Account, Escrow = buyer.Account, Key = made.Key.Public.N };
-        var terms = SignedTerms.Of(draft, buyer, default, [.. Enumerable.Range(0, 5).Select(_ => (AccountKey.Create(), BigInteger.Zero))]).Terms;
+        var terms = SignedTerms
+            .Of(draft, buyer, default, [.. Enumerable.Range(0, 5).Select(_ => (AccountKey.Create(), BigInteger.Zero))])
+            .Terms;
         Account[] drawn = [.. terms.Validators, .. terms.Trainers];
         string[] secrets = ["another", .. terms.Draw!.Skip(1)];
         var redrawn = RoleDraw.Shuffle(drawn, secrets);
         SaleTerms[] forged =
         [
-            terms with { Validators = drawn[3..], Trainers = drawn[..3] },
-            terms with { Validators = drawn[..1], Trainers = drawn[1..] },
-            terms with { Validators = redrawn[..2], Trainers = redrawn[2..], Draw = secrets },
-            terms with { Draw = null },
+            terms with
+            {
+                Validators = drawn[3..],
+                Trainers = drawn[..3],
+            },
+            terms with
+            {
+                Validators = drawn[..1],
+                Trainers = drawn[1..],
+            },
+            terms with
+            {
+                Validators = redrawn[..2],
+                Trainers = redrawn[2..],
+                Draw = secrets,
+            },
+            terms with
+            {
+                Draw = null,
+            },
         ];
-        Assert.All(forged, t => Assert.Throws<InvalidDataException>(() => Sale.Parse(JsonSerializer.Serialize(t, MarketJson.Default.SaleTerms))));
+        Assert.All(forged, t =>
+            Assert.Throws<InvalidDataException>(() => Sale.Parse(JsonSerializer.Serialize(t, MarketJson.Default.SaleTerms)))
+        );
 
         // One owner's secret alone randomises the draw.
         Assert.Equal(5, Enumerable.Range(0, 200).Select(i => RoleDraw.Shuffle(drawn, [$"{i}", .. secrets[1..]])[0]).Distinct().Count());

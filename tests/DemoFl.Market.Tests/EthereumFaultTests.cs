@@ -44,15 +44,17 @@ public sealed class EthereumFaultTests
         await using var node = await Anvil.StartAsync(null, "--no-mining");
         using var control = new HttpClient();
         var (isMining, polls, recipient) = (false, 0, AccountKey.Create().Account);
-        using var web = new HttpClient(new Intercepted(async method =>
-        {
-            if (isMining && method == "eth_blockNumber")
+        using var web = new HttpClient(
+            new Intercepted(async method =>
             {
-                await (++polls == 3 ? node.CallAsync(control, "anvil_reorg", 2, new JsonArray()) : node.CallAsync(control, "evm_mine"));
-            }
+                if (isMining && method == "eth_blockNumber")
+                {
+                    await (++polls == 3 ? node.CallAsync(control, "anvil_reorg", 2, new JsonArray()) : node.CallAsync(control, "evm_mine"));
+                }
 
-            return null;
-        }));
+                return null;
+            })
+        );
         var chain = new EthereumNode(web, node.Address) { Confirmations = 3, Patience = TimeSpan.FromMilliseconds(200) };
         using var wallet = new Wallet(chain, AccountKey.Create());
         await node.GrantAsync(control, wallet.Account, Unit);
@@ -73,12 +75,14 @@ public sealed class EthereumFaultTests
     {
         await using var node = await Anvil.StartAsync();
         var (both, waiting) = (new TaskCompletionSource(), int.MinValue);
-        using var web = new HttpClient(new Intercepted(async method =>
-        {
-            int arrival = method == "eth_sendRawTransaction" ? Interlocked.Increment(ref waiting) : 0;
-            await (arrival == 1 || (arrival == 2 && both.TrySetResult()) ? both.Task : Task.CompletedTask);
-            return null;
-        }));
+        using var web = new HttpClient(
+            new Intercepted(async method =>
+            {
+                int arrival = method == "eth_sendRawTransaction" ? Interlocked.Increment(ref waiting) : 0;
+                await (arrival == 1 || (arrival == 2 && both.TrySetResult()) ? both.Task : Task.CompletedTask);
+                return null;
+            })
+        );
         Wallet[] all = [.. Enumerable.Range(0, 5).Select(_ => new Wallet(new EthereumNode(web, node.Address), AccountKey.Create()))];
         await Task.WhenAll(all.Select(wallet => node.GrantAsync(web, wallet.Account, 2 * Unit)));
         var market = await ModelMarket.CreateAsync(all[1], default);

@@ -78,16 +78,46 @@ public sealed class ModelEscrowTests(MarketKey made) : IClassFixture<MarketKey>,
         var agreed = Order();
         EscrowOrder[] others =
         [
-            agreed with { Buyer = _keys[7].Account },
-            agreed with { Money = 4999 },
-            agreed with { Aggregator = _keys[7].Account },
-            agreed with { Owners = [.. agreed.Owners.Reverse()] },
-            agreed with { Guaranteed = [250, 250, 1000] },
-            agreed with { Trainers = 1 },
-            agreed with { Minimum = 0 },
-            agreed with { Fee = 501 },
-            agreed with { Deadline = agreed.Deadline.AddSeconds(-1) },
-            agreed with { LargestError = 1 },
+            agreed with
+            {
+                Buyer = _keys[7].Account,
+            },
+            agreed with
+            {
+                Money = 4999,
+            },
+            agreed with
+            {
+                Aggregator = _keys[7].Account,
+            },
+            agreed with
+            {
+                Owners = [.. agreed.Owners.Reverse()],
+            },
+            agreed with
+            {
+                Guaranteed = [250, 250, 1000],
+            },
+            agreed with
+            {
+                Trainers = 1,
+            },
+            agreed with
+            {
+                Minimum = 0,
+            },
+            agreed with
+            {
+                Fee = 501,
+            },
+            agreed with
+            {
+                Deadline = agreed.Deadline.AddSeconds(-1),
+            },
+            agreed with
+            {
+                LargestError = 1,
+            },
         ];
         await Task.WhenAll(others.Select(other => _escrow.OrderAsync(WalletOf(other.Buyer), other, default)));
         await RefusedAsync("no open order", () => _escrow.AcceptAsync(_wallets[2], agreed.Id(), default));
@@ -150,7 +180,19 @@ public sealed class ModelEscrowTests(MarketKey made) : IClassFixture<MarketKey>,
     {
         Account[] owners = [.. _keys[2..5].Select(key => key.Account)];
         var deadline = _clock.GetUtcNow().AddDays(1);
-        return new(Buyer.Account, 5000, new byte[32], Aggregator.Account, owners, [250, 1250, 1000], 2, 250, 500, deadline, LargestError: 500);
+        return new(
+            Buyer.Account,
+            5000,
+            new byte[32],
+            Aggregator.Account,
+            owners,
+            [250, 1250, 1000],
+            2,
+            250,
+            500,
+            deadline,
+            LargestError: 500
+        );
     }
 
     private Wallet WalletOf(Account account) => _wallets.Single(wallet => wallet.Account == account);

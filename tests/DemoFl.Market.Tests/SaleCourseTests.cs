@@ -47,7 +47,9 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
         Assert.Equal(sale.Progress.Errors.Skip(1).Min(e => e.Error), found.Last);
         Assert.True(found.Last < sale.Progress.Errors[^1].Error, string.Join(", ", sale.Progress.Errors));
         Assert.True(sale.Buyer.IsDelivery(sale.Progress.Sold[0], sale.Progress.Means!));
-        Assert.All([sale.Progress.Models[0], sale.Progress.Sold[1]], other => Assert.False(sale.Buyer.IsDelivery(other, sale.Progress.Means!)));
+        Assert.All([sale.Progress.Models[0], sale.Progress.Sold[1]], other =>
+            Assert.False(sale.Buyer.IsDelivery(other, sale.Progress.Means!))
+        );
         double mean = rows[..^1].SelectMany(r => r.Labels).Average();
         Assert.Equal(1, found.First / (1e9 * rows[^1].Labels.Average(y => Math.Pow(y - mean, 2))), 0.005);
         Assert.Equal(1, found.Last / ExactError(sale, rows), 0.005);

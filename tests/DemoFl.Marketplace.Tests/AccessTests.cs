@@ -14,7 +14,11 @@ public sealed class AccessTests : FolderTests
         await market.LeaveAsync(market.Buyer);
         await market.StopServerAsync();
         path = Folder.Write("roster", "# members\nclinic\n");
-        Assert.Contains(":2 is not an account", (await Assert.ThrowsAsync<InvalidDataException>(market.StartServerAsync)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            ":2 is not an account",
+            (await Assert.ThrowsAsync<InvalidDataException>(market.StartServerAsync)).Message,
+            StringComparison.Ordinal
+        );
         File.Delete(path);
         string code = new MarketRoster(path, TimeProvider.System).Invite();
         Assert.DoesNotContain(code, await File.ReadAllTextAsync(path), StringComparison.Ordinal);
@@ -47,7 +51,10 @@ public sealed class AccessTests : FolderTests
         await using var pages = await MemberPages.StartAsync(market.Buyer, IPAddress.Loopback, 0, null, _ => { });
         await using var others = await MemberPages.StartAsync(market.Join("other"), IPAddress.Loopback, 0, null, _ => { });
         var browser = new CookieContainer();
-        using PageClient ana = new(pages, browser), beside = new(others, browser), ben = new(pages), phone = new(pages);
+        using PageClient ana = new(pages, browser),
+            beside = new(others, browser),
+            ben = new(pages),
+            phone = new(pages);
         await ana.SignUpAsync("Ana");
         await beside.SignUpAsync("Ana");
         await ana.SignUpAsync("Ben");
@@ -55,7 +62,9 @@ public sealed class AccessTests : FolderTests
         await phone.CallAsync("POST", "session", new { name = "Ben", password = PageClient.Password });
 
         const string Next = "a newer password";
-        await Assert.ThrowsAsync<HttpRequestException>(() => ben.CallAsync("PUT", "session/password", new { current = Next, password = Next }));
+        await Assert.ThrowsAsync<HttpRequestException>(() =>
+            ben.CallAsync("PUT", "session/password", new { current = Next, password = Next })
+        );
         await ben.CallAsync("PUT", "session/password", new { current = PageClient.Password, password = Next });
         await Assert.ThrowsAsync<HttpRequestException>(() => phone.CallAsync("GET", "people"));
         await phone.CallAsync("POST", "session", new { name = "Ben", password = Next });

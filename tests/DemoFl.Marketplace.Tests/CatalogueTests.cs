@@ -11,7 +11,8 @@ namespace DemoFl.Marketplace.Tests;
 /// <summary>From an owner's file, through the catalogue, to the buyer's model file.</summary>
 public sealed class CatalogueTests : FolderTests
 {
-    private static readonly SchemaField Age = new("age", FieldType.Number), Cost = new("cost", FieldType.Number);
+    private static readonly SchemaField Age = new("age", FieldType.Number),
+        Cost = new("cost", FieldType.Number);
 
     [Fact]
     public void Catalogue_CountsOwnersAndMergesSpellings()
@@ -70,7 +71,8 @@ public sealed class CatalogueTests : FolderTests
         var columns = new ModelColumns(new TableSchema([Age, ward, seen, target], "cost"), usual);
         string path = Folder.Write("rows.csv", "age,ward,seen,cost\n41,a,2026-01-01,1\n,,,1\n58,a,2026-01-02,1\n63,b,2026-01-04,1\n");
         var rows = columns.Read(path).Rows;
-        double[] weights = [.. columns.Names.Select((_, i) => Math.Cos(i))], expected = [.. rows.Select(r => columns.Predict(weights, r))];
+        double[] weights = [.. columns.Names.Select((_, i) => Math.Cos(i))],
+            expected = [.. rows.Select(r => columns.Predict(weights, r))];
         var bought = new BoughtModel(columns, weights, [.. weights.Select((_, i) => rows.Average(row => row[i]))]);
         File.WriteAllBytes(Folder["model"], bought.ToSafetensors());
 

@@ -22,7 +22,10 @@ public sealed class EthereumSaleTests(ITestOutputHelper output)
         });
         string published = await web.GetStringAsync(new Uri(market.Server.Address, "v1/market"));
         Assert.DoesNotContain("secret", published, StringComparison.Ordinal);
-        using var relayed = await web.PostAsJsonAsync(new Uri(market.Server.Address, "v1/ethereum"), new { id = 1, method = "eth_accounts" });
+        using var relayed = await web.PostAsJsonAsync(
+            new Uri(market.Server.Address, "v1/ethereum"),
+            new { id = 1, method = "eth_accounts" }
+        );
         Assert.Equal(HttpStatusCode.BadRequest, relayed.StatusCode);
 
         // The buyer has a node of its own, and the owners use the relay.
@@ -52,7 +55,9 @@ public sealed class EthereumSaleTests(ITestOutputHelper output)
         Vector<double> Y(bool trains) => CreateVector.DenseOfEnumerable(rows[trains].SelectMany(r => r.Labels));
         var (exact, bought) = (X(true).PseudoInverse() * Y(true), CreateVector.DenseOfEnumerable(buyer.Buyer.Find(sale)!.Weights!));
         double Ratio(bool trains) => ((X(trains) * bought) - Y(trains)).L2Norm() / ((X(trains) * exact) - Y(trains)).L2Norm();
-        output.WriteLine($"RMSE over that of least squares: {Ratio(true):0.0000} on the trainers' rows, {Ratio(false):0.0000} on the validators'.");
+        output.WriteLine(
+            $"RMSE over that of least squares: {Ratio(true):0.0000} on the trainers' rows, {Ratio(false):0.0000} on the validators'."
+        );
         Assert.InRange(Ratio(true), 0.9999, 1.01);
     }
 }

@@ -95,7 +95,8 @@ public sealed class FairSaleTests
         await using var market = await OpenAsync(3, new OwnerRules { AsksAlways = false });
         var (old, other) = (market.Owners.First(), market.Owners.Last());
         await old.Links.Client.ShareAsync(old.Tables.Single().Shown() with { Protocol = 0 }, default);
-        string sale = await market.OrderAsync(2, 3), refunded = await market.OrderAsync(3, 3);
+        string sale = await market.OrderAsync(2, 3),
+            refunded = await market.OrderAsync(3, 3);
         await market.AgreeAsync(sale);
         Assert.Equal((SaleStage.Paid, 1), ((await market.EndOfAsync(sale)).Stage, (int)market.Buyer.Known(sale).Facts.Number));
 

@@ -27,7 +27,9 @@ internal static class Patients
 
     /// <summary>The task with loose public bounds on every number.</summary>
     public static TableTask WithBounds(TableTask task) =>
-        new(new TableSchema([.. task.Schema.Fields.Select(f => f.HasLevels ? f : f with { Minimum = 0, Maximum = 300 })], task.Target.Name));
+        new(
+            new TableSchema([.. task.Schema.Fields.Select(f => f.HasLevels ? f : f with { Minimum = 0, Maximum = 300 })], task.Target.Name)
+        );
 
     /// <summary>Lines of a table without its header.</summary>
     public static string[] Lines(TableTask task, int count, int seed = 1)

@@ -9,10 +9,18 @@ public sealed class PlantedPatientTests : FolderTests
     private const string Twin = "50,93,e,no,yes";
 
     private static readonly TableTask Task = Patients.WithBounds(Patients.Sick);
-    private static readonly TreeSettings Few = new() { Rounds = 2, Depth = 2, HeldOut = 0 };
+    private static readonly TreeSettings Few = new()
+    {
+        Rounds = 2,
+        Depth = 2,
+        HeldOut = 0,
+    };
 
     /// <summary>Exactly the patients without a ward are sick, so the best split would add the planted ward to them.</summary>
-    private static readonly string[] Others = [.. Enumerable.Range(0, 120).Select(i => $"50,{1 + (i % 7)},{(i < 30 ? ",no,yes" : $"{"ab"[i % 2]},no,no")}")];
+    private static readonly string[] Others =
+    [
+        .. Enumerable.Range(0, 120).Select(i => $"50,{1 + (i % 7)},{(i < 30 ? ",no,yes" : $"{"ab"[i % 2]},no,no")}"),
+    ];
 
     [Fact]
     public async Task Masked_AsDeclared_ShowsValueCategoryAndOutcome()

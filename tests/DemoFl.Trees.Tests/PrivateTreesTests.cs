@@ -17,7 +17,15 @@ public sealed class PrivateTreesTests : FolderTests
     {
         var task = TaskOf(target);
         var (run, play) = Start(task, Usual with { Rounds = 4, LearningRate = 100 }, epsilon: 100);
-        string[] rows = [$"20,0,a,no,{low}", $"20,0,a,no,{high}", $"9999,1e300,e,yes,{high}", $"x,-5,z,?,{low}", "50,1,a,no,", "50,1,a,no,x"];
+        string[] rows =
+        [
+            $"20,0,a,no,{low}",
+            $"20,0,a,no,{high}",
+            $"9999,1e300,e,yes,{high}",
+            $"x,-5,z,?,{low}",
+            "50,1,a,no,",
+            "50,1,a,no,x",
+        ];
         var (state, others) = (run.Begin, Patients.Lines(task, 60));
         for (int round = 0; round < run.Noise.Rounds; round++)
         {

@@ -6,7 +6,12 @@ using DemoFl.Tables;
 namespace DemoFl.Trees.Tests;
 
 /// <summary>Runs any kind of trees in process, with three owners who are also the leaders.</summary>
-internal sealed class RoundsFixture(TemporaryFolder folder, TableTask task, IRoundSubject run, Func<Func<OwnerTableSource>, IPartySubject> create)
+internal sealed class RoundsFixture(
+    TemporaryFolder folder,
+    TableTask task,
+    IRoundSubject run,
+    Func<Func<OwnerTableSource>, IPartySubject> create
+)
 {
     private readonly Random _random = new(4);
     private IPartySubject[] _parties = [];
@@ -19,7 +24,10 @@ internal sealed class RoundsFixture(TemporaryFolder folder, TableTask task, IRou
     public RoundsFixture With(IEnumerable<string> lines)
     {
         var paths = Nodes.Select((_, i) => Write($"owner-{i}", lines.Where((_, line) => line % Nodes.Length == i)));
-        _parties = [.. paths.Select(path => create(() => new(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields]))))];
+        _parties =
+        [
+            .. paths.Select(path => create(() => new(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields])))),
+        ];
         return this;
     }
 

@@ -8,7 +8,13 @@ namespace DemoFl.Trees.Tests;
 /// <summary>Coopetitive parties verify the server's state, keep a disclosure log, and can keep the model to themselves.</summary>
 public sealed class VerifiedTreesTests : FolderTests
 {
-    private static readonly TreeSettings Few = new() { Rounds = 2, Depth = 2, Bins = 8, HeldOut = 0 };
+    private static readonly TreeSettings Few = new()
+    {
+        Rounds = 2,
+        Depth = 2,
+        Bins = 8,
+        HeldOut = 0,
+    };
     private static readonly string[] Lines = Patients.Lines(Patients.Sick, 300);
 
     [Fact]
@@ -105,7 +111,11 @@ public sealed class VerifiedTreesTests : FolderTests
         state = await play.With(Lines).RunAsync(new SubjectState(state.Content));
 
         Assert.All(play.Nodes, node => Assert.Equal(TreeRunFixture.Bytes(JointTreeRun.ModelOf(known)), TreeRunFixture.Bytes(node.Model!)));
-        Assert.Contains("encrypted", Assert.Throws<InvalidDataException>(() => JointTreeRun.ModelOf(state)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "encrypted",
+            Assert.Throws<InvalidDataException>(() => JointTreeRun.ModelOf(state)).Message,
+            StringComparison.Ordinal
+        );
 
         // Plain results are small integers, and a key that was stored without its pads would repeat.
         long[] stored = [.. Enumerable.Range(2, 6).SelectMany(line => EntryOf(state, line).Values)];

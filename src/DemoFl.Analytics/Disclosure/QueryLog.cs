@@ -32,7 +32,8 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
     public void Check(RoundOrder order, TableQuery? query, ulong? noisyQuestion = null) =>
         ExactGroup.Enter(() =>
-            Book.Check(query is null ? null : EntryOf(order, query), query?.Level == ProtectionLevel.Audited ? null : noisyQuestion));
+            Book.Check(query is null ? null : EntryOf(order, query), query?.Level == ProtectionLevel.Audited ? null : noisyQuestion)
+        );
 
     /// <summary>Logs an exact answer before it leaves. Repeating the last call costs nothing.</summary>
     public void Record(RoundOrder order, TableQuery query)
@@ -67,5 +68,9 @@ internal sealed class QueryLog(OwnerTableSource source)
     private static ExactAnswers? EntryOf(RoundOrder order, TableQuery query) =>
         query.Level == ProtectionLevel.Audited
             ? null
-            : new(ExactGroup.Of(order), query.MinRows, query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true));
+            : new(
+                ExactGroup.Of(order),
+                query.MinRows,
+                query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true)
+            );
 }

@@ -10,7 +10,14 @@ namespace DemoFl.Learning;
 /// <param name="Table">The dataset.</param>
 /// <param name="Fields">The columns.</param>
 /// <param name="Rows">The row indices, in any order.</param>
-internal sealed record TableQuery(ProtectionLevel? Level, string Text, int MinRows, OwnerTable Table, ImmutableArray<int> Fields, int[] Rows)
+internal sealed record TableQuery(
+    ProtectionLevel? Level,
+    string Text,
+    int MinRows,
+    OwnerTable Table,
+    ImmutableArray<int> Fields,
+    int[] Rows
+)
 {
     /// <summary>Further row sets with sums of their own, such as groups. They are flagged, but never refused.</summary>
     public IReadOnlyList<int[]> Subsets { get; init; } = [];

@@ -9,7 +9,8 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
 {
     private (string Column, QueryLog Log, OwnerTable Table)? _read;
 
-    public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"counts are summed in 64 bits, and not in {order.RingBits}";
+    public string? Objection(RoundOrder order) =>
+        order.RingBits == 64 ? null : $"counts are summed in 64 bits, and not in {order.RingBits}";
 
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {

@@ -57,7 +57,7 @@ public sealed class Histogram : IRoundSubject
         }
 
         return current.Counts is { } counts
-            ? new NextStep.End(true, $"{counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows counted")
+                ? new NextStep.End(true, $"{counts.Sum().ToString("N0", CultureInfo.InvariantCulture)} rows counted")
             : IsAudited ? new NextStep.Ask(QueryLevels.Question(Name, state, current.AnswerLength, current.Parties ?? []))
             : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(Name, state.Hash, current.AnswerLength)));
     }
@@ -106,7 +106,8 @@ public sealed class Histogram : IRoundSubject
     /// </summary>
     private static double[] EdgesFor(long[] counts, int bins, int least)
     {
-        long below = 0, above = 0;
+        long below = 0,
+            above = 0;
         int low = Array.FindIndex(counts, 1, Powers.Length - 1, c => (below += c) >= least),
             high = Array.FindLastIndex(counts, Powers.Length - 1, Powers.Length - 1, c => (above += c) >= least);
         var (first, last) = (Math.Min(low, high), Math.Max(low, high));

@@ -50,7 +50,8 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
     private static ResultTable Table(string name, string title, string[] columns, IEnumerable<object?[]> rows) =>
         new(name, title, [.. columns, "low", "high"], [.. rows]);
 
-    private static object?[] Row(PrivateEstimates.Interval estimate, params string[] labels) => [.. labels, estimate.Value, estimate.Low, estimate.High];
+    private static object?[] Row(PrivateEstimates.Interval estimate, params string[] labels) =>
+        [.. labels, estimate.Value, estimate.Low, estimate.High];
 
     /// <summary>Shows counts as integers.</summary>
     private static ResultTable Rounded(ResultTable table) =>

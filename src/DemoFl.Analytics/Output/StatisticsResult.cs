@@ -47,7 +47,8 @@ internal static class StatisticsResult
             from f in statistics.Fields
             where !f.Field.HasLevels
             let quantiles = StatisticsText.Shares.Select(share => StatisticsText.Quantile(f, share))
-            select (object?[])[f.Field.Name, f.Values.Rows, f.Missing.Rows, f.Values.IsExact && f.Missing.IsExact, f.Mean, f.Deviation, .. quantiles];
+            select (object?[])
+                [f.Field.Name, f.Values.Rows, f.Missing.Rows, f.Values.IsExact && f.Missing.IsExact, f.Mean, f.Deviation, .. quantiles];
         string[] columns = ["column", "values", "missing", "exact", "mean", "sd", .. StatisticsText.Shares.Select(share => $"{share:0%}")];
         return new ResultTable("numbers", "Numeric columns", columns, [.. rows]);
     }

@@ -27,7 +27,9 @@ internal sealed class PrivateEstimates(PrivateQuery query)
         }
 
         var of = Layout.Schema.Fields[field];
-        double half = (of.Maximum!.Value - of.Minimum!.Value) / 2, z = sum / n, q = squares / n;
+        double half = (of.Maximum!.Value - of.Minimum!.Value) / 2,
+            z = sum / n,
+            q = squares / n;
         var mean = Around(z, Noise / n * Math.Sqrt(1 + (z * z)));
         var variance = Around(((q + 1) / 2) - (z * z), Noise / n * Math.Sqrt(0.25 + (4 * z * z) + Math.Pow((2 * z * z) - (q / 2), 2)));
         return (
@@ -42,9 +44,11 @@ internal sealed class PrivateEstimates(PrivateQuery query)
     /// </summary>
     public Interval Quantile(int field, double share)
     {
-        double[] edges = Layout.EdgesOf(field), bins = Sums(AnswerPart.Numbers, field)[..^1];
+        double[] edges = Layout.EdgesOf(field),
+            bins = Sums(AnswerPart.Numbers, field)[..^1];
         double[] excess = [.. edges.Select((_, edge) => bins.Take(edge).Sum() - (share * bins.Sum()))];
-        int high = Array.FindIndex(excess, 1, rows => rows >= 0) is > 0 and var found ? found : bins.Length, low = high - 1;
+        int high = Array.FindIndex(excess, 1, rows => rows >= 0) is > 0 and var found ? found : bins.Length,
+            low = high - 1;
         double value = double.Lerp(edges[low], edges[high], Math.Clamp(-excess[low] / Math.Max(1, bins[low]), 0, 1));
         while (low > 0 && excess[low] > -Margin(low))
         {
@@ -63,7 +67,8 @@ internal sealed class PrivateEstimates(PrivateQuery query)
 
     private static Interval Around(double value, double error) => new(value, value - (Z * error), value + (Z * error));
 
-    private double[] Sums(AnswerPart part, int index) => Array.ConvertAll(query.Sum![Layout.Parts[part, index]], sum => (double)sum / Layout.Unit);
+    private double[] Sums(AnswerPart part, int index) =>
+        Array.ConvertAll(query.Sum![Layout.Parts[part, index]], sum => (double)sum / Layout.Unit);
 
     internal readonly record struct Interval(double Value, double Low, double High)
     {

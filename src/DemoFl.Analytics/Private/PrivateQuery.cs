@@ -30,7 +30,9 @@ internal sealed record PrivateQuery(string Schema, int[][] Crossed, int Bins)
         try
         {
             var query = JsonSerializer.Deserialize(content.Span, PrivateQueryJson.Default.PrivateQuery);
-            return query is { Schema: not null, Crossed: not null, Bins: >= 0 and <= Histogram.MaxBins } ? query : throw new JsonException();
+            return query is { Schema: not null, Crossed: not null, Bins: >= 0 and <= Histogram.MaxBins }
+                ? query
+                : throw new JsonException();
         }
         catch (JsonException e)
         {

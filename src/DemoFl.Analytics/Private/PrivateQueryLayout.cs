@@ -12,7 +12,9 @@ namespace DemoFl.Learning;
 internal sealed class PrivateQueryLayout
 {
     /// <summary>Squared sensitivities in units. The moments' is 5.15 between two values and 3 against a missing one, plus rounding.</summary>
-    private const double OfValues = 1, OfTable = 2, OfMoments = 5.25;
+    private const double OfValues = 1,
+        OfTable = 2,
+        OfMoments = 5.25;
 
     /// <summary>From this unit on, rounding stays within the margin of <see cref="OfMoments"/>.</summary>
     private const int MinUnit = 100;
@@ -40,9 +42,11 @@ internal sealed class PrivateQueryLayout
         foreach (int field in Fields)
         {
             var of = Schema.Fields[field];
-            squared += of.HasLevels ? Add(AnswerPart.Levels, field, of.Levels.Length + 1, OfTable)
+            squared +=
+                of.HasLevels ? Add(AnswerPart.Levels, field, of.Levels.Length + 1, OfTable)
                 : !IsBounded(of) ? Add(AnswerPart.Values, field, 1, OfValues)
-                : Add(AnswerPart.Numbers, field, EdgesOf(field).Length, OfTable) + (query.Bins > 0 ? 0 : Add(AnswerPart.Moments, field, 3, OfMoments));
+                : Add(AnswerPart.Numbers, field, EdgesOf(field).Length, OfTable)
+                    + (query.Bins > 0 ? 0 : Add(AnswerPart.Moments, field, 3, OfMoments));
         }
 
         foreach (var (index, pair) in query.Crossed.Index())
@@ -69,9 +73,12 @@ internal sealed class PrivateQueryLayout
     public double[] EdgesOf(int field)
     {
         var (from, to) = (Schema.Fields[field].Minimum!.Value, Schema.Fields[field].Maximum!.Value);
-        var inner = _query.Bins > 0
-            ? Enumerable.Range(0, _query.Bins).Select(bin => from + (bin * ((to - from) / _query.Bins)))
-            : NiceBinEdges.Between(from, to, QuantileBins).Select(e => Schema.Fields[field].Type == FieldType.Integer ? Math.Ceiling(e) : e);
+        var inner =
+            _query.Bins > 0
+                ? Enumerable.Range(0, _query.Bins).Select(bin => from + (bin * ((to - from) / _query.Bins)))
+                : NiceBinEdges
+                    .Between(from, to, QuantileBins)
+                    .Select(e => Schema.Fields[field].Type == FieldType.Integer ? Math.Ceiling(e) : e);
         return [from, .. inner.Where(edge => edge > from && edge < to).Distinct(), to];
     }
 

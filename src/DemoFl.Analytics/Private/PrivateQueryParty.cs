@@ -8,7 +8,8 @@ internal sealed class PrivateQueryParty(Func<OwnerTableSource> source) : IPartyS
 {
     private (string Schema, OwnerTable Table)? _read;
 
-    public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"counts are summed in 64 bits, and not in {order.RingBits}";
+    public string? Objection(RoundOrder order) =>
+        order.RingBits == 64 ? null : $"counts are summed in 64 bits, and not in {order.RingBits}";
 
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {

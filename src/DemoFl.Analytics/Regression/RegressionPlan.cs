@@ -147,9 +147,10 @@ internal sealed class RegressionPlan
         int levels = counts.Length / 2;
 
         // At level strict, only a category whose rows were excluded is known to be empty.
-        long[] any = State.Level == ProtectionLevel.Strict
-            ? [.. Enumerable.Range(0, levels).Select(level => State.Barred.ElementAtOrDefault(term)?.Contains(level) == true ? 0L : 1)]
-            : [.. counts[levels..]];
+        long[] any =
+            State.Level == ProtectionLevel.Strict
+                ? [.. Enumerable.Range(0, levels).Select(level => State.Barred.ElementAtOrDefault(term)?.Contains(level) == true ? 0L : 1)]
+                : [.. counts[levels..]];
         return RegressionLevels.Of(counts[..levels], any, Least, mayBar: !State.IsRecount && !Least.IsExact);
     }
 

@@ -18,7 +18,9 @@ internal sealed record RegressionRows(OwnerTable Table, int[] Used, int Complete
     {
         var complete = NoisedAnswer.CompleteRows(table, plan.Fields);
         int[] usable = [.. complete.Where(row => !plan.IsBarred(table, row))];
-        int[] used = plan.Least.IsExact ? usable : RowSuppression.Choose(table, usable, plan.State.Least, book, rows => Answers(table, rows, plan, group));
+        int[] used = plan.Least.IsExact
+            ? usable
+            : RowSuppression.Choose(table, usable, plan.State.Least, book, rows => Answers(table, rows, plan, group));
         return new RegressionRows(table, used, complete.Count, usable.Length - used.Length);
     }
 

@@ -19,7 +19,9 @@ internal sealed class RegressionSums(RegressionPlan plan, RegressionRows rows)
     {
         if (plan.State.Family == RegressionFamily.Poisson && Array.Exists(_target, y => y < 0))
         {
-            throw new NoAnswerException($"'{plan.Target.Name}' has negative values, and Poisson regression needs counts; choose another family");
+            throw new NoAnswerException(
+                $"'{plan.Target.Name}' has negative values, and Poisson regression needs counts; choose another family"
+            );
         }
     }
 

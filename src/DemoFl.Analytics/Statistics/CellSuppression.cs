@@ -64,7 +64,8 @@ internal sealed class CellSuppression
     public int LeftOut { get; private set; }
 
     /// <summary>Whether the exact row count is revealed.</summary>
-    public bool HasRows => IsAudited ? _plan.FineOf(AnswerPart.ScreenedRows)[0] != 0 : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Rows)[0]);
+    public bool HasRows =>
+        IsAudited ? _plan.FineOf(AnswerPart.ScreenedRows)[0] != 0 : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Rows)[0]);
 
     private bool IsAudited => _plan.State.Level == ProtectionLevel.Audited;
 
@@ -75,7 +76,11 @@ internal sealed class CellSuppression
     /// </summary>
     public bool HasValues(int field) =>
         HasRows
-        && (IsAudited ? _plan.FineOf(AnswerPart.ScreenedField, field)[0] != 0 : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Values, field)[0]));
+        && (
+            IsAudited
+                ? _plan.FineOf(AnswerPart.ScreenedField, field)[0] != 0
+                : _least.IsReachedBy(_plan.SizesOf(AnswerPart.Values, field)[0])
+        );
 
     /// <summary>Whether each category's count is revealed; empty if the column's value count is suppressed.</summary>
     public ImmutableArray<bool> LevelsOf(int field) => _levels[field];
@@ -151,9 +156,11 @@ internal sealed class CellSuppression
 
     private void AddCompared()
     {
-        bool isSafe = IsAudited || _plan.Compared.All(f =>
-            _plan.FineOf(AnswerPart.AnyIncomplete, f)[0] == 0 || _least.IsReachedBy(_plan.FineOf(AnswerPart.Incomplete, f)[0])
-        );
+        bool isSafe =
+            IsAudited
+            || _plan.Compared.All(f =>
+                _plan.FineOf(AnswerPart.AnyIncomplete, f)[0] == 0 || _least.IsReachedBy(_plan.FineOf(AnswerPart.Incomplete, f)[0])
+            );
         LeftOut = isSafe ? 0 : _plan.State.Least;
         ImmutableArray<int> compared = [.. _plan.Compared.Where(HasMoments)];
 

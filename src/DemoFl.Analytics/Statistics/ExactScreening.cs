@@ -58,8 +58,7 @@ internal static class ExactScreening
         Replace(AnswerPart.ScreenedRows, 0, counts => counts.Select(IsEnough));
         foreach (int field in plan.Fields)
         {
-            Replace(AnswerPart.ScreenedField, field, counts =>
-                !IsEnough(counts[0]) ? new bool[counts.Length]
+            Replace(AnswerPart.ScreenedField, field, counts => !IsEnough(counts[0]) ? new bool[counts.Length]
                 : plan.Schema.Fields[field].HasLevels ? CellSuppression.OpenLevels(counts.AsSpan(1), counts.AsSpan(1), least).Prepend(true)
                 : counts.Select(IsEnough));
         }

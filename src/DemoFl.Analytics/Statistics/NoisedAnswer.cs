@@ -69,7 +69,11 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
 
     private void PutLevels(int field)
     {
-        if (!plan.Parts.Has(AnswerPart.Levels, field) && !plan.Parts.Has(AnswerPart.AnyOfLevels, field) && !plan.Parts.Has(AnswerPart.AnyMissing, field))
+        if (
+            !plan.Parts.Has(AnswerPart.Levels, field)
+            && !plan.Parts.Has(AnswerPart.AnyOfLevels, field)
+            && !plan.Parts.Has(AnswerPart.AnyMissing, field)
+        )
         {
             return;
         }

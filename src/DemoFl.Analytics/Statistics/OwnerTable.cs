@@ -142,8 +142,9 @@ internal sealed class OwnerTable
         {
             var (name, values, isNumber) = (_versions[field].Name, _columns[field], !_levelHashes.ContainsKey(field));
             var version = versions[SketchKeys.Subset(name)] = ValuesOf(field, rows);
-            versions[SketchKeys.Positions(name, DigestOf(field))] =
-                Sketch(rows, row => double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1);
+            versions[SketchKeys.Positions(name, DigestOf(field))] = Sketch(rows, row =>
+                double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1
+            );
             if (areNearlyAll)
             {
                 versions[name] = version;

@@ -142,9 +142,12 @@ public sealed class TableStatisticsRun : IRoundSubject
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {
         bool isOld = plan.State.Level is null;
-        var columns = plan.Numbers.Select(f => (Grid: plan.GridOf(f), Counts: answer[plan.Parts[AnswerPart.Numbers, f]], IsWhole: IsInteger(plan, f))).ToArray();
+        var columns = plan
+            .Numbers.Select(f => (Grid: plan.GridOf(f), Counts: answer[plan.Parts[AnswerPart.Numbers, f]], IsWhole: IsInteger(plan, f)))
+            .ToArray();
         var closer = Array.ConvertAll(columns, c =>
-            isOld ? EqualWidthGrid.Closer(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Closer(c.Counts, plan.Least, c.IsWhole));
+            isOld ? EqualWidthGrid.Closer(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Closer(c.Counts, plan.Least, c.IsWhole)
+        );
         return plan.State.Looks < MaxSearchRounds && Array.Exists(closer, grid => grid is not null)
             ? plan.State with
             {
@@ -155,7 +158,8 @@ public sealed class TableStatisticsRun : IRoundSubject
             {
                 Stage = StatisticsStage.Fine,
                 Grids = Array.ConvertAll(columns, c =>
-                    isOld ? EqualWidthGrid.Fine(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Fine(c.Counts, plan.Least, c.IsWhole)),
+                    isOld ? EqualWidthGrid.Fine(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Fine(c.Counts, plan.Least, c.IsWhole)
+                ),
             };
     }
 

@@ -26,8 +26,7 @@ internal static class AllowedTasks
         IEnumerable<string> allowed,
         IEnumerable<string> named,
         PartyDataset table
-    ) =>
-        TaskRegistry.HandlersFor(allowed.Union(Known([.. named])), table);
+    ) => TaskRegistry.HandlersFor(allowed.Union(Known([.. named])), table);
 
     /// <exception cref="CliException">A name is not a known task.</exception>
     public static string[] Known(string[] named) =>

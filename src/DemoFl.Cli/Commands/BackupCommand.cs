@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Output;
 using DemoFl.Relay.Backups;
 
 namespace DemoFl.Cli.Commands;

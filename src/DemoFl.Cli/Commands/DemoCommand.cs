@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Lab.Demos;

@@ -52,10 +52,14 @@ internal static class NodeApproveCommand
         }
 
         var stores = ApprovalStore.In(parsed.GetValue(State)!.FullName, parsed.GetValue(Name));
-        var found = stores.SelectMany(store => store.Requests().Where(r => r.Id == (id ?? r.Id)).Select(request => (store, request))).ToList();
+        var found = stores
+            .SelectMany(store => store.Requests().Where(r => r.Id == (id ?? r.Id)).Select(request => (store, request)))
+            .ToList();
         if (id is not null && found.Count == 0)
         {
-            throw new CliException($"There is no request {id}; its job may have ended or changed. Run the command without an ID to list them.");
+            throw new CliException(
+                $"There is no request {id}; its job may have ended or changed. Run the command without an ID to list them."
+            );
         }
 
         if (id is not null)
@@ -73,7 +77,9 @@ internal static class NodeApproveCommand
 
             if (id is null)
             {
-                output.WriteLine(found.Count == 0 ? "No job waits for approval." : "Add an ID to this command to approve, and --deny to deny.");
+                output.WriteLine(
+                    found.Count == 0 ? "No job waits for approval." : "Add an ID to this command to approve, and --deny to deny."
+                );
             }
         });
         return ExitCode.Success;

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Plan;
-using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Sharing;

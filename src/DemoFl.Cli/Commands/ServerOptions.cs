@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Net;
-using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;

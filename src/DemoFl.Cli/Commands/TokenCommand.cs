@@ -31,14 +31,17 @@ internal static class TokenCommand
     };
 
     public static Command Create() =>
-        new("token", """
+        new(
+            "token",
+            """
             Manage the access tokens of a running server's users. For nodes' join tokens, see `demofl keys token`.
 
             Examples:
               demofl token create alice --role analyst
               demofl token list
               demofl token revoke alice
-            """)
+            """
+        )
         {
             With(new("create", "Create a named token in a file. The server stores its hash.") { Name, Role, Out, Valid }, CreateAsync),
             With(new("list", "List the named tokens and their roles."), ListAsync),

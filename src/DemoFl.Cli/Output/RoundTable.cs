@@ -1,5 +1,4 @@
 using System.Globalization;
-using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
 using DemoFl.Protocol;

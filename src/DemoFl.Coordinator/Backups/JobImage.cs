@@ -37,7 +37,9 @@ internal static class JobImage
             .. listed.Select(file =>
                 JobFolder.IsValidName(file.Name) && JobFolder.Holds(folder, file)
                     ? RunImage.Read(folder, file.Name)
-                    : throw new InvalidDataException($"{Path.Combine(folder, file.Name)} is missing or damaged. Restore it, or delete the job.")
+                    : throw new InvalidDataException(
+                        $"{Path.Combine(folder, file.Name)} is missing or damaged. Restore it, or delete the job."
+                    )
             ),
         ];
     }

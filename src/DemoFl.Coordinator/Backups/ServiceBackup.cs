@@ -88,10 +88,7 @@ public static class ServiceBackup
     /// <summary>Reads a backup to its end and checks all of it.</summary>
     /// <exception cref="InvalidDataException">It is damaged; the message names the file and the entry.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public static IReadOnlyList<JobBackup> Verify(string file) =>
-        WithScratchFolder(file, scratch =>
-            Each(file, scratch, VerifyOf)
-        );
+    public static IReadOnlyList<JobBackup> Verify(string file) => WithScratchFolder(file, scratch => Each(file, scratch, VerifyOf));
 
     /// <summary>Restores a backup into a server folder. Each run gets a new id, as in <see cref="RunBackup.Restore"/>.</summary>
     /// <exception cref="InvalidDataException">The backup is damaged; nothing is left in the folder.</exception>

@@ -72,7 +72,12 @@ internal static partial class JobFolder
     public static JobFileInfo Describe(Stream content, string name)
     {
         content.Position = 0;
-        return new JobFileInfo { Name = name, Sha256 = Convert.ToHexStringLower(SHA256.HashData(content)), Size = (ulong)content.Position };
+        return new JobFileInfo
+        {
+            Name = name,
+            Sha256 = Convert.ToHexStringLower(SHA256.HashData(content)),
+            Size = (ulong)content.Position,
+        };
     }
 
     /// <summary>Whether the folder has exactly this content under this name.</summary>

@@ -12,8 +12,7 @@ internal static class ClusterHost
     /// <param name="ready">Settings for serving nodes.</param>
     /// <param name="cluster">This server's cluster settings.</param>
     /// <param name="values">The job's settings; null for a service.</param>
-    public static Task<int> RunAsync(ReadyServer ready, ClusterSettings cluster, JobValues? values) =>
-        HostLoop.RunAsync(ready, async _ =>
+    public static Task<int> RunAsync(ReadyServer ready, ClusterSettings cluster, JobValues? values) => HostLoop.RunAsync(ready, async _ =>
         {
             var server = await StartAsync(ready, cluster, values);
             var (name, count) = (cluster.Self!.Name, cluster.Servers.Members.Length);
@@ -57,7 +56,11 @@ internal static class ClusterHost
 
         return task is null
             ? null
-            : new RunEnd(task, succeeded, reason, server.NewestCheckpoint) { IsInterrupted = leaves || server.IsStopped, Best = server.Best };
+            : new RunEnd(task, succeeded, reason, server.NewestCheckpoint)
+            {
+                IsInterrupted = leaves || server.IsStopped,
+                Best = server.Best,
+            };
     }
 
     private static void Require(ClusterSettings cluster)

@@ -17,7 +17,8 @@ internal sealed class JobDesk : IJobDesk
     public Relay.Job Make(IReadOnlyDictionary<string, string> settings, string folder) =>
         Read(settings, values => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder);
 
-    IReadOnlyDictionary<string, string> IJobDesk.Complete(IReadOnlyDictionary<string, string> settings) => Read(settings, values => values.Texts);
+    IReadOnlyDictionary<string, string> IJobDesk.Complete(IReadOnlyDictionary<string, string> settings) =>
+        Read(settings, values => values.Texts);
 
     string IJobDesk.PathOf(string setting) => Tables.HomePath.Expand(setting);
 
@@ -64,5 +65,7 @@ internal sealed class JobDesk : IJobDesk
     public IRunObserver Observe(TextWriter events) => new EventLines(events);
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>
-        new RunEnd(TaskRegistry.Of(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(new EventLines(events));
+        new RunEnd(TaskRegistry.Of(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
+            new EventLines(events)
+        );
 }

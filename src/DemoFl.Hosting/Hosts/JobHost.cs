@@ -9,18 +9,18 @@ internal static class JobHost
     /// <summary>Runs until it is stopped, which is the orderly end.</summary>
     /// <exception cref="IOException">The server's folder cannot be used, or what has become of a job cannot be kept in it.</exception>
     public static Task<int> RunAsync(ReadyServer ready) => HostLoop.RunAsync(ready, async settings =>
-    {
-        var server = await JobServer.StartAsync(settings, new JobDesk(), ConsoleLog.At(ready.Level));
-        return new HostedServer(server, server.Address, server.Pages)
         {
-            Facts = new JsonObject { ["tokenFile"] = ready.TokenFile },
-            Greeting = addresses => $"Listening on {addresses}, for nodes and jobs.{ready.TokenLine}",
-            RunAsync = async stop =>
+            var server = await JobServer.StartAsync(settings, new JobDesk(), ConsoleLog.At(ready.Level));
+            return new HostedServer(server, server.Address, server.Pages)
             {
-                await using var stopping = stop.Token.Register(server.Stop);
-                await server.Completion;
-                return null;
-            },
-        };
-    });
+                Facts = new JsonObject { ["tokenFile"] = ready.TokenFile },
+                Greeting = addresses => $"Listening on {addresses}, for nodes and jobs.{ready.TokenLine}",
+                RunAsync = async stop =>
+                {
+                    await using var stopping = stop.Token.Register(server.Stop);
+                    await server.Completion;
+                    return null;
+                },
+            };
+        });
 }

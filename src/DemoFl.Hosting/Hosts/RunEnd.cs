@@ -30,13 +30,22 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
                 events.Write(Task.Name, answer.ToJson(Task.Name));
             }
 
-            events.Write("finished", new JsonObject
-            {
-                ["succeeded"] = Succeeded, ["reason"] = Reason, ["checkpoint"] = file, ["best"] = Best?.Path, ["bestRound"] = Best?.Round.Value,
-            });
+            events.Write(
+                "finished",
+                new JsonObject
+                {
+                    ["succeeded"] = Succeeded,
+                    ["reason"] = Reason,
+                    ["checkpoint"] = file,
+                    ["best"] = Best?.Path,
+                    ["bestRound"] = Best?.Round.Value,
+                }
+            );
         }
 
-        return Succeeded ? ExitCode.Success : IsInterrupted ? ExitCode.Interrupted : ExitCode.Failed;
+        return Succeeded ? ExitCode.Success
+            : IsInterrupted ? ExitCode.Interrupted
+            : ExitCode.Failed;
     }
 
     /// <summary>Tells people where the model or the result is.</summary>

@@ -35,7 +35,8 @@ internal static class RunHost
                     var (succeeded, reason) = await OutcomeAsync(server, settings.Folder);
                     return new RunEnd(values.Task, succeeded, reason, server.NewestCheckpoint)
                     {
-                        IsInterrupted = server.IsStopped, Best = server.Best,
+                        IsInterrupted = server.IsStopped,
+                        Best = server.Best,
                     };
                 },
             };
@@ -59,15 +60,25 @@ internal static class RunHost
             Datasets.ReturnMemory();
             return await Server.StartAsync(settings, job, observer, ConsoleLog.At(level));
         }
-        catch (Exception e) when (settings.Resume && e is InvalidDataException or FileNotFoundException && e.Message.Contains(settings.Folder, StringComparison.Ordinal))
+        catch (Exception e)
+            when (settings.Resume
+                && e is InvalidDataException or FileNotFoundException
+                && e.Message.Contains(settings.Folder, StringComparison.Ordinal)
+            )
         {
             throw new CliException(
                 $"The run in {settings.Folder} cannot resume: {Refusals.Line(e).TrimEnd('.')}. Restore a backup by `demofl backup restore`, or start another run.",
-                ExitCode.Usage, e);
+                ExitCode.Usage,
+                e
+            );
         }
         catch (IOException e) when (MachineFailure.IsLocked(e))
         {
-            throw new CliException($"The run in {settings.Folder} is in use by another server. Stop that one, or name another folder.", ExitCode.NotNow, e);
+            throw new CliException(
+                $"The run in {settings.Folder} is in use by another server. Stop that one, or name another folder.",
+                ExitCode.NotNow,
+                e
+            );
         }
     }
 
@@ -81,7 +92,9 @@ internal static class RunHost
         {
             throw new CliException(
                 $"The run in {folder} cannot continue: {Refusals.Line(e.InnerException ?? e).TrimEnd('.')}. Fix the cause and restart with --resume; committed rounds are kept.",
-                ExitCode.Failed, e);
+                ExitCode.Failed,
+                e
+            );
         }
     }
 }

@@ -41,7 +41,12 @@ internal sealed record ApprovalStore(string State, string Node)
 
     /// <summary>The requests by job number. The node rewrites a damaged one when it next sees the job.</summary>
     public ApprovalRequest[] Requests() =>
-        [.. (Directory.Exists(Folder) ? Directory.GetFiles(Folder, "*.json") : []).Select(Read).OfType<ApprovalRequest>().OrderBy(r => r.Job)];
+        [
+            .. (Directory.Exists(Folder) ? Directory.GetFiles(Folder, "*.json") : [])
+                .Select(Read)
+                .OfType<ApprovalRequest>()
+                .OrderBy(r => r.Job),
+        ];
 
     /// <summary>Stores a request. It replaces another announcement of the same job, whose approval lapses.</summary>
     public void Add(ApprovalRequest request)
@@ -51,7 +56,9 @@ internal sealed record ApprovalStore(string State, string Node)
         {
             Remove(known.Where(other => other.Job == request.Job).Concat(known.SkipLast(NodeReports.MaxHolds - 1)));
             Create();
-            DurableFile.Write(PathOf(request, "json"), file => JsonSerializer.Serialize(file, request, ApprovalJson.Default.ApprovalRequest));
+            DurableFile.Write(PathOf(request, "json"), file =>
+                JsonSerializer.Serialize(file, request, ApprovalJson.Default.ApprovalRequest)
+            );
         }
     }
 

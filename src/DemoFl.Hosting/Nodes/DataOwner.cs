@@ -49,7 +49,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
 
         if (policy?.Levels?.Keys.FirstOrDefault(name => name != DataSettings.Unnamed && !data.Specs.ContainsKey(name)) is { } unknown)
         {
-            throw new CliException($"The policy sets a level for '{unknown}', which is no dataset of this node. Correct or remove the name.");
+            throw new CliException(
+                $"The policy sets a level for '{unknown}', which is no dataset of this node. Correct or remove the name."
+            );
         }
     }
 

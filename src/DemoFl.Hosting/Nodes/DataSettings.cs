@@ -28,7 +28,9 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     /// <summary>The first party's view of the unnamed dataset.</summary>
     public PartyDataset ViewFor(DataOwner owner, int minRows) =>
-        SourceFor(owner) is { } source ? LocalDataset.View(source, 0, minRows, keepsBook: true) : TrainerDataset.View(minRows, keepsBook: true);
+        SourceFor(owner) is { } source
+            ? LocalDataset.View(source, 0, minRows, keepsBook: true)
+            : TrainerDataset.View(minRows, keepsBook: true);
 
     /// <summary>Adds datasets given as NAME=DATA.</summary>
     /// <exception cref="CliException">One is malformed or repeated, or a listed name is unknown.</exception>

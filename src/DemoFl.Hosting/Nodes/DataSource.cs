@@ -57,7 +57,12 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
 
     /// <exception cref="NoAnswerException">The data is no table.</exception>
     public OwnerTableSource TableOf(int party) =>
-        Datasets.TableOf(Spec, Limits) with { Parts = Partition.Parts, Part = Partition.PartOf(party), FindBook = () => BookOf(party) };
+        Datasets.TableOf(Spec, Limits) with
+        {
+            Parts = Partition.Parts,
+            Part = Partition.PartOf(party),
+            FindBook = () => BookOf(party),
+        };
 
     /// <summary>A party's privacy budget; null for synthetic data, or without a cap.</summary>
     public SpendingRule? SpendingOf(int party, PrivacyBudget? budget) =>

@@ -14,9 +14,8 @@ internal static class KeptModel
         string folder = Directory.CreateDirectory(Path.Combine(models, offer.Run.ToString())).FullName;
         string path = Path.Combine(folder, offer.Terms.Subject is null ? "model.safetensors" : "checkpoint.state");
         DurableFile.Write(path, file => file.Write(checkpoint.Span));
-        DurableFile.Write(
-            Path.Combine(folder, "job.json"),
-            file => JsonSerializer.Serialize(file, ApprovalRequest.Of(offer), ApprovalJson.Default.ApprovalRequest)
+        DurableFile.Write(Path.Combine(folder, "job.json"), file =>
+            JsonSerializer.Serialize(file, ApprovalRequest.Of(offer), ApprovalJson.Default.ApprovalRequest)
         );
         if (offer.Terms.Subject is null)
         {

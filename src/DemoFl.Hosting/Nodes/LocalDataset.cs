@@ -46,7 +46,11 @@ internal sealed class LocalDataset : NodeDataset
     {
         if (_loaded is not null)
         {
-            return new EmbeddedTrainer(_parties[party], _loaded[party].Train, _turns) { Validation = _loaded[party].Test, Spending = spending };
+            return new EmbeddedTrainer(_parties[party], _loaded[party].Train, _turns)
+            {
+                Validation = _loaded[party].Test,
+                Spending = spending,
+            };
         }
 
         lock (_gate)

@@ -55,7 +55,12 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public async Task<(bool Succeeded, string Reason)[]> RunAsync(ILoggerFactory logging, CancellationToken stop)
     {
         var own = Servers.Any(s => s.Scheme == "https") ? FollowCertificate() : null;
-        var connections = Array.ConvertAll(Servers, s => new ServerConnection(s, null) { Trust = TlsAuthority, OwnNow = own, Proxy = Proxy });
+        var connections = Array.ConvertAll(Servers, s => new ServerConnection(s, null)
+        {
+            Trust = TlsAuthority,
+            OwnNow = own,
+            Proxy = Proxy,
+        });
         var group = connections.Length > 1 ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
         var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
         using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)]);
@@ -69,7 +74,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 keys.Add(KeyOf(NameOf(party)));
                 var options = WithState(OptionsOf(party, keys[party], datasets.First.TrainerFor(party, default), group, incarnation));
                 var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
-                parties.Add((new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>()), jobs));
+                parties.Add(
+                    (new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>()), jobs)
+                );
             }
 
             using var export = new OtlpExport("demofl-node", Name);
@@ -77,15 +84,19 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
-            return await Task.WhenAll(parties.Select(async party =>
-            {
-                await using var jobs = party.Jobs;
-                return await jobs.RunAsync(party.Node, stop);
-            }));
+            return await Task.WhenAll(
+                parties.Select(async party =>
+                {
+                    await using var jobs = party.Jobs;
+                    return await jobs.RunAsync(party.Node, stop);
+                })
+            );
         }
         catch (RpcException e)
         {
-            throw group is null ? ServerContact.Explained(e, Servers[0], connections[0]) : new CliException(e.Status.Detail, ExitCode.Unreachable, e);
+            throw group is null
+                ? ServerContact.Explained(e, Servers[0], connections[0])
+                : new CliException(e.Status.Detail, ExitCode.Unreachable, e);
         }
         finally
         {
@@ -143,11 +154,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     private Func<OwnCertificate?> FollowCertificate()
     {
         string path = Path.Combine(Owner.Keys, NameOf(0));
-        var file = new FollowedFile<OwnCertificate?>(
-            $"{path}.crt",
-            Read,
-            Messages.WriteLine,
-            certificate => File.Exists(certificate) && File.Exists($"{path}.key") ? Read(certificate) : null
+        var file = new FollowedFile<OwnCertificate?>($"{path}.crt", Read, Messages.WriteLine, certificate =>
+            File.Exists(certificate) && File.Exists($"{path}.key") ? Read(certificate) : null
         );
         return () => file.Current;
 

@@ -27,11 +27,18 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             Tell("WARNING: this server is of an earlier release and sends no final model, so --keep-model has no effect. Upgrade it.");
         }
 
-        var dataset = datasets.Find(offer.Dataset) ?? throw (
-            offer.Dataset is { } name
-                ? new Holdup($"it has no dataset '{name}'").ToException(_name, $"the job uses the dataset '{name}'; add --dataset {name}=DATA")
-                : new Holdup("it has only named datasets; set dataset in the job").ToException(_name, "the job names no dataset; add --data")
-        );
+        var dataset = datasets.Find(offer.Dataset)
+            ?? throw (
+                offer.Dataset is { } name
+                    ? new Holdup($"it has no dataset '{name}'").ToException(
+                        _name,
+                        $"the job uses the dataset '{name}'; add --dataset {name}=DATA"
+                    )
+                    : new Holdup("it has only named datasets; set dataset in the job").ToException(
+                        _name,
+                        "the job names no dataset; add --data"
+                    )
+            );
         var written = dataset.LastWrite();
         var view = dataset.ViewFor(party, host.MinRows, host.KeepsBook) with { Author = offer.Brief.Author };
         var trainer = dataset.TrainerFor(party, offer.Run);
@@ -65,12 +72,13 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         var state = _approvals.StateOf(request);
         if (state != ApprovalState.Approved)
         {
-            var (holdup, reason) = state == ApprovalState.Denied
-                ? (new Holdup("its owner has denied the job"), $"its owner has denied {request.Title}")
-                : (
-                    new Holdup("it waits for its owner's approval", HoldKind.Approval),
-                    $"{request.Title} waits for approval; review it with `demofl node approve --state {host.Owner.State}`"
-                );
+            var (holdup, reason) =
+                state == ApprovalState.Denied
+                    ? (new Holdup("its owner has denied the job"), $"its owner has denied {request.Title}")
+                    : (
+                        new Holdup("it waits for its owner's approval", HoldKind.Approval),
+                        $"{request.Title} waits for approval; review it with `demofl node approve --state {host.Owner.State}`"
+                    );
             throw (holdup with { IsLifted = () => _approvals.StateOf(request) != state }).ToException(_name, reason);
         }
     }

@@ -25,7 +25,15 @@ internal sealed class ClusterEventLines(EventLines lines) : IClusterObserver
                 lines.Write("waitsToCount", []);
                 break;
             case ClusterEvent.RolledBack m:
-                lines.Write("rolledBack", new() { ["witness"] = m.Witness, ["stored"] = m.Stored, ["acknowledged"] = m.Acknowledged });
+                lines.Write(
+                    "rolledBack",
+                    new()
+                    {
+                        ["witness"] = m.Witness,
+                        ["stored"] = m.Stored,
+                        ["acknowledged"] = m.Acknowledged,
+                    }
+                );
                 break;
             case ClusterEvent.Counts:
                 lines.Write("counts", []);

@@ -21,8 +21,9 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
     {
         output.WriteLine(
             $"round {report.Round}: {report.Intersection} of {report.Parties} parties, {report.Seconds:0.00} s, "
-            + $"{Bytes.Show(report.Traffic.Up)} up, {Bytes.Show(report.Traffic.Down)} down, {AboutOf(report)}"
-            + ProgressNote(report.Progress, report.Round.Value));
+                + $"{Bytes.Show(report.Traffic.Up)} up, {Bytes.Show(report.Traffic.Down)} down, {AboutOf(report)}"
+                + ProgressNote(report.Progress, report.Round.Value)
+        );
 
         // A query prints its own result, and other plots change with every round.
         if (report is { Subject: TableRun.Evaluation, Plot: { } metrics })
@@ -35,13 +36,14 @@ internal sealed class RunLines(TextWriter output, NodeNames names) : IRunObserve
     public static string ProgressNote(TaskProgress? progress, ulong round) =>
         progress is { Done: > 0 } && (ulong)progress.Done != round ? $" ({progress})" : "";
 
-    private static string AboutOf(RoundReport report) => report switch
-    {
-        { Subject: { } subject, Loss: double.NaN } => subject,
-        { Subject: { } subject } => $"{subject}, {MetricText.Of("", report.Loss, report.Accuracy)}",
-        _ => Judged(report),
-    };
+    private static string AboutOf(RoundReport report) =>
+        report switch
+        {
+            { Subject: { } subject, Loss: double.NaN } => subject,
+            { Subject: { } subject } => $"{subject}, {MetricText.Of("", report.Loss, report.Accuracy)}",
+            _ => Judged(report),
+        };
 
-    private static string Judged(RoundReport report) => EventJson.StageOf(report.Stage) is { } stage ? ReportedRound.Measured(stage)
-        : MetricText.OfRound(report);
+    private static string Judged(RoundReport report) =>
+        EventJson.StageOf(report.Stage) is { } stage ? ReportedRound.Measured(stage) : MetricText.OfRound(report);
 }

@@ -11,28 +11,106 @@ internal static class PolicySettings
 {
     public static readonly IReadOnlyList<PolicySetting> All =
     [
-        PolicySetting.Texts("servers", "names, or SHA-256 of a server's key (64 hex digits)", "allowed servers, including every server of a cluster; a name is authenticated only if a roster lists it",
-            t => IsHex(t, 64) || NodeName.IsValid(t), (p, v) => p with { Servers = v }),
+        PolicySetting.Texts(
+            "servers",
+            "names, or SHA-256 of a server's key (64 hex digits)",
+            "allowed servers, including every server of a cluster; a name is authenticated only if a roster lists it",
+            t => IsHex(t, 64) || NodeName.IsValid(t),
+            (p, v) => p with { Servers = v }
+        ),
         PolicySetting.Texts("runs", "run ids (32 hex digits)", "allowed runs", t => IsHex(t, 32), (p, v) => p with { Runs = v }),
-        PolicySetting.Texts("models", "model names; a trailing * matches any suffix", "allowed models; external is a model of your own trainer", t => !t[..^1].Contains(OwnerPolicy.AnyEnding), (p, v) => p with { Models = v }),
-        PolicySetting.Texts("subjects", $"names: {string.Join(", ", TaskRegistry.Consents)}, training", "tasks allowed besides training; listing one consents to it, like --allow",
-            t => t.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'), (p, v) => p with { Subjects = v }),
-        new("level", "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
-            "weakest protection level accepted. Default: strict, and rounds of release 2 with a warning", IsList: true, WithLevels),
-        PolicySetting.Choices("layouts", "allowed aggregation modes; listing plain lets the server see this node's updates", Delivery.Names, (p, v) => p with { Layouts = v }),
-        PolicySetting.Truth("hybrid-keys", "require post-quantum hybrid key agreement (ML-KEM), which release 1 nodes lack", (p, b) => p with { HybridKeys = b }),
+        PolicySetting.Texts(
+            "models",
+            "model names; a trailing * matches any suffix",
+            "allowed models; external is a model of your own trainer",
+            t => !t[..^1].Contains(OwnerPolicy.AnyEnding),
+            (p, v) => p with { Models = v }
+        ),
+        PolicySetting.Texts(
+            "subjects",
+            $"names: {string.Join(", ", TaskRegistry.Consents)}, training",
+            "tasks allowed besides training; listing one consents to it, like --allow",
+            t => t.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'),
+            (p, v) => p with { Subjects = v }
+        ),
+        new(
+            "level",
+            "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
+            "weakest protection level accepted. Default: strict, and rounds of release 2 with a warning",
+            IsList: true,
+            WithLevels
+        ),
+        PolicySetting.Choices(
+            "layouts",
+            "allowed aggregation modes; listing plain lets the server see this node's updates",
+            Delivery.Names,
+            (p, v) => p with { Layouts = v }
+        ),
+        PolicySetting.Truth("hybrid-keys", "require post-quantum hybrid key agreement (ML-KEM), which release 1 nodes lack", (p, b) =>
+            p with
+            {
+                HybridKeys = b,
+            }
+        ),
         PolicySetting.Integer("min-leaders", 1, 15, "minimum number of leaders", (p, n) => p with { MinLeaders = (int)n }),
-        PolicySetting.Integer("min-k", 1, 65_536, "lowest accepted k-min, the minimum number of parties per sum", (p, n) => p with { MinKMin = (int)n }),
-        PolicySetting.Texts("leaders", "node ids (64 hex digits)", "nodes allowed as leaders; this node is always allowed", t => IsHex(t, 64), (p, v) => p with { Leaders = v }),
+        PolicySetting.Integer("min-k", 1, 65_536, "lowest accepted k-min, the minimum number of parties per sum", (p, n) =>
+            p with
+            {
+                MinKMin = (int)n,
+            }
+        ),
+        PolicySetting.Texts(
+            "leaders",
+            "node ids (64 hex digits)",
+            "nodes allowed as leaders; this node is always allowed",
+            t => IsHex(t, 64),
+            (p, v) => p with { Leaders = v }
+        ),
         PolicySetting.Integer("max-epochs", 1, 1_000, "maximum local epochs per round", (p, n) => p with { MaxEpochs = (int)n }),
-        PolicySetting.Duration("min-upload-deadline", TimeSpan.FromSeconds(1), TimeSpan.FromHours(24), "minimum time from the start of a round to its upload deadline", (p, t) => p with { MinUploadDeadline = t }),
-        PolicySetting.Integer("max-rounds", 1, 1_000_000_000, "maximum number of rounds, over all runs", (p, n) => p with { MaxRounds = n }),
-        PolicySetting.Integer("max-rounds-a-day", 1, 1_000_000_000, "maximum number of rounds per day (UTC), over all runs", (p, n) => p with { MaxRoundsADay = n }),
-        PolicySetting.Truth("standardize", "allow standardisation rounds, which compute the columns' means and variances", (p, b) => p with { Standardize = b }),
-        PolicySetting.Number("max-epsilon", 1_000, "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. Default: 10, for jobs with an epsilon", (p, x) => p with { MaxEpsilon = x }),
+        PolicySetting.Duration(
+            "min-upload-deadline",
+            TimeSpan.FromSeconds(1),
+            TimeSpan.FromHours(24),
+            "minimum time from the start of a round to its upload deadline",
+            (p, t) => p with { MinUploadDeadline = t }
+        ),
+        PolicySetting.Integer("max-rounds", 1, 1_000_000_000, "maximum number of rounds, over all runs", (p, n) =>
+            p with
+            {
+                MaxRounds = n,
+            }
+        ),
+        PolicySetting.Integer("max-rounds-a-day", 1, 1_000_000_000, "maximum number of rounds per day (UTC), over all runs", (p, n) =>
+            p with
+            {
+                MaxRoundsADay = n,
+            }
+        ),
+        PolicySetting.Truth("standardize", "allow standardisation rounds, which compute the columns' means and variances", (p, b) =>
+            p with
+            {
+                Standardize = b,
+            }
+        ),
+        PolicySetting.Number(
+            "max-epsilon",
+            1_000,
+            "lifetime privacy budget per row, over all jobs; if set, jobs of any task without an epsilon are refused. Default: 10, for jobs with an epsilon",
+            (p, x) => p with { MaxEpsilon = x }
+        ),
         PolicySetting.Number("max-delta", 0.01, "delta of the privacy budget. Default: 0.00001", (p, x) => p with { MaxDelta = x }),
-        PolicySetting.Texts("columns", "names of columns", "columns of a table that may be read, including the label; other columns are not parsed", _ => true, (p, v) => p with { Columns = v }),
-        PolicySetting.Share("data-share", "fraction of the training examples that may be used; the subset is fixed while the data is unchanged. Trees are then refused; allowed queries read all rows", (p, x) => p with { DataShare = x }),
+        PolicySetting.Texts(
+            "columns",
+            "names of columns",
+            "columns of a table that may be read, including the label; other columns are not parsed",
+            _ => true,
+            (p, v) => p with { Columns = v }
+        ),
+        PolicySetting.Share(
+            "data-share",
+            "fraction of the training examples that may be used; the subset is fixed while the data is unchanged. Trees are then refused; allowed queries read all rows",
+            (p, x) => p with { DataShare = x }
+        ),
     ];
 
     private static OwnerPolicy? WithLevels(OwnerPolicy policy, IReadOnlyList<string> texts)
@@ -40,7 +118,9 @@ internal static class PolicySettings
         var levels = new Dictionary<string, ProtectionLevel>();
         foreach (string text in texts)
         {
-            var (dataset, name) = text.Split('=', StringSplitOptions.TrimEntries) is [not "" and var left, var right] ? (left, right) : ("", text);
+            var (dataset, name) = text.Split('=', StringSplitOptions.TrimEntries) is [not "" and var left, var right]
+                ? (left, right)
+                : ("", text);
             if (!ProtectionLevels.Names.TryGetValue(name, out var level) || !levels.TryAdd(dataset, level))
             {
                 return null;
@@ -50,5 +130,6 @@ internal static class PolicySettings
         return levels.Count > 0 ? policy with { Levels = levels } : null;
     }
 
-    private static bool IsHex(string text, int length) => text.Length == length && text.All(c => char.IsAsciiHexDigitLower(c) || char.IsAsciiDigit(c));
+    private static bool IsHex(string text, int length) =>
+        text.Length == length && text.All(c => char.IsAsciiHexDigitLower(c) || char.IsAsciiDigit(c));
 }

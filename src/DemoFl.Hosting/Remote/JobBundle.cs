@@ -15,7 +15,12 @@ internal sealed class JobBundle
     public JobBundle(JobValues values, string name)
     {
         _files = [.. values.Inputs.Where(file => File.Exists(file.Path))];
-        Submission = new JobSubmission { Name = name, Request = $"{Guid.NewGuid():N}", Settings = { values.Given.ToDictionary() } };
+        Submission = new JobSubmission
+        {
+            Name = name,
+            Request = $"{Guid.NewGuid():N}",
+            Settings = { values.Given.ToDictionary() },
+        };
         foreach (var (input, path) in _files)
         {
             _ = input == JobInput.Schema ? values.ReadSchema(path) : (object?)StartModel.Of(values);
@@ -41,7 +46,11 @@ internal sealed class JobBundle
             foreach (var (_, path) in _files)
             {
                 await using var content = JobFolder.OpenRead(path);
-                await JobFileStream.SendAsync(content, piece => call.RequestStream.WriteAsync(new() { Piece = piece }), options.CancellationToken);
+                await JobFileStream.SendAsync(
+                    content,
+                    piece => call.RequestStream.WriteAsync(new() { Piece = piece }),
+                    options.CancellationToken
+                );
             }
 
             await call.RequestStream.CompleteAsync();

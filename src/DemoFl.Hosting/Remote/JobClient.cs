@@ -53,111 +53,135 @@ internal sealed class JobClient(
         OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync));
 
     public Task<JobEntry> DeleteAsync(uint number) =>
-        OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.DeleteAsync(new JobNumber { Number = number }, options).ResponseAsync));
+        OnceAsync(
+            (jobs, options) => RecentAsync(jobs, options, jobs.DeleteAsync(new JobNumber { Number = number }, options).ResponseAsync)
+        );
 
     public Task<JobEntry> ShowAsync(uint number) => RepeatAsync((jobs, options) => ShowAsync(jobs, options, number));
 
     /// <summary>Every job, oldest first.</summary>
     public Task<List<JobEntry>> ListAsync() =>
-        OnceAsync(async (jobs, options) =>
-        {
-            var all = new List<JobEntry>();
-            for (var page = new JobList { HasOlder = true }; page.HasOlder; all.InsertRange(0, page.Jobs))
+        OnceAsync(
+            async (jobs, options) =>
             {
-                page = await jobs.ListAsync(new JobListRequest { Before = all.FirstOrDefault()?.Number ?? 0 }, options);
-            }
+                var all = new List<JobEntry>();
+                for (var page = new JobList { HasOlder = true }; page.HasOlder; all.InsertRange(0, page.Jobs))
+                {
+                    page = await jobs.ListAsync(new JobListRequest { Before = all.FirstOrDefault()?.Number ?? 0 }, options);
+                }
 
-            return all;
-        });
+                return all;
+            }
+        );
 
     /// <summary>Passes each of a job's events on once, parsed and as sent, and returns the finished job.</summary>
     public Task<JobEntry> FollowAsync(uint number, Action<JsonObject, string> show)
     {
         var seen = new SeenEvents();
-        return RepeatAsync(async (jobs, options) =>
-        {
-            await ShowAsync(jobs, options, number);
-            _hasContact = true;
-            seen.Rewind();
-            string? end = null;
-            using var call = jobs.Follow(new JobNumber { Number = number, KeepAlive = true }, options);
-            while (await call.ResponseStream.MoveNext(cancellation))
+        return RepeatAsync(
+            async (jobs, options) =>
             {
-                _outage.Reset();
+                await ShowAsync(jobs, options, number);
+                _hasContact = true;
+                seen.Rewind();
+                string? end = null;
+                using var call = jobs.Follow(new JobNumber { Number = number, KeepAlive = true }, options);
+                while (await call.ResponseStream.MoveNext(cancellation))
+                {
+                    _outage.Reset();
 
-                // The end counts only once it is committed, which the end of the stream tells.
-                string line = call.ResponseStream.Current.Json;
-                if (line.StartsWith("""{"event":"finished",""", StringComparison.Ordinal))
-                {
-                    end = line;
+                    // The end counts only once it is committed, which the end of the stream tells.
+                    string line = call.ResponseStream.Current.Json;
+                    if (line.StartsWith("""{"event":"finished",""", StringComparison.Ordinal))
+                    {
+                        end = line;
+                    }
+                    else if (line.Length > 0 && seen.Take(line) is { } happened)
+                    {
+                        show(happened, line);
+                    }
                 }
-                else if (line.Length > 0 && seen.Take(line) is { } happened)
+
+                var job = await ShowAsync(jobs, options, number);
+                var last = end is null ? null : seen.Take(end);
+                last ??= new JsonObject
                 {
-                    show(happened, line);
-                }
+                    ["event"] = "finished",
+                    ["succeeded"] = job.State == JobState.Succeeded,
+                    ["reason"] = job.Reason,
+                };
+                show(last, last.ToJsonString());
+                return job;
             }
-
-            var job = await ShowAsync(jobs, options, number);
-            var last = end is null ? null : seen.Take(end);
-            last ??= new JsonObject { ["event"] = "finished", ["succeeded"] = job.State == JobState.Succeeded, ["reason"] = job.Reason };
-            show(last, last.ToJsonString());
-            return job;
-        });
+        );
     }
 
     /// <summary>One of a job's result files as text; null if it has none of that name, or this token may not download.</summary>
     public async Task<string?> ReadAsync(JobEntry job, string name) =>
         job.Results.All(file => file.Name != name)
             ? null
-            : await RepeatAsync(async (jobs, options) =>
-            {
-                using var content = new MemoryStream();
-                using var call = jobs.Download(new JobDownloadRequest { Number = job.Number, Names = { name } }, options);
-                try
+            : await RepeatAsync(
+                async (jobs, options) =>
                 {
-                    while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+                    using var content = new MemoryStream();
+                    using var call = jobs.Download(new JobDownloadRequest { Number = job.Number, Names = { name } }, options);
+                    try
                     {
-                        call.ResponseStream.Current.Piece.WriteTo(content);
+                        while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+                        {
+                            call.ResponseStream.Current.Piece.WriteTo(content);
+                        }
                     }
-                }
-                catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
-                {
-                    await notices.WriteLineAsync($"The result is not shown: {TextTable.Printable(e.Status.Detail)}");
-                    return null;
-                }
+                    catch (RpcException e) when (e.StatusCode == StatusCode.PermissionDenied)
+                    {
+                        await notices.WriteLineAsync($"The result is not shown: {TextTable.Printable(e.Status.Detail)}");
+                        return null;
+                    }
 
-                return Encoding.UTF8.GetString(content.ToArray());
-            });
+                    return Encoding.UTF8.GetString(content.ToArray());
+                }
+            );
 
     /// <summary>Downloads a finished job into a new folder, whole or not at all, and returns its files under their local names.</summary>
     /// <param name="number">The job.</param>
     /// <param name="folder">A folder that is empty or does not exist.</param>
     /// <param name="begins">Told of each file before its transfer.</param>
     public Task<List<JobFileInfo>> DownloadAsync(uint number, string folder, Action<JobFileInfo> begins) =>
-        RepeatAsync(async (jobs, options) =>
-        {
-            var files = new List<JobFileInfo>();
-            await NewFolder.FillAsync(folder, async part =>
+        RepeatAsync(
+            async (jobs, options) =>
             {
-                using var call = jobs.Download(new JobDownloadRequest { Number = number }, options);
-                while (await RecentAsync(jobs, options, NextAsync()) is { } header)
+                var files = new List<JobFileInfo>();
+                await NewFolder.FillAsync(folder, async part =>
                 {
-                    _hasContact = true;
-                    var sent = header.File is { } described && JobFolder.IsValidName(described.Name) ? described : throw Damaged(number, "a file");
-                    var file = new JobFileInfo(sent) { Name = JobFolder.IsCheckpoint(sent.Name) ? Model : sent.Name };
-                    begins(file);
-                    bool isWhole = await JobFileStream.ReceiveAsync(file, Path.Combine(part, file.Name), async () => (await NextAsync())?.Piece);
-                    files.Add(isWhole ? file : throw Damaged(number, sent.Name));
-                }
+                    using var call = jobs.Download(new JobDownloadRequest { Number = number }, options);
+                    while (await RecentAsync(jobs, options, NextAsync()) is { } header)
+                    {
+                        _hasContact = true;
+                        var sent =
+                            header.File is { } described && JobFolder.IsValidName(described.Name)
+                                ? described
+                                : throw Damaged(number, "a file");
+                        var file = new JobFileInfo(sent) { Name = JobFolder.IsCheckpoint(sent.Name) ? Model : sent.Name };
+                        begins(file);
+                        bool isWhole = await JobFileStream.ReceiveAsync(file, Path.Combine(part, file.Name), async () =>
+                            (await NextAsync())?.Piece
+                        );
+                        files.Add(isWhole ? file : throw Damaged(number, sent.Name));
+                    }
 
-                async Task<JobFilePart?> NextAsync() => await call.ResponseStream.MoveNext(cancellation) ? call.ResponseStream.Current : null;
-            });
-            return files;
-        });
+                    async Task<JobFilePart?> NextAsync() =>
+                        await call.ResponseStream.MoveNext(cancellation) ? call.ResponseStream.Current : null;
+                });
+                return files;
+            }
+        );
 
     private static CliException Damaged(uint number, string name)
     {
-        return new CliException($"Job {number}: {name} is damaged on the server. Download from another server, or restore a backup.", ExitCode.Failed);
+        return new CliException(
+            $"Job {number}: {name} is damaged on the server. Download from another server, or restore a backup.",
+            ExitCode.Failed
+        );
     }
 
     private static Task<JobEntry> ShowAsync(V1.Jobs.JobsClient jobs, CallOptions options, uint number) =>
@@ -184,11 +208,13 @@ internal sealed class JobClient(
     private async Task<T> OnceAsync<T>(Func<V1.Jobs.JobsClient, CallOptions, Task<T>> call)
     {
         T result = default!;
-        await connect(async (jobs, options) =>
-        {
-            _hasContact |= isCluster;
-            result = await call(jobs, options);
-        });
+        await connect(
+            async (jobs, options) =>
+            {
+                _hasContact |= isCluster;
+                result = await call(jobs, options);
+            }
+        );
         _hasContact = true;
         _outage.Reset();
         return result;

@@ -14,7 +14,8 @@ internal static class PortCheck
         Refuse([.. ports.Select(p => Problem(p.Option, address, p.Port)).OfType<PortProblem>()]);
 
     /// <summary>Likewise a port whose option names the address, too.</summary>
-    public static void Require(string option, IPEndPoint place) => Refuse(Problem(option, place.Address, place.Port, option) is { } problem ? [problem] : []);
+    public static void Require(string option, IPEndPoint place) =>
+        Refuse(Problem(option, place.Address, place.Port, option) is { } problem ? [problem] : []);
 
     /// <summary>What keeps a server from listening there, and what to do; null when nothing does.</summary>
     /// <param name="option">Names the port.</param>
@@ -36,12 +37,17 @@ internal static class PortCheck
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressNotAvailable)
         {
-            return new PortProblem($"{place} {address} is not an address of this machine. Name one that is, or 0.0.0.0 for all of them.", Passes: false);
+            return new PortProblem(
+                $"{place} {address} is not an address of this machine. Name one that is, or 0.0.0.0 for all of them.",
+                Passes: false
+            );
         }
         catch (SocketException e)
         {
             return new PortProblem(
-                $"Cannot listen on {address}:{port}: {MachineFailure.Reason(e)}. Stop what uses the port, or name another by {option}; 0 takes a free one.", MachineFailure.Passes(e));
+                $"Cannot listen on {address}:{port}: {MachineFailure.Reason(e)}. Stop what uses the port, or name another by {option}; 0 takes a free one.",
+                MachineFailure.Passes(e)
+            );
         }
     }
 
@@ -49,7 +55,10 @@ internal static class PortCheck
     {
         if (problems.Length > 0)
         {
-            throw new CliException(string.Join(Environment.NewLine, problems.Select(p => p.Text)), problems.All(p => p.Passes) ? ExitCode.NotNow : ExitCode.Usage);
+            throw new CliException(
+                string.Join(Environment.NewLine, problems.Select(p => p.Text)),
+                problems.All(p => p.Passes) ? ExitCode.NotNow : ExitCode.Usage
+            );
         }
     }
 }

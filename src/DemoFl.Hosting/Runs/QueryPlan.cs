@@ -15,8 +15,14 @@ internal sealed record QueryPlan(JobValues Values, Relay.Job Job, string Folder)
     public JsonObject ToJson() =>
         new()
         {
-            ["task"] = Job.TaskName, ["data"] = Values.Data, ["parties"] = Values.Parties, ["rounds"] = Job.Rules.Rounds,
-            ["partyBytesUp"] = BytesUp, ["memoryBytes"] = Memory, ["folder"] = Folder, ["folderBytes"] = FolderBytes,
+            ["task"] = Job.TaskName,
+            ["data"] = Values.Data,
+            ["parties"] = Values.Parties,
+            ["rounds"] = Job.Rules.Rounds,
+            ["partyBytesUp"] = BytesUp,
+            ["memoryBytes"] = Memory,
+            ["folder"] = Folder,
+            ["folderBytes"] = FolderBytes,
         };
 
     public void Write(TextWriter output)

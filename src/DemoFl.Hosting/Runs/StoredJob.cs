@@ -91,7 +91,8 @@ internal static class StoredJob
                 + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them."
         );
 
-    private static string? TextOf(string folder) => Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(t => t is not null);
+    private static string? TextOf(string folder) =>
+        Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(t => t is not null);
 
     private static string? TextIn(string journal) =>
         File.Exists(journal) ? OrNull(() => Journal.CreationIn(Journal.Peek(journal).Records, journal).Job) : null;

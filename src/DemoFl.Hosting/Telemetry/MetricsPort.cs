@@ -82,7 +82,12 @@ internal sealed class MetricsPort : IAsyncDisposable
             "/readyz" when _objection is not null => _objection() is { } objection
                 ? WriteAsync(http, StatusCodes.Status503ServiceUnavailable, "text/plain", $"{objection.ReplaceLineEndings(" ")}\n")
                 : WriteAsync(http, StatusCodes.Status200OK, "text/plain", "ready\n"),
-            _ => WriteAsync(http, StatusCodes.Status404NotFound, "text/plain", $"There is {(_objection is null ? Page : $"/healthz, /readyz and {Page}")}.\n"),
+            _ => WriteAsync(
+                http,
+                StatusCodes.Status404NotFound,
+                "text/plain",
+                $"There is {(_objection is null ? Page : $"/healthz, /readyz and {Page}")}.\n"
+            ),
         };
     }
 

@@ -52,8 +52,14 @@ internal sealed class OtlpExport : IDisposable
     private void Begin(string service, string instance)
     {
         // The environment is read last, and so has the last word.
-        var resource = ResourceBuilder.CreateEmpty().AddTelemetrySdk()
-            .AddService(service, serviceVersion: Assembly.GetExecutingAssembly().GetName().Version?.ToString(3), serviceInstanceId: instance)
+        var resource = ResourceBuilder
+            .CreateEmpty()
+            .AddTelemetrySdk()
+            .AddService(
+                service,
+                serviceVersion: Assembly.GetExecutingAssembly().GetName().Version?.ToString(3),
+                serviceInstanceId: instance
+            )
             .AddEnvironmentVariableDetector();
 
         // Meters and activity sources are process-wide, and a process has no web host or several. So the providers get their own host.

@@ -23,7 +23,7 @@ internal static class ColumnList
     {
         for (int comma = pair.IndexOf(','); comma > 0; comma = pair.IndexOf(',', comma + 1))
         {
-            if ((IndexOf(schema, pair[..comma]), IndexOf(schema, pair[(comma + 1)..])) is ( >= 0, >= 0) found)
+            if ((IndexOf(schema, pair[..comma]), IndexOf(schema, pair[(comma + 1)..])) is (>= 0, >= 0) found)
             {
                 return found;
             }

@@ -27,12 +27,15 @@ internal sealed class HistogramTask : QueryTask
     public override bool NeedsEveryParty => false;
 
     public override IEnumerable<PartyHandler> Handlers =>
-        HandlersByLevel((level, dataset) => level switch
-        {
-            ProtectionLevel.Dp => new PrivateQueryParty(dataset.Source),
-            ProtectionLevel.Audited => new AuditedHistogramParty(dataset.Column, dataset.LoggedSource, dataset.MinRows),
-            _ => new HistogramParty(dataset.Column),
-        });
+        HandlersByLevel(
+            (level, dataset) =>
+                level switch
+                {
+                    ProtectionLevel.Dp => new PrivateQueryParty(dataset.Source),
+                    ProtectionLevel.Audited => new AuditedHistogramParty(dataset.Column, dataset.LoggedSource, dataset.MinRows),
+                    _ => new HistogramParty(dataset.Column),
+                }
+        );
 
     public override string? Objection(JobValues values) =>
         values.TextOf("range") is { } text && RangeOf(values) is null ? $"range is {text}. Give two numbers, the smaller first: 0,120."
@@ -71,7 +74,10 @@ internal sealed class HistogramTask : QueryTask
 
         var plot = new Histogram().Show(new SubjectState(state)).Plot!;
         var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
-        var result = new TaskResult(plot.Title, [bins]) { Text = output => output.WriteLine(string.Join(output.NewLine, PlotText.Of(plot))) };
+        var result = new TaskResult(plot.Title, [bins])
+        {
+            Text = output => output.WriteLine(string.Join(output.NewLine, PlotText.Of(plot))),
+        };
         return HistogramState.In(state).Parties is { } parties
             ? result.AtLevel(ProtectionLevel.Audited, parties.Length)
             : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");
@@ -81,7 +87,9 @@ internal sealed class HistogramTask : QueryTask
         values.TextOf("range")?.Split(',') is [var first, var last]
         && double.TryParse(first, NumberStyles.Float, CultureInfo.InvariantCulture, out double from)
         && double.TryParse(last, NumberStyles.Float, CultureInfo.InvariantCulture, out double to)
-        && double.IsFinite(from) && double.IsFinite(to) && from < to
+        && double.IsFinite(from)
+        && double.IsFinite(to)
+        && from < to
             ? (from, to)
             : null;
 }

@@ -15,14 +15,25 @@ internal static class QueryKey
     /// <param name="meaning">The description in the reference.</param>
     /// <param name="separator">Joins the items if a job file gives a list; null if it may not.</param>
     public static JobSetting Text(string key, string range, string meaning, char? separator = null) =>
-        new(key, None, $"{None}, {range}", meaning, true, () => FormOf(separator), (text, _) => text.Length is > 0 and <= MaxLength ? text : null)
+        new(
+            key,
+            None,
+            $"{None}, {range}",
+            meaning,
+            true,
+            () => FormOf(separator),
+            (text, _) => text.Length is > 0 and <= MaxLength ? text : null
+        )
         {
             IsInIdentity = false,
             Separator = separator,
         };
 
     public static JobSetting Integer(string key, int preset, int low, int high, string meaning) =>
-        JobSetting.Integer(key, preset, low, high, meaning, (_, _) => { }) with { IsInIdentity = false };
+        JobSetting.Integer(key, preset, low, high, meaning, (_, _) => { }) with
+        {
+            IsInIdentity = false,
+        };
 
     /// <summary>The first choice is the default.</summary>
     public static JobSetting Choice(string key, string meaning, params string[] choices) =>
@@ -32,7 +43,8 @@ internal static class QueryKey
         };
 
     /// <summary>The key's value; null if it is <c>none</c>.</summary>
-    public static string? TextOf(this JobValues values, string key) => values.Texts.GetValueOrDefault(key) is { } text and not None ? text : null;
+    public static string? TextOf(this JobValues values, string key) =>
+        values.Texts.GetValueOrDefault(key) is { } text and not None ? text : null;
 
     public static int IntegerOf(this JobValues values, string key) => int.Parse(values.Texts[key], CultureInfo.InvariantCulture);
 

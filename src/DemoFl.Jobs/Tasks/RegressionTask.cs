@@ -13,7 +13,14 @@ internal sealed class RegressionTask : QueryTask
     public override IReadOnlyList<JobSetting> Settings { get; } =
     [
         QueryKey.Text("columns", "COLUMN[,COLUMN...]", "the columns to use; none for all inputs of the schema", ','),
-        QueryKey.Choice("family", "GLM family; auto: gaussian or binomial, by the target's type", "auto", "gaussian", "binomial", "poisson"),
+        QueryKey.Choice(
+            "family",
+            "GLM family; auto: gaussian or binomial, by the target's type",
+            "auto",
+            "gaussian",
+            "binomial",
+            "poisson"
+        ),
     ];
 
     public override IEnumerable<PartyHandler> Handlers =>

@@ -51,6 +51,9 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
 
     private static string CsvOf(ResultTable table) =>
         string.Concat(
-            table.Rows.Select(row => row.Select(ResultTable.ExactTextOf)).Prepend(table.Columns).Select(cells => string.Join(',', cells.Select(FormulaGuard.Cell)) + "\n")
+            table
+                .Rows.Select(row => row.Select(ResultTable.ExactTextOf))
+                .Prepend(table.Columns)
+                .Select(cells => string.Join(',', cells.Select(FormulaGuard.Cell)) + "\n")
         );
 }

@@ -22,8 +22,12 @@ internal sealed class StatisticsTask : QueryTask
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, PrivateJob.Key, "delta"];
 
     public override IEnumerable<PartyHandler> Handlers =>
-        HandlersByLevel((level, dataset) =>
-            level == ProtectionLevel.Dp ? new PrivateQueryParty(dataset.Source) : new StatisticsParty(dataset.LoggedSource, dataset.MinRows));
+        HandlersByLevel(
+            (level, dataset) =>
+                level == ProtectionLevel.Dp
+                    ? new PrivateQueryParty(dataset.Source)
+                    : new StatisticsParty(dataset.LoggedSource, dataset.MinRows)
+        );
 
     public override string? Objection(JobValues values) => PrivateQueryJob.Objection(values);
 

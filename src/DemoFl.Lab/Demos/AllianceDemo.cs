@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Processes;
 using DemoFl.Identity;
 using Microsoft.Extensions.Logging;
 
@@ -31,7 +30,9 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
     public async Task<int> RunAsync(CancellationToken cancellation)
     {
         Prepare();
-        _scene.Say($"{Names.Length} institutions, each a process with data of its own, and no server. They elect a coordinator and leaders, and commit rounds by consensus.");
+        _scene.Say(
+            $"{Names.Length} institutions, each a process with data of its own, and no server. They elect a coordinator and leaders, and commit rounds by consensus."
+        );
         _all.ForEach(i => i.Start());
         await _scene.WhenAsync(() => _round >= 2, cancellation);
         await PartAsync(cancellation);
@@ -65,8 +66,31 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
             File.WriteAllText(peers, PeersFile.Format(_ways.ListFor(Names[i], "demo", _keys)));
             IEnumerable<string> arguments =
             [
-                "institution", "--peers", peers, "--name", Names[i], "--keys", keys, "--listen", "127.0.0.1", "--port", "0", "--folder", Path.Combine(folder, Names[i]),
-                "--data", "generated", "--parts", $"{Names.Length}", "--index", $"{i}", "--no-log", "--json", "--exit-with-input", "--log", $"{level}", .. settings.SelectMany(s => new[] { "--set", s }),
+                "institution",
+                "--peers",
+                peers,
+                "--name",
+                Names[i],
+                "--keys",
+                keys,
+                "--listen",
+                "127.0.0.1",
+                "--port",
+                "0",
+                "--folder",
+                Path.Combine(folder, Names[i]),
+                "--data",
+                "generated",
+                "--parts",
+                $"{Names.Length}",
+                "--index",
+                $"{i}",
+                "--no-log",
+                "--json",
+                "--exit-with-input",
+                "--log",
+                $"{level}",
+                .. settings.SelectMany(s => new[] { "--set", s }),
             ];
             _all.Add(_scene.Add(Names[i], arguments, OnEvent));
         }
@@ -115,14 +139,18 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
 
         bool same = _all.Select(i => i.Model).Distinct().Count() == 1;
         string model = _all[0].Finished.Task.Result["checkpoint"]!.GetValue<string>();
-        Console.WriteLine($"""
+        Console.WriteLine(
+            $"""
 
-              {(same ? "All have the same model, bit by bit." : "They do not have the same model.")} {_scene.Elapsed.TotalSeconds:0} s in all.
+              {(
+                same ? "All have the same model, bit by bit." : "They do not have the same model."
+            )} {_scene.Elapsed.TotalSeconds:0} s in all.
 
             Try next:
               {ProgramName.Current} model info {Path.GetRelativePath(Environment.CurrentDirectory, model)}
               {ProgramName.Current} institution --help
-            """);
+            """
+        );
         return same && _all.TrueForAll(i => i.Finished.Task.Result["succeeded"]!.GetValue<bool>()) ? ExitCode.Success : ExitCode.Failed;
     }
 
@@ -133,7 +161,9 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
             case "listening":
                 _ways.LeadTo(institution.Name, new Uri(line["address"]!.GetValue<string>()).Port);
                 break;
-            case "follows" when institution.Coordinator != _coordinator && _all.Count(i => i.Coordinator == institution.Coordinator) > Names.Length / 2:
+            case "follows"
+                when institution.Coordinator != _coordinator
+                    && _all.Count(i => i.Coordinator == institution.Coordinator) > Names.Length / 2:
                 _coordinator = institution.Coordinator;
                 _scene.Say($"{_coordinator} coordinates.");
                 break;
@@ -142,7 +172,12 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
                 break;
             case "roundAgreed" when institution.Round > _round:
                 (_round, _isOpen) = (institution.Round, false);
-                _scene.Say(string.Create(CultureInfo.InvariantCulture, $"  round {_round,2}  {line["parties"]} parties  accuracy {(double?)line["accuracy"]:0.00 %}"));
+                _scene.Say(
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"  round {_round, 2}  {line["parties"]} parties  accuracy {(double?)line["accuracy"]:0.00 %}"
+                    )
+                );
                 break;
         }
     }

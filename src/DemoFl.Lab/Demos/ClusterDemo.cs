@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Processes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Protocol;

@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Processes;
 using DemoFl.Identity;
 using DemoFl.Institution;
 

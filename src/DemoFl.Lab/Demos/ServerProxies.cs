@@ -1,4 +1,3 @@
-using DemoFl.Hosting.Processes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Institution;

@@ -106,12 +106,7 @@ internal sealed class CsvSet
                     is { } barred
                 ? throw new NoAnswerException($"its owner does not let the column '{barred}' be read")
                 : SchemaRows.Open(_path, schema, mapping, _options, [.. fields]);
-        })
-        {
-            OpenUnmapped = schema => schema.Fields.FirstOrDefault(f => limits.Columns?.Contains(f.Name) == false) is { } barred
-                ? throw new NoAnswerException($"its owner does not let the column '{barred.Name}' be read")
-                : SchemaRows.Open(_path, schema, options: MappedOptions()),
-        };
+        }) { OpenUnmapped = schema => schema.Fields.FirstOrDefault(f => limits.Columns?.Contains(f.Name) == false) is { } barred ? throw new NoAnswerException($"its owner does not let the column '{barred.Name}' be read") : SchemaRows.Open(_path, schema, options: MappedOptions()) };
 
     /// <summary>The format options, completed by those saved in the mapping.</summary>
     private TableOptions MappedOptions() => _mapping.Length == 0 ? _options : TableMapping.Read(_mapping).Complete(_options);

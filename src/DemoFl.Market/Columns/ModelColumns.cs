@@ -85,7 +85,10 @@ public sealed class ModelColumns
         ArgumentNullException.ThrowIfNull(schema);
         int[] fields =
         [
-            .. schema.Fields.Index().Where(f => f.Item is { IsNumeric: true, IsScaled: true } || f.Item.Parts.Contains(DatePart.Day)).Select(f => f.Index),
+            .. schema
+                .Fields.Index()
+                .Where(f => f.Item is { IsNumeric: true, IsScaled: true } || f.Item.Parts.Contains(DatePart.Day))
+                .Select(f => f.Index),
         ];
         double[] sums = new double[fields.Length],
             squares = new double[fields.Length];

@@ -69,7 +69,8 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
         }
     }
 
-    protected override Task<RpcResponseMessage[]> SendAsync(RpcRequestMessage[] requests) => Task.WhenAll(requests.Select(r => SendAsync(r)));
+    protected override Task<RpcResponseMessage[]> SendAsync(RpcRequestMessage[] requests) =>
+        Task.WhenAll(requests.Select(r => SendAsync(r)));
 
     private HttpRequestException NoNode() => new($"The service at {Redacted(address)} is not an Ethereum node.");
 

@@ -54,7 +54,8 @@ public sealed class Wallet(IChain chain, AccountKey key) : IDisposable
         await chain.BalanceOfAsync(Account, stop) >= money + (gas * (await chain.PriceAsync(stop)).Most);
 
     /// <summary>A replacement must pay more than its predecessor. The cap bounds the fee if the chain has stalled.</summary>
-    private static BigInteger Outbid(BigInteger earlier, BigInteger now) => BigInteger.Clamp(earlier + (earlier / 4) + 1, now, (4 * now) + 1);
+    private static BigInteger Outbid(BigInteger earlier, BigInteger now) =>
+        BigInteger.Clamp(earlier + (earlier / 4) + 1, now, (4 * now) + 1);
 
     private async Task<Account?> SendOnceAsync(ChainCall call, CancellationToken stop)
     {

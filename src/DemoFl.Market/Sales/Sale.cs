@@ -111,7 +111,8 @@ public sealed class Sale
     }
 
     /// <summary>Whether the joint model is evaluated after this step: at the start, at the end, and evenly in between.</summary>
-    internal bool IsCheckpoint(int steps) => steps == 0 || steps * Request.Checks / Order.Steps > (steps - 1) * Request.Checks / Order.Steps;
+    internal bool IsCheckpoint(int steps) =>
+        steps == 0 || steps * Request.Checks / Order.Steps > (steps - 1) * Request.Checks / Order.Steps;
 
     /// <summary>The checkpoint that is sold: the latest with the lowest error, or the last under release 2's rules.</summary>
     /// <param name="errors">Errors by ascending step, with at least one after step 0.</param>

@@ -114,7 +114,8 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
         ArgumentNullException.ThrowIfNull(question);
         lock (_gate)
         {
-            return Best() is { } best
+            return
+                Best() is { } best
                 && (sale.Request.HasGuarantees ? ErrorOf(ModelLineage.Means, 1) : ErrorOf(0, 0)) == question.Found.First
                 && best.Error == question.Found.Last
                 && question.Found.Others.Count == sale.Terms.Trainers.Count

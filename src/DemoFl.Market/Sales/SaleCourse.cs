@@ -133,7 +133,9 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
         var witness = _lineage.WitnessOf(step.Model);
         var attesting = AskAsync<AttestAnswer>(witness, step, stop);
         var next = _lineage.NextOf(step) with { Origin = (await attesting)!.Origin };
-        return _lineage.IsAttested(next, step.Model) ? next : throw new SaleFailedException($"{sale.NameOf(witness)} attested another model.");
+        return _lineage.IsAttested(next, step.Model)
+            ? next
+            : throw new SaleFailedException($"{sale.NameOf(witness)} attested another model.");
     }
 
     /// <summary>The mean squared error of a model on all validators' rows.</summary>
@@ -172,7 +174,9 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
             .. opened.Errors.Select(o => o.Numbers.AsParallel().AsOrdered().Select(d => sale.Key.Encrypt(d >> dropped)).ToArray()),
         ];
         var missing = await Task.WhenAll(
-            sale.Terms.Validators.Select((v, i) => AskAsync<CompleteAnswer>(v, new CompleteQuestion(check, masked[i]!.Signature, inputs[i]), stop))
+            sale.Terms.Validators.Select(
+                (v, i) => AskAsync<CompleteAnswer>(v, new CompleteQuestion(check, masked[i]!.Signature, inputs[i]), stop)
+            )
         );
         var question = new SumQuestion(check, missing!) { Inputs = sale.Request.HasGuarantees ? inputs : null };
         if (missing.Contains(null) || await AskAsync<SumAnswer>(sale.Request.Buyer, question, stop) is not { } sum)

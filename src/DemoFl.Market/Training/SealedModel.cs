@@ -59,7 +59,11 @@ public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
                         (weight, i) =>
                         {
                             // Rescale the earlier model, which has FactorBits fewer fractional bits.
-                            var step = square.Multiply(square.Enter(backwards[i]), RegressionOrder.FactorBits, [square.Enter(last.Weights[i])]);
+                            var step = square.Multiply(
+                                square.Enter(backwards[i]),
+                                RegressionOrder.FactorBits,
+                                [square.Enter(last.Weights[i])]
+                            );
 
                             // Square and multiply: the exponent is public.
                             var power = square.Enter(BigInteger.One);

@@ -82,7 +82,14 @@ internal sealed class BoughtModel
         string level = input.Name[(field.Name.Length + 1)..];
         if (field.HasLevels)
         {
-            return new(input.Name, coefficient, 1.0 / field.Levels.Length, field.Name, level, field.Type == FieldType.YesNo ? field.Levels[0] : null);
+            return new(
+                input.Name,
+                coefficient,
+                1.0 / field.Levels.Length,
+                field.Name,
+                level,
+                field.Type == FieldType.YesNo ? field.Levels[0] : null
+            );
         }
 
         var part = field.Parts.First(p => DateLevels.Of(p).Contains(level));

@@ -211,7 +211,13 @@ internal sealed class BuyerSide
         }
 
         int validators = (sale.Request with { Owners = owners.Length }).Validators;
-        var terms = new SaleTerms(sale.Facts.Request, consents, _links.Client.Facts!.Aggregator, owners[validators..], owners[..validators]);
+        var terms = new SaleTerms(
+            sale.Facts.Request,
+            consents,
+            _links.Client.Facts!.Aggregator,
+            owners[validators..],
+            owners[..validators]
+        );
         return JsonSerializer.Serialize(terms with { Draw = secrets }, MarketJson.Default.SaleTerms);
     }
 

@@ -77,7 +77,9 @@ internal sealed class DatasetDraft
         : value.ToString("R", CultureInfo.InvariantCulture);
 
     private static string Quoted(string cell) =>
-        cell.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-') ? cell : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+        cell.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-')
+            ? cell
+            : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     /// <summary>The field without questions, descriptions and notations, which may quote the file.</summary>
     private SchemaField Published(SchemaField field) =>

@@ -245,7 +245,8 @@ public sealed class Member : IAsyncDisposable
     }
 
     /// <summary>The other members' datasets. A buyer cannot take part in its own sale.</summary>
-    internal async Task<OfferedColumns> OfferedAsync(CancellationToken stop) => new((await OthersAsync(stop)).Where(t => t.Owner != Account));
+    internal async Task<OfferedColumns> OfferedAsync(CancellationToken stop) =>
+        new((await OthersAsync(stop)).Where(t => t.Owner != Account));
 
     internal KnownSale Known(string sale) => _sales.Find(sale) ?? throw new KeyNotFoundException();
 }

@@ -172,7 +172,13 @@ internal sealed class MemberWorker(MemberContext links, OwnerSide owner, BuyerSi
             return new RefusalAnswer(e.Message);
         }
         catch (Exception e)
-            when (e is ArgumentException or AggregateException or InvalidDataException or FileNotFoundException or DirectoryNotFoundException)
+            when (e
+                    is ArgumentException
+                        or AggregateException
+                        or InvalidDataException
+                        or FileNotFoundException
+                        or DirectoryNotFoundException
+            )
         {
             // The message may quote a cell value, so it is only logged locally.
             log.PartFailed(asked.Sale, e.Message);

@@ -62,7 +62,9 @@ internal sealed class OfferedColumns
 
     /// <summary>Whether so many owners can only be found with a member of release 2.</summary>
     public bool NeedsOldOwners(ModelColumns columns, int owners) =>
-        OwnersFor(columns).ToLookup(t => t.Protocol >= MarketFacts.Protocol) is var current && current[true].Count() < owners && current[false].Any();
+        OwnersFor(columns).ToLookup(t => t.Protocol >= MarketFacts.Protocol) is var current
+        && current[true].Count() < owners
+        && current[false].Any();
 
     /// <summary>Builds the schema, centres and scales for a target and its features.</summary>
     /// <exception cref="InvalidDataException">Too few owners have these columns, or enough rows for them.</exception>

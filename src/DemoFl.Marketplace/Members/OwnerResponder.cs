@@ -29,7 +29,9 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
             case (DrawQuestion draw, _):
                 return owner.Reveal(sale, draw);
             case (AcceptQuestion, { } terms) when IsAgreed(terms, agreed):
-                await links.EscrowOf(terms.Request).AcceptAsync(links.Wallet, await RequireAsync(terms, ModelMarket.Stage.Offered, stop), stop);
+                await links
+                    .EscrowOf(terms.Request)
+                    .AcceptAsync(links.Wallet, await RequireAsync(terms, ModelMarket.Stage.Offered, stop), stop);
                 return new DoneAnswer();
             case (_, { } terms) when IsAgreed(terms, agreed):
                 return await ComputeAsync(sale, terms, agreed, question, stop);
@@ -39,7 +41,8 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
     }
 
     private static bool IsAgreed(Sale terms, AgreedSale agreed) =>
-        terms.Terms.Consents.Contains(agreed.Consent) && (!terms.Request.HasGuarantees || agreed.Draw == RoleDraw.IdOf(terms.Terms.Consents));
+        terms.Terms.Consents.Contains(agreed.Consent)
+        && (!terms.Request.HasGuarantees || agreed.Draw == RoleDraw.IdOf(terms.Terms.Consents));
 
     /// <summary>Derives the order's ID from the terms, never from the server's word, and requires that it is funded.</summary>
     /// <exception cref="MarketAwayException">The order has not reached the stage on this member's node, which may lag.</exception>
@@ -52,7 +55,13 @@ internal sealed class OwnerResponder(MemberContext links, OwnerSide owner)
             : id;
     }
 
-    private async Task<SaleAnswer> ComputeAsync(KnownSale sale, Sale terms, AgreedSale agreed, SaleQuestion question, CancellationToken stop)
+    private async Task<SaleAnswer> ComputeAsync(
+        KnownSale sale,
+        Sale terms,
+        AgreedSale agreed,
+        SaleQuestion question,
+        CancellationToken stop
+    )
     {
         if (terms.Request.HasGuarantees && !_roles.ContainsKey(sale.Id))
         {

@@ -85,7 +85,8 @@ internal sealed class DatasetRoutes(Member member, Uploads uploads)
     private async Task<TableView> ShareAsync(ShareTableRequest request, CancellationToken stop)
     {
         using var copy = uploads.Create(".csv");
-        var schema = Open(request.Draft, new PreviewRequest(request.Name, request.Columns, request.Schema, request.Mapping)).WriteTo(copy.Path);
+        var schema = Open(request.Draft, new PreviewRequest(request.Name, request.Columns, request.Schema, request.Mapping))
+            .WriteTo(copy.Path);
         var table = await member.ShareAsync(copy.Path, request.Name, schema, Of(request.Rules), stop);
         File.Delete(uploads.PathOf(request.Draft));
         return ViewOfMember.Of(table, member);

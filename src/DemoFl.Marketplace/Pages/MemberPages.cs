@@ -137,8 +137,10 @@ public sealed class MemberPages : IAsyncDisposable
 
     private static bool ChecksCredentials(HttpRequest request) =>
         !HttpMethods.IsGet(request.Method)
-        && (request.Path.StartsWithSegments("/api/session", StringComparison.OrdinalIgnoreCase)
-            || request.Path.StartsWithSegments("/api/people", StringComparison.OrdinalIgnoreCase));
+        && (
+            request.Path.StartsWithSegments("/api/session", StringComparison.OrdinalIgnoreCase)
+            || request.Path.StartsWithSegments("/api/people", StringComparison.OrdinalIgnoreCase)
+        );
 
     /// <summary>
     /// Checks the security stamp on every call, so that a removal or a new password ends sessions at once. It never renews the cookie,
@@ -173,7 +175,6 @@ public sealed class MemberPages : IAsyncDisposable
         web.MapOpenApi("/openapi.json");
     }
 
-    private static Task Unauthorised(
-        Microsoft.AspNetCore.Authentication.RedirectContext<CookieAuthenticationOptions> context
-    ) => throw new UnauthorizedAccessException("Sign in first.");
+    private static Task Unauthorised(Microsoft.AspNetCore.Authentication.RedirectContext<CookieAuthenticationOptions> context) =>
+        throw new UnauthorizedAccessException("Sign in first.");
 }

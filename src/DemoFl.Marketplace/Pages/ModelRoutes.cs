@@ -27,7 +27,9 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
         using var rows = SchemaRows.Open(path, model.Task.Schema);
         if (rows.Misfits.All is [_, ..] missing)
         {
-            throw new InvalidDataException($"{path}: {string.Join("; ", missing.Take(NotesShown))}. Add each column; its cells may be empty.");
+            throw new InvalidDataException(
+                $"{path}: {string.Join("; ", missing.Take(NotesShown))}. Add each column; its cells may be empty."
+            );
         }
 
         (rows.BelievesBounds, rows.Warns) = (true, false);
@@ -57,7 +59,16 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
         var (model, known) = (ModelOf(sale), member.Known(sale));
         double error = known.Agreed!.UsuallyOff(known.Facts.Found!.Last);
         var target = known.Target;
-        return new ModelView(known.Request.Title, target.Name, target.Unit, error, model.Intercept, model.Inputs, target.Levels, known.Request.HasGuarantees);
+        return new ModelView(
+            known.Request.Title,
+            target.Name,
+            target.Unit,
+            error,
+            model.Intercept,
+            model.Inputs,
+            target.Levels,
+            known.Request.HasGuarantees
+        );
     }
 
     private IResult Coefficients(string sale)

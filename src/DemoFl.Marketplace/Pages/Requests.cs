@@ -26,7 +26,12 @@ internal sealed record ShareTableRequest(
 );
 
 /// <summary>Request to preview a <see cref="ShareTableRequest"/>. Without columns, it takes all usable ones.</summary>
-internal sealed record PreviewRequest(string Name = "", IReadOnlyList<string>? Columns = null, string? Schema = null, string? Mapping = null);
+internal sealed record PreviewRequest(
+    string Name = "",
+    IReadOnlyList<string>? Columns = null,
+    string? Schema = null,
+    string? Mapping = null
+);
 
 /// <summary>Request to check an <see cref="OrderRequest"/>. Without a number of owners, it takes all.</summary>
 internal sealed record OrderCheckRequest(string Target, IReadOnlyList<string> Columns, int? Owners = null);

@@ -81,7 +81,9 @@ internal sealed class ViewOfMember(Member member)
             $"{(field.HasLevels ? string.Join(", ", field.Levels) : Of(field).Type)}{(field.Unit is null ? "" : $" in {field.Unit}")}",
             field.Minimum is null ? null : (FormattableString)$"at least {field.Minimum}",
             field.Maximum is null ? null : (FormattableString)$"at most {field.Maximum}",
-            listing.Usual.TryGetValue(field.Name, out var usual) ? (FormattableString)$"about {usual.Centre:g12} ± {usual.Spread:g12}" : null,
+            listing.Usual.TryGetValue(field.Name, out var usual)
+                ? (FormattableString)$"about {usual.Centre:g12} ± {usual.Spread:g12}"
+                : null,
         ];
         return string.Join("; ", facts.OfType<FormattableString>().Select(FormattableString.Invariant));
     }

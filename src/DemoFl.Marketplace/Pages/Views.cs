@@ -23,7 +23,14 @@ internal sealed record StateView(
 /// <param name="Problem">The current connection error, or null.</param>
 internal sealed record MeView(string Name, string Account, double? Money, Uri Market, string? Problem);
 
-internal sealed record TableView(string Id, string Name, long Rows, IReadOnlyList<ColumnView> Columns, RulesView Rules, PublishedView Published);
+internal sealed record TableView(
+    string Id,
+    string Name,
+    long Rows,
+    IReadOnlyList<ColumnView> Columns,
+    RulesView Rules,
+    PublishedView Published
+);
 
 /// <summary>Everything that other members see of a dataset.</summary>
 /// <param name="Rows">The rounded row count.</param>
@@ -201,7 +208,12 @@ internal sealed record CollectionView(IReadOnlyList<ListedView> Datasets, IReadO
 internal sealed record ListedView(string Owner, string Name, long Rows, string? Schema = null);
 
 /// <summary>The owners that can take part in an order, and those with fewer rows than it needs.</summary>
-internal sealed record OrderCheckView(IReadOnlyList<ListedView> Owners, IReadOnlyList<ListedView> TooSmall, int RowsNeeded, string? Warning);
+internal sealed record OrderCheckView(
+    IReadOnlyList<ListedView> Owners,
+    IReadOnlyList<ListedView> TooSmall,
+    int RowsNeeded,
+    string? Warning
+);
 
 internal sealed record PersonView(string Id, string Name, bool IsYou);
 

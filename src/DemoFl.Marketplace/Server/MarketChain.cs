@@ -41,7 +41,10 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
             var node = await ConnectAsync(settings, web, stop);
             var own = node is null ? settings.Chain ?? new LocalChain(clock, Path.Combine(folder, "chain")) : null;
             var wallet = new Wallet(own ?? (IChain)node!, key);
-            var first = settings.Contract ?? AddressIn("contract") ?? own?.FirstContract ?? (await ModelMarket.CreateAsync(wallet, stop)).Contract;
+            var first = settings.Contract
+                ?? AddressIn("contract")
+                ?? own?.FirstContract
+                ?? (await ModelMarket.CreateAsync(wallet, stop)).Contract;
 
             // If several replicas deployed at once, all use the first contract.
             first = settings.Contract ?? own?.FirstContract ?? first;
@@ -87,7 +90,9 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
         {
             // Rebuilt, because some nodes match keys without regard to case and would obey a second "Method".
             var relayed = new JsonObject(
-                request.Where(p => p.Key is "jsonrpc" or "id" or "method" or "params").Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone()))
+                request
+                    .Where(p => p.Key is "jsonrpc" or "id" or "method" or "params")
+                    .Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone()))
             );
             return await new RpcTransport(web, settings.Ethereum!, stop).PostAsync(relayed.ToJsonString());
         }
@@ -116,7 +121,9 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
         {
             return pinned is null or LocalChain.Id
                 ? null
-                : throw new IOException($"The market in {settings.Folder} is on chain {pinned}. Name a node of that chain with --ethereum.");
+                : throw new IOException(
+                    $"The market in {settings.Folder} is on chain {pinned}. Name a node of that chain with --ethereum."
+                );
         }
 
         long id = (long)await new EthereumNode(web, url) { ExpectedId = pinned }.IdAsync(stop);

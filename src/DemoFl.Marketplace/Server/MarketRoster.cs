@@ -29,7 +29,9 @@ internal sealed class MarketRoster(string path, TimeProvider clock)
         int wrong = Lines().FindIndex(line => WordsOf(line) is not ([] or [Invitation, _, _]) && AccountIn(line) is null);
         if (wrong >= 0)
         {
-            throw new InvalidDataException($"{path}:{wrong + 1} is not an account. Write 0x and 40 hexadecimal digits, and comments after #.");
+            throw new InvalidDataException(
+                $"{path}:{wrong + 1} is not an account. Write 0x and 40 hexadecimal digits, and comments after #."
+            );
         }
     }
 

@@ -86,7 +86,11 @@ internal static class MarketRoutes
     }
 
     /// <summary>Enforces the roster, and counts the caller as present during its call.</summary>
-    private static async ValueTask<object?> AdmitAsync(MemberDirectory members, EndpointFilterInvocationContext call, EndpointFilterDelegate next)
+    private static async ValueTask<object?> AdmitAsync(
+        MemberDirectory members,
+        EndpointFilterInvocationContext call,
+        EndpointFilterDelegate next
+    )
     {
         if ((members.HasRoster ? Caller.Require(call.HttpContext) : Caller.Of(call.HttpContext)) is not { } caller)
         {

@@ -93,7 +93,8 @@ internal sealed class MarketService : IAsyncDisposable
             return said.Owner != owner || !said.Request.Span.SequenceEqual(facts.Request.Hash()) || owner == BuyerOf(facts)
                     ? throw new InvalidDataException("The consent is another owner's, or to another request.")
                 : others.Contains(owner) ? facts
-                : facts.Stage != SaleStage.Asking || facts.IsClosed ? throw new InvalidDataException("The sale has begun without this owner.")
+                : facts.Stage != SaleStage.Asking || facts.IsClosed
+                    ? throw new InvalidDataException("The sale has begun without this owner.")
                 : !said.Fits(facts.ReadRequest()) || owner == Facts.Aggregator
                     ? throw new InvalidDataException("The consent does not fit the request. A member of release 2 must upgrade for it.")
                 : facts.Dropped?.FirstOrDefault(d => d.Owner == owner && !d.MayReturn) is { } dropped
@@ -105,7 +106,12 @@ internal sealed class MarketService : IAsyncDisposable
     /// <summary>Lets a sale start with fewer owners than ordered.</summary>
     public SaleFacts StartEarly(Account buyer, string sale) =>
         Sales.Change(sale, facts =>
-            BuyerOf(facts) == buyer ? facts with { StartsEarly = true } : throw new InvalidDataException("Only its buyer can start an order.")
+            BuyerOf(facts) == buyer
+                ? facts with
+                {
+                    StartsEarly = true,
+                }
+                : throw new InvalidDataException("Only its buyer can start an order.")
         );
 
     /// <summary>Cancels a buyer's unpaid request.</summary>

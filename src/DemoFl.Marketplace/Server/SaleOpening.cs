@@ -50,7 +50,10 @@ internal sealed class SaleOpening(SaleContext sale, Wallet aggregator)
         sale.Change(facts =>
         {
             // Consents that arrived during the check take the free seats. Their owners verified their rows and funds just now.
-            SignedText[] left = [.. facts.Consents.Where(c => dropped.All(d => d.Owner != c.ReadConsent().Owner)).Take(sale.Request.Owners)];
+            SignedText[] left =
+            [
+                .. facts.Consents.Where(c => dropped.All(d => d.Owner != c.ReadConsent().Owner)).Take(sale.Request.Owners),
+            ];
             return facts with
             {
                 Consents = left,

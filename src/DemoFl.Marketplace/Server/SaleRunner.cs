@@ -74,7 +74,9 @@ internal sealed class SaleRunner(
         string[] away = [.. sale.Facts.Participants().Where(p => presence.SilenceOf(p.Account) > presence.Interval).Select(p => p.Name)];
         try
         {
-            sale.Change(f => f.Stage > SaleStage.Training || away.SequenceEqual(f.Away ?? []) ? f : f with { Away = away is [] ? null : away });
+            sale.Change(f =>
+                f.Stage > SaleStage.Training || away.SequenceEqual(f.Away ?? []) ? f : f with { Away = away is [] ? null : away }
+            );
         }
         catch (Exception e) when (TransientFailure.IsForeseen(e))
         {

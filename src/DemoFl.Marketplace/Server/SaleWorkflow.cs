@@ -110,7 +110,14 @@ internal sealed class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProv
         // The last report pays out. The aggregator sends it alone, so that its gas estimate includes the payout.
         if (await Contract.StageOfAsync(number, stop) == Stage.Training)
         {
-            await Contract.FinishAsync(chain.Aggregator, number, found.First, found.Last, [.. found.Others.Select(o => (BigInteger)o)], stop);
+            await Contract.FinishAsync(
+                chain.Aggregator,
+                number,
+                found.First,
+                found.Last,
+                [.. found.Others.Select(o => (BigInteger)o)],
+                stop
+            );
         }
 
         // Sending the report again would only cost gas.
@@ -142,6 +149,13 @@ internal sealed class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProv
     private void Abort(string reason)
     {
         log.SaleStopped(sale.Facts.Id, reason);
-        sale.Change(f => f with { Stage = f.Number.IsZero ? SaleStage.Ended : SaleStage.Stopped, Reason = f.Reason ?? reason, Away = null });
+        sale.Change(f =>
+            f with
+            {
+                Stage = f.Number.IsZero ? SaleStage.Ended : SaleStage.Stopped,
+                Reason = f.Reason ?? reason,
+                Away = null,
+            }
+        );
     }
 }

@@ -39,7 +39,8 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
         late.CancelAfter(ReportPatience);
-        await Task.WhenAll(servers.Select(s => ConnectAsync(s, once: true, late.Token))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(servers.Select(s => ConnectAsync(s, once: true, late.Token)))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task KeepAsync(ServerConnection server, CancellationToken stop)
@@ -70,7 +71,12 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
 
             bool hasLasted = TimeProvider.System.GetElapsedTime(began) > AfterRejection;
             var lost = _lost.Next;
-            await ChangeSignal.AnyAsync([lost], hasLasted ? Backoff.Delay(0) : pause ?? Backoff.DelayOfAsking(attempt), TimeProvider.System, stop);
+            await ChangeSignal.AnyAsync(
+                [lost],
+                hasLasted ? Backoff.Delay(0) : pause ?? Backoff.DelayOfAsking(attempt),
+                TimeProvider.System,
+                stop
+            );
             attempt = hasLasted || lost.IsCompleted ? 0 : attempt;
         }
     }
@@ -105,7 +111,12 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         await finished;
     }
 
-    private async Task KeepReportingAsync(KeptStream<NodeFrame> stream, IReadOnlyList<string> datasets, NodeReport sent, CancellationToken stop)
+    private async Task KeepReportingAsync(
+        KeptStream<NodeFrame> stream,
+        IReadOnlyList<string> datasets,
+        NodeReport sent,
+        CancellationToken stop
+    )
     {
         while (true)
         {
@@ -122,7 +133,10 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         CancellationToken stop
     )
     {
-        var frame = new NodeFrame { Report = new NodeReport { Datasets = { datasets }, Holds = { holds.ToWire() } } };
+        var frame = new NodeFrame
+        {
+            Report = new NodeReport { Datasets = { datasets }, Holds = { holds.ToWire() } },
+        };
         if (!frame.Report.Equals(sent))
         {
             Count(frame);

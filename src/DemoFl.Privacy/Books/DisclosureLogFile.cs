@@ -34,7 +34,8 @@ internal sealed record DisclosureLogFile(
     /// <summary>The bin edges of all exact histograms.</summary>
     public ImmutableArray<ExactBins> Bins { get; init; } = [];
 
-    private IEnumerable<ColumnVersion> Sketches => Answers.Concat(Samples).SelectMany(entry => entry.Columns.WithComparers(StringComparer.Ordinal).Values);
+    private IEnumerable<ColumnVersion> Sketches =>
+        Answers.Concat(Samples).SelectMany(entry => entry.Columns.WithComparers(StringComparer.Ordinal).Values);
 
     /// <summary>Creates an empty log with fresh keys.</summary>
     public static DisclosureLogFile Create()
@@ -78,7 +79,10 @@ internal sealed record DisclosureLogFile(
         var log = new DisclosureLogFile(key, signer, marks, isOutdated, noised, answers, spent);
         return reader.BaseStream.Position < reader.BaseStream.Length
             ? log.ReadTrailer(reader, salt)
-            : log with { Bins = [.. answers.SelectMany(a => a.Columns).Select(c => ExactBins.Of(c.Key, c.Value, edges: null)).Distinct()] };
+            : log with
+            {
+                Bins = [.. answers.SelectMany(a => a.Columns).Select(c => ExactBins.Of(c.Key, c.Value, edges: null)).Distinct()],
+            };
     }
 
     public void Write(Stream stream)

@@ -26,7 +26,10 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
         bool areQueries = !Columns.Keys.All(SketchKeys.IsFeature) && !earlier.Columns.Keys.All(SketchKeys.IsFeature);
         compared.RemoveAll(key => areQueries && SketchKeys.IsFeature(key));
         var changes = compared.ConvertAll(key => Columns[key].ChangedRows(earlier.Columns[key]));
-        if (changes.Exists(IsFew) || compared.Exists(key => key != SketchKeys.Rows && IsFew(Columns[key].ChangedValues(earlier.Columns[key]))))
+        if (
+            changes.Exists(IsFew)
+            || compared.Exists(key => key != SketchKeys.Rows && IsFew(Columns[key].ChangedValues(earlier.Columns[key])))
+        )
         {
             return $"a column of its dataset differs in fewer than {Least} rows from an earlier exact answer (empty cells and zeros do "
                 + $"not count); use the same rows, ask again when more have changed, {OtherLevels}";

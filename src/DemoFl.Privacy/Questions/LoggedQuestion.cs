@@ -8,7 +8,15 @@ namespace DemoFl.Privacy;
 /// <param name="MinRows">The minimum row count m.</param>
 /// <param name="Sites">The ids of all parties.</param>
 /// <param name="Subsets">The sets of this owner's rows that the answer sums over, the main one first.</param>
-internal sealed record LoggedQuestion(string Run, string Author, string Text, string Level, int MinRows, string[] Sites, RowSetSketch[] Subsets)
+internal sealed record LoggedQuestion(
+    string Run,
+    string Author,
+    string Text,
+    string Level,
+    int MinRows,
+    string[] Sites,
+    RowSetSketch[] Subsets
+)
 {
     /// <summary>Counts from 1. A question that covers further subsets in later rounds has several entries.</summary>
     public int Number { get; init; }

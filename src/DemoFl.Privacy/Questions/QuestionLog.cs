@@ -24,7 +24,9 @@ internal static class QuestionLog
     public static bool Append(string book, LoggedQuestion question)
     {
         var entries = Entries(PathOf(book), out int length);
-        var parts = entries.FindAll(e => (e.Run, e.Text, e.Level) == (question.Run, question.Text, question.Level) && e.Sites.SequenceEqual(question.Sites));
+        var parts = entries.FindAll(e =>
+            (e.Run, e.Text, e.Level) == (question.Run, question.Text, question.Level) && e.Sites.SequenceEqual(question.Sites)
+        );
         var known = parts.SelectMany(part => part.Subsets).ToList();
         if (parts.Count > 0 && Array.TrueForAll(question.Subsets, set => set.Rows == 0 || known.Exists(k => set.DistanceBelow(1, k) == 0)))
         {
@@ -34,7 +36,12 @@ internal static class QuestionLog
         int number = parts.Count > 0 ? parts[0].Number : entries.Select(e => e.Number).DefaultIfEmpty().Max() + 1;
         question = question with { Number = number, Time = TimeProvider.System.GetUtcNow() };
         question = question with { Flags = [.. entries.Append(question).Select(question.Against).OfType<DifferencingFlag>()] };
-        var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.Read };
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.Write,
+            Share = FileShare.Read,
+        };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -58,7 +65,10 @@ internal static class QuestionLog
         {
             while (bytes.AsSpan(length).IndexOf((byte)'\n') is >= 0 and int line)
             {
-                entries.Add(JsonSerializer.Deserialize(bytes.AsSpan(length, line), QuestionLogJson.Default.LoggedQuestion) ?? throw new JsonException());
+                entries.Add(
+                    JsonSerializer.Deserialize(bytes.AsSpan(length, line), QuestionLogJson.Default.LoggedQuestion)
+                        ?? throw new JsonException()
+                );
                 length += line + 1;
             }
         }

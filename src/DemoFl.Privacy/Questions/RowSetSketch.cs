@@ -20,9 +20,10 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
 
         // Indices identify rows only within one version of a table. Across versions, the values do.
         var shared = Columns.Join(other.Columns, c => c.Key, c => c.Key, (a, b) => (Own: a.Value, Other: b.Value)).ToList();
-        distance = TableRows == other.TableRows && shared.TrueForAll(c => c.Own.Digest == c.Other.Digest)
-            ? Distance(Indices, other.Indices)
-            : shared.Select(c => Distance(c.Own.Values, c.Other.Values)).Append(distance).Max();
+        distance =
+            TableRows == other.TableRows && shared.TrueForAll(c => c.Own.Digest == c.Other.Digest)
+                ? Distance(Indices, other.Indices)
+                : shared.Select(c => Distance(c.Own.Values, c.Other.Values)).Append(distance).Max();
         return distance < Math.Min(limit, Math.Max(Rows, other.Rows)) ? distance : null;
     }
 

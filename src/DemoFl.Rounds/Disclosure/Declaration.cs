@@ -65,7 +65,8 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     public string ServerView(Layout layout) => Delivery.Of(layout).HasLeaders ? Server : $"every party's own contribution to {Server}";
 
     /// <summary>The server's view in an aggregation mode, as a sentence.</summary>
-    public string Sentence(Layout layout) => OwnLayout is null ? $"The server learns {ServerView(layout)}." : $"Other parties learn {Parties}.";
+    public string Sentence(Layout layout) =>
+        OwnLayout is null ? $"The server learns {ServerView(layout)}." : $"Other parties learn {Parties}.";
 
     /// <summary>All that an owner consents to, in a few sentences.</summary>
     public string Consent(Layout layout) => $"{Sentence(layout)} The result reveals {Result}. {Caveat}".TrimEnd();

@@ -7,10 +7,12 @@ internal static class TreeDeclarations
     public const string Verified = "joint-trees-verified";
     public const string Sealed = "sealed-trees";
 
-    private const string JointView = "splits, leaf values, the row count within a factor of two, and edges of bins of at least min-rows rows";
+    private const string JointView =
+        "splits, leaf values, the row count within a factor of two, and edges of bins of at least min-rows rows";
     private const string JointLeader = "what a party learns, and which intervals of a public grid hold min-rows rows or a bin's share";
     private const string JointResult = "splits, and exact leaf values over at least min-rows rows";
-    private const string Overlap = "Leaves of different trees can differ by one row, and the direction of missing values can depend on one.";
+    private const string Overlap =
+        "Leaves of different trees can differ by one row, and the direction of missing values can depend on one.";
 
     public static readonly Declaration[] All =
     [

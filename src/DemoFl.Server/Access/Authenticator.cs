@@ -38,5 +38,6 @@ internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, 
             : null;
     }
 
-    private bool HasExpired(AccessToken token) => token.ExpiresUnixMs > 0 && token.ExpiresUnixMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
+    private bool HasExpired(AccessToken token) =>
+        token.ExpiresUnixMs > 0 && token.ExpiresUnixMs <= clock.GetUtcNow().ToUnixTimeMilliseconds();
 }

@@ -38,5 +38,12 @@ internal sealed class Caller(string name, AccessRole role, string peer, string p
 
     /// <summary>Records an action in the audit log.</summary>
     public void Audit(string action, string description, uint? job = null) =>
-        audit.RecordAction(new AuditedAction(name, action, description) { Job = job, Peer = peer, Path = path });
+        audit.RecordAction(
+            new AuditedAction(name, action, description)
+            {
+                Job = job,
+                Peer = peer,
+                Path = path,
+            }
+        );
 }

@@ -52,8 +52,7 @@ internal sealed class TokenService(TokenStore store, TimeProvider clock) : Acces
             throw Refused(StatusCode.InvalidArgument, "The admin token cannot be revoked. Replace its file and restart the server.");
         }
 
-        var token =
-            store.All.FirstOrDefault(t => t.Name == request.Name)
+        var token = store.All.FirstOrDefault(t => t.Name == request.Name)
             ?? throw Refused(StatusCode.NotFound, "There is no token of that name. `demofl token list` shows them.");
         await ChangeAsync(new AccessTokenChange { Revoked = token.Name });
         Caller.Of(context).Audit("revoke-token", $"{token.Name} ({token.Role.Name()})");

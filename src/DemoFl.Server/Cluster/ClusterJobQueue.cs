@@ -42,7 +42,10 @@ internal sealed class ClusterJobQueue : IClusterWork
         _loaded.Failed = (job, reason) => Log.JobFilesUnusable(logger, job, reason);
         _loaded.Forget(number => number != _open?.Number);
         _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catchUp));
-        listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower)) { Desk = _desk };
+        listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower))
+        {
+            Desk = _desk,
+        };
     }
 
     public ReplicatedJob? JobOf(uint number, RunCreated run) => _open = _loaded.Load(number, run).Job;
@@ -93,7 +96,12 @@ internal sealed class ClusterJobQueue : IClusterWork
             from file in JobStore.Listed(job)
             where file.Sha256 == sha256 && File.Exists(Path.Combine(job.Folder, file.Name))
             select LargeFile.Of(job.Number, file);
-        return listed.Concat(_catalog.SuspendedFiles).Concat(_catalog.FinalStates).Where(f => f.Hash == hash).Cast<LargeFile?>().FirstOrDefault();
+        return listed
+            .Concat(_catalog.SuspendedFiles)
+            .Concat(_catalog.FinalStates)
+            .Where(f => f.Hash == hash)
+            .Cast<LargeFile?>()
+            .FirstOrDefault();
     }
 
     public JobEntry? Recall(uint number) => Store.Find(number) is { } job && JobStore.IsOver(job) ? JobCatalog.Shared(job) : null;

@@ -39,7 +39,8 @@ internal sealed class ClusterJobRunner(
         // Even an empty entry makes the follower open the run's replica.
         var begun = new JobBegun { Job = JobCatalog.Shared(entry), Run = { run.Count > 0 ? run : [OneRun.New(job)] } };
         await host.AgreeAsync(new ClusterNote { JobBegun = follower.Job == entry.Number ? null : begun });
-        var replica = follower.Copy ?? throw new JobRefusedException("the job's files on this server differ from those that its run began with");
+        var replica = follower.Copy
+            ?? throw new JobRefusedException("the job's files on this server differ from those that its run began with");
         replica.Flush();
         return replica.Job.Job;
     }

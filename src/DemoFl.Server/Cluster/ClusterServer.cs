@@ -185,12 +185,7 @@ public sealed class ClusterServer : IAsyncDisposable
             logging,
             time,
             services =>
-                services.AddSingleton(provider => new JobsService(
-                    jobs.Store,
-                    desk,
-                    provider.GetRequiredService<KeepAlives>(),
-                    time
-                )),
+                services.AddSingleton(provider => new JobsService(jobs.Store, desk, provider.GetRequiredService<KeepAlives>(), time)),
             web => web.MapGrpcService<JobsService>()
         );
     }
@@ -273,16 +268,7 @@ public sealed class ClusterServer : IAsyncDisposable
     {
         await _host.ListenAsync(
             (keys, greeting) =>
-                new AgreementService(
-                    keys,
-                    greeting,
-                    _host.Others,
-                    _loop,
-                    Propose,
-                    _files.Supply,
-                    _stop.Token,
-                    _work.ObjectionTo
-                )
+                new AgreementService(keys, greeting, _host.Others, _loop, Propose, _files.Supply, _stop.Token, _work.ObjectionTo)
                 {
                     FinishedJob = _work.Recall,
                 },

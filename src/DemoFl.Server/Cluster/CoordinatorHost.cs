@@ -185,7 +185,12 @@ internal sealed class CoordinatorHost(
     /// Retries until the latest files arrive. A reachable server has them, since the majority that acknowledged them overlaps the majority
     /// that elected this server.
     /// </summary>
-    private async Task<RunProgress> LoadAsync(ReplicatedJob job, RunProgress progress, CancellationToken stop, CancellationToken whileElected)
+    private async Task<RunProgress> LoadAsync(
+        ReplicatedJob job,
+        RunProgress progress,
+        CancellationToken stop,
+        CancellationToken whileElected
+    )
     {
         while (true)
         {

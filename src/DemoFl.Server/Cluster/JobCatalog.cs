@@ -25,7 +25,8 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
 
     /// <summary>The final states of recent jobs, which servers of release 2 fetch instead of result files.</summary>
     public IEnumerable<LargeFile> FinalStates =>
-        _jobs.Where(j => !j.ModelHash.IsEmpty)
+        _jobs
+            .Where(j => !j.ModelHash.IsEmpty)
             .Select(j => new LargeFile(j.Job.Number, LargeFileKind.State, j.Round, Wire.Field.Hash(j.ModelHash, "model_hash")));
 
     /// <summary>Strips the server-local folder from a job for replication.</summary>
@@ -85,7 +86,11 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
     public Arrival Bring()
     {
         var (jobs, room) = (store.All, ReplicatedRun.MaxJobsBytes);
-        var brought = new Arrival { GoesOn = store.LastNumber > 0, Numbering = new JobNumbering { Last = store.LastNumber } };
+        var brought = new Arrival
+        {
+            GoesOn = store.LastNumber > 0,
+            Numbering = new JobNumbering { Last = store.LastNumber },
+        };
         foreach (uint gone in brought.Numbering.Existing().Except(jobs.Select(j => j.Number)).ToArray())
         {
             brought.Numbering.Delete(gone);
@@ -105,8 +110,14 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
 
     private SharedJob WithRun(JobEntry job) =>
         JobFolder.ProgressIn(store.FolderOf(job.Number)) is not { } progress ? new SharedJob { Job = Shared(job) }
-        : !JobStore.IsOver(job) ? new SharedJob { Job = Shared(job), Run = { Journal.Peek(JournalOf(job)).Records[0], JournalSnapshot.Of(progress) } }
-        : new SharedJob { Job = Shared(job), Round = progress.LastCommit?.Round ?? 0, ModelHash = progress.LastCommit?.ModelHash ?? ByteString.Empty };
+        : !JobStore.IsOver(job)
+            ? new SharedJob { Job = Shared(job), Run = { Journal.Peek(JournalOf(job)).Records[0], JournalSnapshot.Of(progress) } }
+        : new SharedJob
+        {
+            Job = Shared(job),
+            Round = progress.LastCommit?.Round ?? 0,
+            ModelHash = progress.LastCommit?.ModelHash ?? ByteString.Empty,
+        };
 
     private void Take(JobEntry job)
     {

@@ -9,7 +9,14 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Relay.Cluster;
 
 /// <summary>Fetches the job records and files that were committed while this server was away, or before it lost its disk.</summary>
-internal sealed class JobCatchUp(JobStore store, JobCatalog catalog, ClusterFiles files, PeerNetwork others, ILogger logger, TimeProvider clock)
+internal sealed class JobCatchUp(
+    JobStore store,
+    JobCatalog catalog,
+    ClusterFiles files,
+    PeerNetwork others,
+    ILogger logger,
+    TimeProvider clock
+)
 {
     private static readonly TimeSpan FirstRetry = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

@@ -32,7 +32,9 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
             if (!isElected || clock.GetElapsedTime(began) > Takeover)
             {
                 const string Incomplete = "The cluster's first start needs all servers connected. Start the remaining servers.";
-                throw isElected && !group.Follower.HasBegun ? new RpcException(new Status(StatusCode.Unavailable, Incomplete)) : group.Here.Absence();
+                throw isElected && !group.Follower.HasBegun
+                    ? new RpcException(new Status(StatusCode.Unavailable, Incomplete))
+                    : group.Here.Absence();
             }
         }
     }
@@ -89,5 +91,12 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
 
     private Task AgreeAsync(ClusterNote note) => _group!.Loop.AgreeAsync(new Agreement.Noted(note.ToByteArray()));
 
-    internal sealed record Group(ConsensusLoop Loop, PeerNetwork Others, ClusterFollower Follower, CurrentRun Here, JobStore Store, JobCatchUp CatchUp);
+    internal sealed record Group(
+        ConsensusLoop Loop,
+        PeerNetwork Others,
+        ClusterFollower Follower,
+        CurrentRun Here,
+        JobStore Store,
+        JobCatchUp CatchUp
+    );
 }

@@ -22,12 +22,13 @@ internal sealed class LargeFileStore(IClusterWork work, StagedFiles staged, ILog
         string folder = work.FolderOf(file.Job);
         string In(string series, string extension) => Path.Combine(folder, series, CheckpointSeries.NameOf(file.Round, extension));
         return Verified(file.Hash, () => file.Kind switch
-        {
-            LargeFileKind.State => Tensors(In(RunFiles.Checkpoints, CheckpointSeries.Tensors)) ?? Bytes(In(RunFiles.Checkpoints, CheckpointSeries.States)),
-            LargeFileKind.Moments => Tensors(In(RunFiles.Moments, CheckpointSeries.Tensors)),
-            LargeFileKind.Sum => new ClosingSums(Path.Combine(folder, RunFiles.Closing)).Find(file.Round) is { } sum ? Of(sum) : null,
-            _ => Bytes(Path.Combine(folder, file.Info!.Name)),
-        });
+            {
+                LargeFileKind.State => Tensors(In(RunFiles.Checkpoints, CheckpointSeries.Tensors))
+                    ?? Bytes(In(RunFiles.Checkpoints, CheckpointSeries.States)),
+                LargeFileKind.Moments => Tensors(In(RunFiles.Moments, CheckpointSeries.Tensors)),
+                LargeFileKind.Sum => new ClosingSums(Path.Combine(folder, RunFiles.Closing)).Find(file.Round) is { } sum ? Of(sum) : null,
+                _ => Bytes(Path.Combine(folder, file.Info!.Name)),
+            });
     }
 
     public void Write(LargeFile file, ModelSnapshot content)

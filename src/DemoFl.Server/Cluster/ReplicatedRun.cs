@@ -223,7 +223,12 @@ internal sealed class ReplicatedRun
         var last = job.Number == Job ? Progress?.LastCommit : null;
         Take(
             JobStore.IsOver(job)
-                ? new SharedJob { Job = job, Round = last?.Round ?? known.Round, ModelHash = last?.ModelHash ?? known.ModelHash }
+                ? new SharedJob
+                {
+                    Job = job,
+                    Round = last?.Round ?? known.Round,
+                    ModelHash = last?.ModelHash ?? known.ModelHash,
+                }
                 : new SharedJob(known) { Job = job }
         );
     }

@@ -18,7 +18,12 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
     public async Task<JobSubmission> ReceiveAsync(IAsyncStreamReader<JobUpload> parts, CancellationToken cancellation)
     {
         var sent = (await NextAsync())?.Submission ?? throw new JobRefusedException("An upload must begin with the job's settings.");
-        var job = new JobSubmission { Name = sent.Name, Request = sent.Request, Settings = { desk.Complete(sent.Settings).ToDictionary() } };
+        var job = new JobSubmission
+        {
+            Name = sent.Name,
+            Request = sent.Request,
+            Settings = { desk.Complete(sent.Settings).ToDictionary() },
+        };
         var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
         foreach (var input in sent.Inputs)
         {
@@ -76,7 +81,12 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             IsQuery = job.IsQuery,
             Parties = (uint)job.Rules.MinimumNodes,
         };
-        var checkedJob = new JobSubmission { Name = entry.Name, Settings = { entry.Settings }, Inputs = { entry.Inputs } };
+        var checkedJob = new JobSubmission
+        {
+            Name = entry.Name,
+            Settings = { entry.Settings },
+            Inputs = { entry.Inputs },
+        };
         return store.Cluster is { } cluster && await cluster.ObjectionAsync(checkedJob, cancellation) is { } objection
             ? throw new JobRefusedException(objection)
             : await store.AddAsync(entry, _scratch.Path, clock.GetUtcNow());

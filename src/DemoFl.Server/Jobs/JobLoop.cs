@@ -5,7 +5,14 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>Runs a service's jobs in the turns that <see cref="JobSchedule"/> gives them, standalone or as a cluster's coordinator.</summary>
-internal sealed class JobLoop(ServerSettings settings, JobStore store, IJobDesk desk, IJobRunner runner, Listener listener, TimeProvider clock)
+internal sealed class JobLoop(
+    ServerSettings settings,
+    JobStore store,
+    IJobDesk desk,
+    IJobRunner runner,
+    Listener listener,
+    TimeProvider clock
+)
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
@@ -194,8 +201,7 @@ internal sealed class JobLoop(ServerSettings settings, JobStore store, IJobDesk 
         _suspended[entry.Number] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent);
     }
 
-    private async Task ExplainAsync(uint number, string waiting, JobEventLog? events) =>
-        await store.ChangeAsync(number, job =>
+    private async Task ExplainAsync(uint number, string waiting, JobEventLog? events) => await store.ChangeAsync(number, job =>
         {
             if (job.Waiting == waiting || JobStore.IsOver(job))
             {

@@ -8,7 +8,8 @@ namespace DemoFl.Relay.Jobs;
 internal sealed class JobResults(JobStore store, IJobDesk desk)
 {
     /// <summary>Whether the exception is a fault of one job's settings or files, which must not end the server.</summary>
-    public static bool IsJobFault(Exception e) => e is JobRefusedException or IOException or InvalidDataException or UnauthorizedAccessException;
+    public static bool IsJobFault(Exception e) =>
+        e is JobRefusedException or IOException or InvalidDataException or UnauthorizedAccessException;
 
     /// <summary>Writes the result files and the last event of a job that has just ended.</summary>
     public JobEntry Conclude(JobEntry job)
@@ -50,9 +51,11 @@ internal sealed class JobResults(JobStore store, IJobDesk desk)
         var adopted = job.Inputs.Count > 0 ? job : new JobEntry(job) { Inputs = { AdoptInputs(job, folder) } };
 
         // Without the last checkpoint, leave the list to a coordinator that has it.
-        if (JobStore.IsOver(job)
+        if (
+            JobStore.IsOver(job)
             && JobFolder.LastCheckpoint(folder, job.RoundsCommitted) is var checkpoint
-            && (checkpoint is not null || job.RoundsCommitted == 0))
+            && (checkpoint is not null || job.RoundsCommitted == 0)
+        )
         {
             adopted = WithResults(adopted, folder, checkpoint);
         }
@@ -79,8 +82,10 @@ internal sealed class JobResults(JobStore store, IJobDesk desk)
         try
         {
             bool hasRun = File.Exists(journal) || job.RoundsCommitted > 0;
-            if (named.Length == 0
-                || (hasRun && Journal.CreationIn(Journal.Peek(journal).Records, journal).Job != desk.Make(job.Settings, folder).Text))
+            if (
+                named.Length == 0
+                || (hasRun && Journal.CreationIn(Journal.Peek(journal).Records, journal).Job != desk.Make(job.Settings, folder).Text)
+            )
             {
                 return [];
             }

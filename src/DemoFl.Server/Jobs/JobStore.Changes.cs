@@ -23,7 +23,12 @@ internal sealed partial class JobStore
         InTurnAsync(async () =>
             Array.Find(All, j => job.Request.Length > 0 && j.Request == job.Request && j.Author == job.Author)
             ?? await KeepAsync(
-                new JobEntry(job) { Number = LastNumber + 1, State = JobState.Waiting, SubmittedUnixMs = now.ToUnixTimeMilliseconds() },
+                new JobEntry(job)
+                {
+                    Number = LastNumber + 1,
+                    State = JobState.Waiting,
+                    SubmittedUnixMs = now.ToUnixTimeMilliseconds(),
+                },
                 source
             )
         );
@@ -59,8 +64,13 @@ internal sealed partial class JobStore
     }
 
     /// <summary>Records the end of the running job's turn: it is finished, or queued again.</summary>
-    public Task LeaveAsync(uint number, JobState state, JobOutcome outcome, DateTimeOffset now, Func<JobEntry, JobEntry>? conclude = null) =>
-        ChangeAsync(number, job =>
+    public Task LeaveAsync(
+        uint number,
+        JobState state,
+        JobOutcome outcome,
+        DateTimeOffset now,
+        Func<JobEntry, JobEntry>? conclude = null
+    ) => ChangeAsync(number, job =>
         {
             _running = null;
             var left = Ended(job, state, outcome.Reason, now);
@@ -112,7 +122,13 @@ internal sealed partial class JobStore
     private static JobEntry Ended(JobEntry job, JobState state, string reason, DateTimeOffset now) =>
         state == JobState.Waiting
             ? new JobEntry(job) { State = state, Waiting = reason }
-            : new JobEntry(job) { State = state, Reason = reason, Waiting = "", EndedUnixMs = now.ToUnixTimeMilliseconds() };
+            : new JobEntry(job)
+            {
+                State = state,
+                Reason = reason,
+                Waiting = "",
+                EndedUnixMs = now.ToUnixTimeMilliseconds(),
+            };
 
     private async Task<JobEntry> KeepAsync(JobEntry job, string? source = null)
     {

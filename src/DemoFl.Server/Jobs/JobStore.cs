@@ -102,9 +102,10 @@ internal sealed partial class JobStore
     public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job)
     {
         string folder = FolderOf(job.Number);
-        var found = IsOver(job) && job.Results.Count == 0 && Directory.Exists(folder)
-            ? JobFolder.ResultsIn(folder, JobFolder.LastCheckpoint(folder, job.RoundsCommitted))
-            : [];
+        var found =
+            IsOver(job) && job.Results.Count == 0 && Directory.Exists(folder)
+                ? JobFolder.ResultsIn(folder, JobFolder.LastCheckpoint(folder, job.RoundsCommitted))
+                : [];
         return [.. Listed(job).Concat(found.Select(name => JobFolder.Describe(folder, name))).Where(f => JobFolder.IsPublished(f.Name))];
     }
 

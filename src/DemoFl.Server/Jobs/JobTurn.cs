@@ -6,7 +6,8 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>Watches one turn of a job, from its start or resumption to its end or suspension, and explains a lack of parties.</summary>
-internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, CurrentRun current, IRunObserver next, TimeProvider clock) : IRunObserver
+internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, CurrentRun current, IRunObserver next, TimeProvider clock)
+    : IRunObserver
 {
     /// <summary>A shorter wait is the ordinary start of a run.</summary>
     public static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(1);
@@ -59,9 +60,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         }
 
         // Training that has committed rounds is worth keeping, however long its parties are away.
-        var deadline = job.GatherDeadline > TimeSpan.Zero && (job.IsQuery || status.RoundsCommitted == 0)
-            ? DateTimeOffset.FromUnixTimeMilliseconds(entry.StartedUnixMs) + job.GatherDeadline
-            : (DateTimeOffset?)null;
+        var deadline =
+            job.GatherDeadline > TimeSpan.Zero && (job.IsQuery || status.RoundsCommitted == 0)
+                ? DateTimeOffset.FromUnixTimeMilliseconds(entry.StartedUnixMs) + job.GatherDeadline
+                : (DateTimeOffset?)null;
         var state = new TurnState(_hasAdvanced, clock.GetElapsedTime(_lastProgress), IsBlocked: false, deadline);
         if (state.Stalled < Noticeable)
         {
@@ -82,8 +84,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             holds.TryGetValue(name, out var hold) ? hold.Kind == HoldKind.Loading : online.Contains(name) && !_refusals.ContainsKey(name);
 
         string ReasonOf(string name) =>
-            holds.TryGetValue(name, out var hold) ? (hold.Kind == HoldKind.Refused ? $"refused: {hold.Reason}" : hold.Reason)
-            : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : "offline");
+            holds.TryGetValue(name, out var hold)
+                ? (hold.Kind == HoldKind.Refused ? $"refused: {hold.Reason}" : hold.Reason)
+                : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : "offline");
     }
 
     private static string Clauses(IEnumerable<KeyValuePair<string, string>> reasons)

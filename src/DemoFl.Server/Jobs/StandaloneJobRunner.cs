@@ -8,7 +8,8 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Jobs;
 
 /// <summary>Runs each job on the journal in its folder.</summary>
-internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store, IJobDesk desk, Listener listener, TimeProvider clock) : IJobRunner
+internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store, IJobDesk desk, Listener listener, TimeProvider clock)
+    : IJobRunner
 {
     /// <summary>An operator's pause and removals, which must outlast a suspension.</summary>
     private readonly Dictionary<uint, ReplicatedFacts> _facts = [];

@@ -30,7 +30,10 @@ internal static class JobCurves
             Add("validation ", row.TrainingRounds, row.Accuracy, row.Loss, row.Metrics);
         }
 
-        return [.. curves.OrderBy(c => c.Key.StartsWith("training ", StringComparison.Ordinal)).Select(c => new JobCurve(c.Key, Thin(c.Value)))];
+        return
+        [
+            .. curves.OrderBy(c => c.Key.StartsWith("training ", StringComparison.Ordinal)).Select(c => new JobCurve(c.Key, Thin(c.Value))),
+        ];
 
         void Add(string prefix, int at, double? accuracy, double? loss, IReadOnlyDictionary<string, double>? named)
         {

@@ -19,7 +19,11 @@ internal sealed class PageAccess(ServerSettings settings, Authenticator users, A
         && IPAddress.IsLoopback(peer)
         && !ProxyHeaders.Any(http.Request.Headers.ContainsKey)
         && http.Request.Host.Host is var host
-        && (IPAddress.TryParse(host, out var named) ? IPAddress.IsLoopback(named) : host.Equals("localhost", StringComparison.OrdinalIgnoreCase));
+        && (
+            IPAddress.TryParse(host, out var named)
+                ? IPAddress.IsLoopback(named)
+                : host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+        );
 
     public bool MayView(HttpContext http) => IsOpenTo(http) || users.Identify(http, out _) is not null;
 
@@ -27,7 +31,8 @@ internal sealed class PageAccess(ServerSettings settings, Authenticator users, A
     public (int Status, string Line)? Refusal(HttpContext http, AccessRole needed, out Caller? caller)
     {
         caller = users.Identify(http, out bool isOutOfSync);
-        bool hasToken = settings.AdminToken is not null
+        bool hasToken =
+            settings.AdminToken is not null
             && http.Request.Headers.Authorization.ToString().StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase);
         if (caller is null ? needed == AccessRole.Viewer && !hasToken && IsOpenTo(http) : caller.Role >= needed)
         {

@@ -33,14 +33,16 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
 
         try
         {
-            await (path switch
-            {
-                Overview => WriteAsync(http, OverviewFor(caller), ResultsJson.Default.ResultsOverview),
-                ConsoleFiles.Drawing => current.Run?.Window.Drawing is { } drawing
-                    ? ConsoleFiles.WriteAsync(http, path, Encoding.UTF8.GetBytes(drawing))
-                    : NotFoundAsync(http, "There is no drawing."),
-                _ => JobAsync(http, route, caller),
-            });
+            await (
+                path switch
+                {
+                    Overview => WriteAsync(http, OverviewFor(caller), ResultsJson.Default.ResultsOverview),
+                    ConsoleFiles.Drawing => current.Run?.Window.Drawing is { } drawing
+                        ? ConsoleFiles.WriteAsync(http, path, Encoding.UTF8.GetBytes(drawing))
+                        : NotFoundAsync(http, "There is no drawing."),
+                    _ => JobAsync(http, route, caller),
+                }
+            );
         }
         catch (Exception e) when (e is IOException or InvalidDataException or UnauthorizedAccessException && !http.Response.HasStarted)
         {
@@ -59,8 +61,14 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
             current.Run?.Window.Plot,
             current.Jobs is { } jobs ? [.. jobs.Listed.Select(job => _details.SummaryOf(jobs, job))] : [],
             [
-                .. current.Nodes.Where(node => !node.Left)
-                    .Select(node => new OnlineRow(node.Name, node.Datasets, node.InRun, [.. node.Holds.Select(h => $"job {h.Job}: {h.Reason}")])),
+                .. current
+                    .Nodes.Where(node => !node.Left)
+                    .Select(node => new OnlineRow(
+                        node.Name,
+                        node.Datasets,
+                        node.InRun,
+                        [.. node.Holds.Select(h => $"job {h.Job}: {h.Reason}")]
+                    )),
             ]
         );
 
@@ -75,8 +83,11 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
         return route switch
         {
             [_] => WriteAsync(http, JobDetails.Of(jobs, job), ResultsJson.Default.JobDetail),
-            [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(folder, index) is { } tree =>
-                WriteAsync(http, tree, ResultsJson.Default.TreeOutline),
+            [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(folder, index) is { } tree => WriteAsync(
+                http,
+                tree,
+                ResultsJson.Default.TreeOutline
+            ),
             [_, "files", var name] when jobs.Store.FilesOf(job).Any(f => f.Name == name) => DownloadAsync(http, caller!, job, folder, name),
             _ => NotFoundAsync(http, "The job has no such file or tree."),
         };

@@ -6,14 +6,23 @@ using DemoFl.Learning;
 namespace DemoFl.Relay.Pages;
 
 /// <summary>The JSON of <see cref="ResultPages"/>. docs/reference/http-api.md describes the fields.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull
+)]
 [JsonSerializable(typeof(ResultsOverview))]
 [JsonSerializable(typeof(JobDetail))]
 [JsonSerializable(typeof(TreeOutline))]
 internal sealed partial class ResultsJson : JsonSerializerContext;
 
 /// <summary>The part of the console's front page that is for viewers only.</summary>
-internal sealed record ResultsOverview(string? User, string? Role, Plot? Plot, IReadOnlyList<JobSummary> Jobs, IReadOnlyList<OnlineRow> Online);
+internal sealed record ResultsOverview(
+    string? User,
+    string? Role,
+    Plot? Plot,
+    IReadOnlyList<JobSummary> Jobs,
+    IReadOnlyList<OnlineRow> Online
+);
 
 /// <summary>A connected node, the datasets that its owner lists, and its reasons for staying out of jobs.</summary>
 internal sealed record OnlineRow(string Name, IReadOnlyList<string> Datasets, bool InRun, IReadOnlyList<string> Holds);

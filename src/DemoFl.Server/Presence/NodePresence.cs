@@ -33,7 +33,10 @@ internal sealed class NodePresence
         {
             lock (_gate)
             {
-                return [.. _online.Values.Select(entry => entry.Node).Concat(_departed.Values).OrderBy(n => n.Name, StringComparer.Ordinal)];
+                return
+                [
+                    .. _online.Values.Select(entry => entry.Node).Concat(_departed.Values).OrderBy(n => n.Name, StringComparer.Ordinal),
+                ];
             }
         }
     }
@@ -64,7 +67,12 @@ internal sealed class NodePresence
                 Interlocked.Increment(ref _openings);
             }
 
-            var node = new OnlineNode { Name = session.Credentials.Name, Datasets = { report.Datasets }, Holds = { report.Holds } };
+            var node = new OnlineNode
+            {
+                Name = session.Credentials.Name,
+                Datasets = { report.Datasets },
+                Holds = { report.Holds },
+            };
             _online[session.Node] = (session, node);
             _departed.Remove(session.Node);
             _change.Raise();
@@ -85,7 +93,12 @@ internal sealed class NodePresence
             _online.Remove(session.Node);
             if (entry.Node.Holds.Where(hold => hold.Kind == HoldKind.Refused).ToArray() is { Length: > 0 } refusals)
             {
-                _departed[session.Node] = new OnlineNode { Name = entry.Node.Name, Holds = { refusals }, Left = true };
+                _departed[session.Node] = new OnlineNode
+                {
+                    Name = entry.Node.Name,
+                    Holds = { refusals },
+                    Left = true,
+                };
                 if (_departed.Count > MaxDeparted)
                 {
                     _departed.RemoveAt(0);

@@ -33,7 +33,11 @@ internal sealed class StandByService(
     /// <summary>In a cluster, only the coordinator can replicate an admission.</summary>
     private bool Coordinates => settings.Colleagues.Count == 0 || current.Admission is not null;
 
-    public async Task RunAsync(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
+    public async Task RunAsync(
+        IAsyncStreamReader<NodeFrame> requests,
+        IServerStreamWriter<ServerFrame> responses,
+        ServerCallContext context
+    )
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, lifetime.ApplicationStopping);
         var session = await AdmitAsync(requests, responses, context);
@@ -72,9 +76,8 @@ internal sealed class StandByService(
         {
             // An empty frame invites the node to identify itself.
             await responses.WriteInTimeAsync(new ServerFrame(), context.CancellationToken);
-            var session = await Answer.ReadingAsync(
-                context,
-                () => handshake.AdmitAsync(requests, responses, origin.Connection.Binding, origin.Prove, context.CancellationToken)
+            var session = await Answer.ReadingAsync(context, () =>
+                handshake.AdmitAsync(requests, responses, origin.Connection.Binding, origin.Prove, context.CancellationToken)
             );
             origin.Admit(session);
             var self = new V1.Credentials { Name = settings.Name, PublicKey = Field.Of(settings.Key.PublicKey) };
@@ -94,7 +97,11 @@ internal sealed class StandByService(
         long? logged = null;
 
         // The first report is due at once: it closes the node's older stream, which bounds the streams per node.
-        for (bool isFirst = true; await (isFirst ? requests.MoveNextInTimeAsync(cancellation) : requests.MoveNext(cancellation)); isFirst = false)
+        for (
+            bool isFirst = true;
+            await (isFirst ? requests.MoveNextInTimeAsync(cancellation) : requests.MoveNext(cancellation));
+            isFirst = false
+        )
         {
             if (!isFirst && requests.Current.IsKeepAlive())
             {
@@ -120,7 +127,11 @@ internal sealed class StandByService(
         for (RunNotice? sent = null; ; )
         {
             Task?[] changes = [current.Change, current.Jobs?.Store.Change, session.Outbox.Completion];
-            if (!Coordinates || session.Outbox.Completion.IsCompleted || settings.Trust.Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused)
+            if (
+                !Coordinates
+                || session.Outbox.Completion.IsCompleted
+                || settings.Trust.Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused
+            )
             {
                 return;
             }

@@ -63,7 +63,10 @@ internal sealed class ServerMeter : IDisposable
 
     private static IEnumerable<Measurement<int>> ByState(JobEntry[]? jobs) =>
         jobs?.ToLookup(job => JobStore.IsStalled(job) ? "stalled" : job.State.ToString().ToLowerInvariant()) is { } found
-            ? States.Select(state => new Measurement<int>(found[state].Count(), new KeyValuePair<string, object?>("demofl.job.state", state)))
+            ? States.Select(state => new Measurement<int>(
+                found[state].Count(),
+                new KeyValuePair<string, object?>("demofl.job.state", state)
+            ))
             : [];
 
     private static Measurement<double>[] FailureAge(JobEntry[] jobs, TimeProvider clock) =>

@@ -55,7 +55,9 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
             var first = log.Span.StartsWith(Name) ? JsonNode.Parse(header.Span)! : throw new FormatException("Unknown format version.");
             var settings = first["settings"].Deserialize(TreeSettingsJson.Default.TreeSettings)!.Validated();
             var task = TableTask.Parse((string)first["task"]!);
-            return new PrivateProgress(task, settings, (int)first["histogramRounds"]!, (double)first["deviation"]!).And(log[header.Length..]);
+            return new PrivateProgress(task, settings, (int)first["histogramRounds"]!, (double)first["deviation"]!).And(
+                log[header.Length..]
+            );
         });
 
     public static byte[] LineOf(long[] sum) => JsonLog.Line(new JsonObject { ["sum"] = new JsonArray([.. sum.Select(x => (JsonNode)x)]) });

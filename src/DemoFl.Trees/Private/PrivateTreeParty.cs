@@ -17,7 +17,9 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
     private int _applied;
 
     public string? Objection(RoundOrder order) =>
-        order.Noise is { Unit: PrivacyUnit.Record } ? TreeParty.VectorObjection(order) : "private trees need noise that is calibrated per row";
+        order.Noise is { Unit: PrivacyUnit.Record }
+            ? TreeParty.VectorObjection(order)
+            : "private trees need noise that is calibrated per row";
 
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
@@ -45,7 +47,9 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
     {
         if (order.Length != progress.Length)
         {
-            throw new NoAnswerException($"vector length mismatch: expected {progress.Length} values, but the round requests {order.Length}");
+            throw new NoAnswerException(
+                $"vector length mismatch: expected {progress.Length} values, but the round requests {order.Length}"
+            );
         }
 
         // Read in the blank round already, so that a missing column is found before any party spends budget.

@@ -17,7 +17,8 @@ internal sealed class PrivateTreeRun : IRoundSubject
     private readonly PrivateProgress _first;
     private readonly PrivacyBudget _budget;
 
-    private PrivateTreeRun(PrivateProgress first, PrivacyBudget budget, NoiseTerms noise) => (_first, _budget, Noise) = (first, budget, noise);
+    private PrivateTreeRun(PrivateProgress first, PrivacyBudget budget, NoiseTerms noise) =>
+        (_first, _budget, Noise) = (first, budget, noise);
 
     public string Name => TreeDeclarations.Private;
 

@@ -50,7 +50,8 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
                 Exactly = log.Parties,
                 TakesAll = true,
                 PartiesLead = true,
-                LegacyTerms = log.NeedsRollCall && !isSealed ? new SubjectTerms(Name, state.Hash, JointTreeRun.LengthOf(log.Progress)) : null,
+                LegacyTerms =
+                    log.NeedsRollCall && !isSealed ? new SubjectTerms(Name, state.Hash, JointTreeRun.LengthOf(log.Progress)) : null,
                 Without = patience is { } time ? new Abandonment(time, EndWithout(log.Last.Trees)) : null,
             }
         );

@@ -34,7 +34,10 @@ internal sealed record VerifiedView(RunId Run, ReadOnlyMemory<byte> Content, Ver
     private VerifiedView With(SignedResult entry, IPartyNode node)
     {
         var (head, parties) = (entry.HashAfter(Head), Log.NeedsRollCall ? entry.Parties : Log.Parties);
-        var signers = entry.Signatures.Chunk(IPartyNode.SignatureBytes).Select(signature => node.SignerOf(head, signature)).OfType<NodeId>();
+        var signers = entry
+            .Signatures.Chunk(IPartyNode.SignatureBytes)
+            .Select(signature => node.SignerOf(head, signature))
+            .OfType<NodeId>();
         if (entry.Signatures.Length != SignedResult.SignatureBytes || signers.Intersect(parties).Count() != JointTreeRun.Leaders)
         {
             throw new NoAnswerException(

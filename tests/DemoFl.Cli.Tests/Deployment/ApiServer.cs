@@ -18,38 +18,49 @@ internal sealed class ApiServer : IDisposable
         using var signer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         string key = _folder.Write("accounts.key", signer.ExportECPrivateKeyPem());
         string users = _folder.Write("users.csv", $"{token},test,test,system:masters\n");
-        _folder.Write("kubeconfig", $$"""
+        _folder.Write(
+            "kubeconfig",
+            $$"""
             apiVersion: v1
             kind: Config
             current-context: test
             contexts: [{ name: test, context: { cluster: test, user: test } }]
             clusters: [{ name: test, cluster: { server: "https://127.0.0.1:{{_ports[2]}}", certificate-authority: apiserver.crt } }]
             users: [{ name: test, user: { token: "{{token}}" } }]
-            """);
-        _etcd = new Started(Started.Command(Find("etcd")!,
-        [
-            $"--data-dir={_folder["etcd"]}",
-            $"--listen-client-urls={clients}",
-            $"--advertise-client-urls={clients}",
-            $"--listen-peer-urls={peers}",
-            $"--initial-advertise-peer-urls={peers}",
-            $"--initial-cluster=default={peers}",
-        ]));
-        _server = new Started(Started.Command(Find("kube-apiserver")!,
-        [
-            $"--etcd-servers={clients}",
-            "--bind-address=127.0.0.1",
-            "--advertise-address=127.0.0.1",
-            "--endpoint-reconciler-type=none",
-            $"--secure-port={_ports[2]}",
-            $"--cert-dir={_folder.Path}",
-            $"--token-auth-file={users}",
-            $"--service-account-key-file={key}",
-            $"--service-account-signing-key-file={key}",
-            "--service-account-issuer=https://127.0.0.1",
-            "--service-cluster-ip-range=10.0.0.0/24",
-            "--watch-cache=false",
-        ]));
+            """
+        );
+        _etcd = new Started(
+            Started.Command(
+                Find("etcd")!,
+                [
+                    $"--data-dir={_folder["etcd"]}",
+                    $"--listen-client-urls={clients}",
+                    $"--advertise-client-urls={clients}",
+                    $"--listen-peer-urls={peers}",
+                    $"--initial-advertise-peer-urls={peers}",
+                    $"--initial-cluster=default={peers}",
+                ]
+            )
+        );
+        _server = new Started(
+            Started.Command(
+                Find("kube-apiserver")!,
+                [
+                    $"--etcd-servers={clients}",
+                    "--bind-address=127.0.0.1",
+                    "--advertise-address=127.0.0.1",
+                    "--endpoint-reconciler-type=none",
+                    $"--secure-port={_ports[2]}",
+                    $"--cert-dir={_folder.Path}",
+                    $"--token-auth-file={users}",
+                    $"--service-account-key-file={key}",
+                    $"--service-account-signing-key-file={key}",
+                    "--service-account-issuer=https://127.0.0.1",
+                    "--service-cluster-ip-range=10.0.0.0/24",
+                    "--watch-cache=false",
+                ]
+            )
+        );
     }
 
     public static bool IsAvailable =>

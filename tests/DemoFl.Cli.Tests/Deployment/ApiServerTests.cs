@@ -23,7 +23,8 @@ public sealed class ApiServerTests
         await api.KubectlAsync("wait --for=condition=Established crd --all").SucceededAsync();
 
         // Earlier releases' production overlay had the base's immutable fields. The upgrade guide leads from there.
-        await api.KubectlAsync($"-n demofl apply -f {Overlays}/production/namespace.yaml -f {Overlays}/../base/server.yaml").SucceededAsync();
+        await api.KubectlAsync($"-n demofl apply -f {Overlays}/production/namespace.yaml -f {Overlays}/../base/server.yaml")
+            .SucceededAsync();
         foreach (string line in Guide.Block("delete service,statefulset").Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
             await api.KubectlAsync(line["kubectl ".Length..]).SucceededAsync();
@@ -35,18 +36,19 @@ public sealed class ApiServerTests
     }
 
     /// <summary>Registers a kind of the Prometheus operator. <see cref="ManifestTypeTests"/> checks its fields.</summary>
-    private static string Definition(string kind) => $$"""
-        apiVersion: apiextensions.k8s.io/v1
-        kind: CustomResourceDefinition
-        metadata: { name: {{kind.ToLowerInvariant()}}s.monitoring.coreos.com }
-        spec:
-          group: monitoring.coreos.com
-          scope: Namespaced
-          names: { kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s }
-          versions:
-            - name: v1
-              served: true
-              storage: true
-              schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
-        """;
+    private static string Definition(string kind) =>
+        $$"""
+            apiVersion: apiextensions.k8s.io/v1
+            kind: CustomResourceDefinition
+            metadata: { name: {{kind.ToLowerInvariant()}}s.monitoring.coreos.com }
+            spec:
+              group: monitoring.coreos.com
+              scope: Namespaced
+              names: { kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s }
+              versions:
+                - name: v1
+                  served: true
+                  storage: true
+                  schema: { openAPIV3Schema: { type: object, x-kubernetes-preserve-unknown-fields: true } }
+            """;
 }

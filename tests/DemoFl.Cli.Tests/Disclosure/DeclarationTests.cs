@@ -19,16 +19,18 @@ public sealed class DeclarationTests : FolderTests
     {
         var unread = new PartyDataset(_ => [], () => throw new NoAnswerException("unread"), MinRows: 10, KeepsBook: false);
         var handlers = TaskRegistry.HandlersFor(TaskRegistry.Consents, unread);
-        Assert.All(
-            Declarations.All.Where(d => d is { IsTraining: false, OwnLayout: null }),
-            d => Assert.Equal(d.SumsStaySecret, handlers[d.Subject] is IJointSubject)
+        Assert.All(Declarations.All.Where(d => d is { IsTraining: false, OwnLayout: null }), d =>
+            Assert.Equal(d.SumsStaySecret, handlers[d.Subject] is IJointSubject)
         );
     }
 
     [Fact]
     public void Training_EveryAuxiliaryRound_HasADeclaration()
     {
-        var constants = typeof(TableRun).GetFields(BindingFlags.Static | BindingFlags.Public).Select(f => f.GetValue(null)).OfType<string>();
+        var constants = typeof(TableRun)
+            .GetFields(BindingFlags.Static | BindingFlags.Public)
+            .Select(f => f.GetValue(null))
+            .OfType<string>();
         Assert.All([.. constants, RollCall.Subject, PrivateTraining.Subject], name => Assert.True(Declarations.Find(name)?.IsTraining));
     }
 
@@ -83,7 +85,14 @@ public sealed class DeclarationTests : FolderTests
     [InlineData("level: strict", "standardize=true", "level")]
     public async Task Check_AJob_RefusesAsANodeWould(string policy, string job, string refusing)
     {
-        string[] arguments = ["check", Folder.Write("p.yaml", policy), "--dataset=trial", "--json", .. job.Split(' ').Select(s => $"--set={s}")];
+        string[] arguments =
+        [
+            "check",
+            Folder.Write("p.yaml", policy),
+            "--dataset=trial",
+            "--json",
+            .. job.Split(' ').Select(s => $"--set={s}"),
+        ];
         using var output = new StringWriter();
         int code = await NodePolicyCommand.Create().Parse(arguments).InvokeAsync(new() { Output = output });
 

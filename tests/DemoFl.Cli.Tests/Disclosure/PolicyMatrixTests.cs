@@ -28,7 +28,10 @@ public sealed class PolicyMatrixTests : FolderTests
         ["runs"] = _ => new string('0', 32),
         ["models"] = d => d.IsTraining ? "cnn" : null,
         ["subjects"] = d => d.IsTraining ? null : "another",
-        ["level"] = d => d.Protection is Protection.Dp ? null : d.Protection is Protection.Audited or Protection.Release2 ? "strict" : "dp",
+        ["level"] = d =>
+            d.Protection is Protection.Dp ? null
+            : d.Protection is Protection.Audited or Protection.Release2 ? "strict"
+            : "dp",
         ["layouts"] = _ => "plain",
         ["min-leaders"] = _ => "4",
         ["min-k"] = _ => "4",
@@ -45,7 +48,8 @@ public sealed class PolicyMatrixTests : FolderTests
     /// <summary>Keys with tests of their own: the first two below, the others where keys are agreed or jobs are approved.</summary>
     private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys"];
 
-    public static TheoryData<string> Subjects => [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];
+    public static TheoryData<string> Subjects =>
+        [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];
 
     [Fact]
     public void Matrix_OfThisTest_CoversEveryKey() =>
@@ -67,7 +71,10 @@ public sealed class PolicyMatrixTests : FolderTests
         foreach (var owner in refusing)
         {
             string connected = $"{owner.Options.Name}: connected";
-            await Task.WhenAny(owner.Completion, federation.Log.WhenAsync<LogLine>(l => l.Text.StartsWith(connected, StringComparison.Ordinal)));
+            await Task.WhenAny(
+                owner.Completion,
+                federation.Log.WhenAsync<LogLine>(l => l.Text.StartsWith(connected, StringComparison.Ordinal))
+            );
         }
 
         for (int i = 0; i < Willing; i++)
@@ -149,7 +156,10 @@ public sealed class PolicyMatrixTests : FolderTests
                 CanLead = canLead,
                 Owner = new OwnerRules(policy, rounds),
                 Spending = new SpendingRule(Folder[$"{name}.book"], policy.Budget),
-                Subjects = new Dictionary<string, IPartySubject> { [declared.Subject] = declared.SumsStaySecret ? new Joint() : new Eager() },
+                Subjects = new Dictionary<string, IPartySubject>
+                {
+                    [declared.Subject] = declared.SumsStaySecret ? new Joint() : new Eager(),
+                },
             }
         );
     }
@@ -163,7 +173,8 @@ public sealed class PolicyMatrixTests : FolderTests
                 ? new NextStep.End(true, "answered")
                 : new NextStep.Ask(new SubjectQuestion(new SubjectTerms(name, state.Hash, 1) { Noise = noise }));
 
-        public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) => new(new SubjectState(new byte[2]), new(0, 0, 0, 0, 0));
+        public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) =>
+            new(new SubjectState(new byte[2]), new(0, 0, 0, 0, 0));
 
         public SubjectReport Show(SubjectState state) => new();
     }

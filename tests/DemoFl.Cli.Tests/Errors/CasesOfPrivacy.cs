@@ -11,16 +11,27 @@ internal static class CasesOfPrivacy
             "stats histogram --column age --from 0 --to 9 --epsilon 0.0001 --set delta=1e-15".Split(' '),
         ["epsilon is set, and layout {layout} has no leaders to add noise. Set layout to masked or rotating."] = f =>
             ["run", "--set", "epsilon=1", "--set", "layout=plain"],
-        ["epsilon is set, and layout coopetitive adds no noise. Set layout to masked or rotating, or leave epsilon out."] =
-            f => ["run", "--set", "model=trees", "--set", "schema=s.json", "--set", "epsilon=1", "--set", "layout=coopetitive"],
-        ["{key} is set, but does not apply to trees with epsilon. Leave it out."] =
-            f => ["run", "--set", "model=trees", "--set", "schema=s.json", "--set", "epsilon=1", "--set", "unit=owner"],
-        ["model-for is parties, but in this layout the server computes the model. Set layout to coopetitive."] =
-            f => ["run", "--set", "model=trees", "--set", "schema=s.json", "--set", "model-for=parties"],
-        ["Trees with an epsilon support regression only with the loss squared. Leave loss out."] =
-            f => ["privacy", "plan", "--set", "epsilon=1", "--set", "model=trees", "--set=loss=poisson", "--set", $"schema={f.Write("s.json", Unbounded)}"],
-        ["Trees with an epsilon need public bounds for {names}. Give a number a minimum and a maximum within 1e15 in the schema, and leave \"day\" out of a date's parts."] =
-            f => ["privacy", "plan", "--set", "epsilon=1", "--set", "model=trees", "--set", $"schema={f.Write("s.json", Unbounded)}"],
+        ["epsilon is set, and layout coopetitive adds no noise. Set layout to masked or rotating, or leave epsilon out."] = f =>
+            ["run", "--set", "model=trees", "--set", "schema=s.json", "--set", "epsilon=1", "--set", "layout=coopetitive"],
+        ["{key} is set, but does not apply to trees with epsilon. Leave it out."] = f =>
+            ["run", "--set", "model=trees", "--set", "schema=s.json", "--set", "epsilon=1", "--set", "unit=owner"],
+        ["model-for is parties, but in this layout the server computes the model. Set layout to coopetitive."] = f =>
+            ["run", "--set", "model=trees", "--set", "schema=s.json", "--set", "model-for=parties"],
+        ["Trees with an epsilon support regression only with the loss squared. Leave loss out."] = f =>
+            [
+                "privacy",
+                "plan",
+                "--set",
+                "epsilon=1",
+                "--set",
+                "model=trees",
+                "--set=loss=poisson",
+                "--set",
+                $"schema={f.Write("s.json", Unbounded)}",
+            ],
+        [
+            "Trees with an epsilon need public bounds for {names}. Give a number a minimum and a maximum within 1e15 in the schema, and leave \"day\" out of a date's parts."
+        ] = f => ["privacy", "plan", "--set", "epsilon=1", "--set", "model=trees", "--set", $"schema={f.Write("s.json", Unbounded)}"],
         [
             "epsilon is set, and the columns of data would be scaled by their exact means, which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds."
         ] = f => ["run", "--set", "epsilon=1", "--set", "data=csv:patients.csv"],

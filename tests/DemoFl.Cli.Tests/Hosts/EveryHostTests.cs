@@ -22,12 +22,7 @@ public sealed class EveryHostTests : IDisposable
     {
         using var ports = new ReservedPorts(10);
         await using var console = new SharedConsole();
-        string[] common =
-        [
-            $"schema={_folder.Write("schema.json", SampleJobs.Schema)}",
-            "parties=3",
-            "election-window=50ms",
-        ];
+        string[] common = [$"schema={_folder.Write("schema.json", SampleJobs.Schema)}", "parties=3", "election-window=50ms"];
         File.SetUnixFileMode(_folder.Write("token", new string('a', 64)), UnixFileMode.UserRead);
         string servers = await PeersAsync(console, "server", i => ports[i]);
         string institutions = await PeersAsync(console, "party", i => ports[3 + i]);

@@ -13,7 +13,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace DemoFl.Cli.Tests.Nodes;
 
 /// <summary>Nodes that stay, and a server whose jobs the test starts and suspends, in one process.</summary>
-internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings settings, Listener listener) : INodeObserver, IAsyncDisposable
+internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings settings, Listener listener)
+    : INodeObserver,
+        IAsyncDisposable
 {
     public static readonly string[] Names = ["alice", "bob", "carol"];
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -35,7 +37,13 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
 
     public static async Task<StandingFederation> StartAsync(TemporaryFolder folder)
     {
-        var settings = new ServerSettings { Key = IdentityKey.Create(), Trust = new FirstUseTrust(), Folder = folder.Path, Port = 0 };
+        var settings = new ServerSettings
+        {
+            Key = IdentityKey.Create(),
+            Trust = new FirstUseTrust(),
+            Folder = folder.Path,
+            Port = 0,
+        };
         return new(folder, settings, await Listener.StartAsync(settings, folder["audit.jsonl"], _ => { }, TimeProvider.System));
     }
 

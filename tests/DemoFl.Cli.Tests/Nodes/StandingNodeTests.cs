@@ -152,7 +152,8 @@ public sealed class StandingNodeTests : FolderTests
     private async Task<double> AccuracyAsync(string? model, string file, string table)
     {
         Assert.NotNull(model);
-        return (double)(await ModelCommand.Create().FactsAsync("evaluate", Path.Combine(model, file), "--data", Folder[table]))["accuracy"]!;
+        return (double)
+            (await ModelCommand.Create().FactsAsync("evaluate", Path.Combine(model, file), "--data", Folder[table]))["accuracy"]!;
     }
 
     private sealed class FirstLine() : StringWriter(System.Globalization.CultureInfo.InvariantCulture)

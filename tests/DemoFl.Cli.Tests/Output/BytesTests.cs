@@ -1,5 +1,3 @@
-using DemoFl.Cli.Output;
-
 namespace DemoFl.Cli.Tests.Output;
 
 public sealed class BytesTests

@@ -1,4 +1,3 @@
-using DemoFl.Cli.Output;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 

@@ -1,5 +1,4 @@
 using DemoFl.Analytics.Output;
-using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Protocol;
 using DemoFl.Tables;

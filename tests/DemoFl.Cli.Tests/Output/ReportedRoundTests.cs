@@ -1,7 +1,6 @@
 using System.Text.Json;
 using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
-using DemoFl.Hosting.Runs;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 

@@ -62,7 +62,10 @@ public sealed class HistogramTests : FolderTests
     [Theory]
     [InlineData("stats histogram --column age --from 3", "Give --from and --to together, the smaller first, or neither.")]
     [InlineData("stats histogram --column age --from 3 --to 3", "Give --from and --to together, the smaller first, or neither.")]
-    [InlineData("stats histogram --column age --set lr=1", "lr is set, but does not apply to task histogram. Leave it out, or set another task.")]
+    [InlineData(
+        "stats histogram --column age --set lr=1",
+        "lr is set, but does not apply to task histogram. Leave it out, or set another task."
+    )]
     [InlineData(
         "node --server http://127.0.0.1:1 --allow medians",
         "--allow medians is not a known task. Choose from histogram, joint-trees, regression, sealed-trees, statistics, trees."

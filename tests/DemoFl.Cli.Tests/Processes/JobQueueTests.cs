@@ -49,7 +49,10 @@ public sealed class JobQueueTests : IDisposable
         Directory.CreateDirectory(_folder["desk"]);
         var model = JobFactory.Make(JobFile.Read(null, ["model=linear", $"schema={_folder.Write("desk/schema.json", Schema)}"]));
         CheckpointFile.Write(_folder["desk/start.safetensors"], model.Parameters, () => model.Start.Span, model.Facts);
-        _folder.Write("desk/job.yaml", "schema: schema.json\nstart: start.safetensors\nmodel: linear\nsolver: sgd\nrounds: 30\nsites: [a, b, c]");
+        _folder.Write(
+            "desk/job.yaml",
+            "schema: schema.json\nstart: start.safetensors\nmodel: linear\nsolver: sgd\nrounds: 30\nsites: [a, b, c]"
+        );
         var submit = Started.Command(Started.Host, [TestedProgram.Path, .. $"job submit job.yaml --wait {Calm}".Split(' '), .. Access]);
         submit.WorkingDirectory = _folder["desk"];
         var waiting = Keep(new Started(submit));
@@ -144,17 +147,29 @@ public sealed class JobQueueTests : IDisposable
         await FailsAsync("{option} applies only {with} --server. Leave it out.", "stats histogram --column x --port 0");
         await AskAsync("job stop 1");
         _folder.Write("hub/jobs/0001/inputs/schema.json", Schema.Replace('x', 'y'));
-        await FailsAsync("Job {n}: {file} is damaged on the server. Download from another server, or restore a backup.", "job download 1 --out", _folder["out"]);
+        await FailsAsync(
+            "Job {n}: {file} is damaged on the server. Download from another server, or restore a backup.",
+            "job download 1 --out",
+            _folder["out"]
+        );
         Assert.False(Path.Exists(_folder["out"]));
         await FailsAsync("The server has no copy of job {n}'s {key} file. Submit the job again.", "job retry 1");
 
         await AskAsync("token create ann --role analyst --out", _folder["ann.token"]);
         _token = _folder["ann.token"];
         await FailsAsync("Only its author or an administrator may {verb} job {n}.", "job delete 1");
-        await FailsAsync("{key}: {file} was not uploaded. Name a file on your machine.", "job submit --set", $"schema={_folder["none.json"]}");
+        await FailsAsync(
+            "{key}: {file} was not uploaded. Name a file on your machine.",
+            "job submit --set",
+            $"schema={_folder["none.json"]}"
+        );
         foreach (string setting in (string[])[$"data={_folder["t.csv"]}", $"strategy=unix:{_folder["s"]}"])
         {
-            await FailsAsync("{key} refers to the server's machine, which needs the administrator role. Leave {key} out.", "job submit --set", setting);
+            await FailsAsync(
+                "{key} refers to the server's machine, which needs the administrator role. Leave {key} out.",
+                "job submit --set",
+                setting
+            );
         }
 
         Assert.Equal("ann", (string?)JsonNode.Parse(await AskAsync("job submit --json --set", schema))!["author"]);
@@ -168,7 +183,8 @@ public sealed class JobQueueTests : IDisposable
         Assert.Equal([_folder["hub", "jobs", "0002"]], Directory.GetDirectories(_folder["hub", "jobs"], "0*"));
     }
 
-    private static Task<string> LocalAsync(string line, params string[] more) => ConsoleRun.InvokeAsync([.. line.Split(' '), .. more]).SucceededAsync();
+    private static Task<string> LocalAsync(string line, params string[] more) =>
+        ConsoleRun.InvokeAsync([.. line.Split(' '), .. more]).SucceededAsync();
 
     private Task<(int ExitCode, string Output, string Error)> RunAsync(string line, params string[] more) =>
         ConsoleRun.InvokeAsync([.. line.Split(' '), .. more, .. Access]).WaitAsync(Started.Patience);
@@ -189,7 +205,10 @@ public sealed class JobQueueTests : IDisposable
 
     private Demofl Node(string name, params string[] more)
     {
-        string table = _folder.Write($"{name}.csv", "x,ill\n" + string.Concat(Enumerable.Range(-50, 100).Select(x => $"{x}e-2,{(x > 0 ? "yes" : "no")}\n")));
+        string table = _folder.Write(
+            $"{name}.csv",
+            "x,ill\n" + string.Concat(Enumerable.Range(-50, 100).Select(x => $"{x}e-2,{(x > 0 ? "yes" : "no")}\n"))
+        );
         string line = $"node --json --stay --allow histogram --name {name} --server {_servers} --data";
         return Keep(Demofl.Start(line, [table, "--keys", _folder["keys"], .. more]));
     }

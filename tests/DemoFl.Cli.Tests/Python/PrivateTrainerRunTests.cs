@@ -1,5 +1,3 @@
-using DemoFl.Cli.Tests.Processes;
-
 namespace DemoFl.Cli.Tests.Python;
 
 /// <summary>Differential privacy per owner with a Python trainer, from the job's keys to the owner's budget.</summary>

@@ -1,6 +1,5 @@
 using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Reports;
-using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Cli.Tests.Runs;
 

@@ -54,13 +54,23 @@ public sealed class StoredJobTests : FolderTests
     [Fact]
     public void Bundle_OfAnOrdinaryJob_HasNoKeyThatEarlierReleasesReject() =>
         Assert.Equal(
-            new Dictionary<string, string> { ["model"] = "trees", ["rounds"] = "5", ["schema"] = "on-the-server.json" },
-            new JobBundle(JobFile.Read(null, ["task=trees", "rounds=5", "schema=on-the-server.json"]), "job").Submission.Settings.ToDictionary()
+            new Dictionary<string, string>
+            {
+                ["model"] = "trees",
+                ["rounds"] = "5",
+                ["schema"] = "on-the-server.json",
+            },
+            new JobBundle(
+                JobFile.Read(null, ["task=trees", "rounds=5", "schema=on-the-server.json"]),
+                "job"
+            ).Submission.Settings.ToDictionary()
         );
 
     [Fact]
     public void Bundle_TableNamedAsSchema_IsNotSent() =>
-        Assert.Throws<InvalidDataException>(() => new JobBundle(JobFile.Read(null, [$"schema={Folder.Write("t.csv", "a,b\n1,2")}"]), "job"));
+        Assert.Throws<InvalidDataException>(() =>
+            new JobBundle(JobFile.Read(null, [$"schema={Folder.Write("t.csv", "a,b\n1,2")}"]), "job")
+        );
 
     private static void Begin(string folder, Relay.Job job) => RunFolder.Create(folder, job, ModelSnapshot.StartOf(job), clip: 1).Dispose();
 

@@ -1,5 +1,4 @@
 using DemoFl.Learning;
-using DemoFl.Protocol;
 using DemoFl.Relay;
 
 namespace DemoFl.Institution.Tests.Alliances;

@@ -45,7 +45,13 @@ public sealed class ClusterTokenTests
             (await Task.WhenAll(cluster.Servers.Where(s => s.IsUp).Select(s => CallAsync(s.Address!, call)))).Min();
     }
 
-    private static AccessToken Viewer(string name) => new() { Name = name, Role = AccessRole.Viewer, Sha256 = TokenRules.HashOf(name) };
+    private static AccessToken Viewer(string name) =>
+        new()
+        {
+            Name = name,
+            Role = AccessRole.Viewer,
+            Sha256 = TokenRules.HashOf(name),
+        };
 
     private static CallOptions As(string token) => new(new Metadata { { "authorization", $"Bearer {token}" } });
 

@@ -103,7 +103,14 @@ public sealed class ServiceClusterTests
         var store = JobStore.Open(cluster.Alone(1).Folder);
         for (uint number = 1; number <= 5; number++)
         {
-            store.Take(new JobEntry { Number = number, State = JobState.Succeeded, Reason = new string('x', ReplicatedRun.MaxJobsBytes / 2) });
+            store.Take(
+                new JobEntry
+                {
+                    Number = number,
+                    State = JobState.Succeeded,
+                    Reason = new string('x', ReplicatedRun.MaxJobsBytes / 2),
+                }
+            );
             await File.WriteAllTextAsync(Path.Combine(store.FolderOf(number), "result.txt"), $"result {number}");
         }
 

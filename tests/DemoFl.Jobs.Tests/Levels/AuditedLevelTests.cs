@@ -25,7 +25,14 @@ public sealed class AuditedLevelTests : FolderTests
         Assert.Empty(result.Warnings);
         var questions = Sites.QuestionsAt(0);
         Assert.All(questions, question => Assert.Equal(("analyst", "audited"), (question.Author, question.Level)));
-        Assert.Equal([[], [new(1, 0, 1)], [new(1, 1, 1), new DifferencingFlag(2, 1, 0)]], questions.Select(question => question.Flags));
+        Assert.Equal(
+            [
+                [],
+                [new(1, 0, 1)],
+                [new(1, 1, 1), new DifferencingFlag(2, 1, 0)],
+            ],
+            questions.Select(question => question.Flags)
+        );
     }
 
     [Theory]
@@ -56,7 +63,11 @@ public sealed class AuditedLevelTests : FolderTests
 
     [Fact]
     public async Task Regression_WithFewerThanTenRowsACoefficient_IsRefused() =>
-        Assert.Contains("needs 10 rows for each", await new Hospitals(Folder, rows: 15).RefusalAsync("regression level=audited columns=age,job,sex"), StringComparison.Ordinal);
+        Assert.Contains(
+            "needs 10 rows for each",
+            await new Hospitals(Folder, rows: 15).RefusalAsync("regression level=audited columns=age,job,sex"),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("bins=100")]
@@ -69,7 +80,11 @@ public sealed class AuditedLevelTests : FolderTests
         var bins = (await Sites.AskAsync($"histogram level=audited column=age {setting}")).Tables[0].Rows;
         Assert.Equal(451, bins.Sum(bin => (long)bin[1]!));
         Assert.DoesNotContain(HistogramState.In(Sites.Seen[^1].State.Content).Counts!, count => count is > 0 and < 10);
-        Assert.Contains("fewer than 10 values", await Sites.RefusalAsync($"histogram level=audited column=load {setting}"), StringComparison.Ordinal);
+        Assert.Contains(
+            "fewer than 10 values",
+            await Sites.RefusalAsync($"histogram level=audited column=load {setting}"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -79,11 +94,22 @@ public sealed class AuditedLevelTests : FolderTests
         var table = log.Read(Hospitals.ParsedSchema(), [3], default);
         foreach (var rows in (Range[])[0..70, 70..140, 0..80, 0..61])
         {
-            log.Record(order, new TableQuery(ProtectionLevel.Audited, $"{rows}", 10, table, [3], table.All) { Subsets = [table.All[rows]] });
+            log.Record(
+                order,
+                new TableQuery(ProtectionLevel.Audited, $"{rows}", 10, table, [3], table.All) { Subsets = [table.All[rows]] }
+            );
             File.AppendAllText(QuestionLog.PathOf(Sites.SourceOf(0).Book), "{\"run\":");
         }
 
-        Assert.Equal([[], [], [], [new DifferencingFlag(1, 9, 0)]], Sites.QuestionsAt(0).Select(question => question.Flags));
+        Assert.Equal(
+            [
+                [],
+                [],
+                [],
+                [new DifferencingFlag(1, 9, 0)],
+            ],
+            Sites.QuestionsAt(0).Select(question => question.Flags)
+        );
         Assert.Equal(4, log.Book.Head().Entries);
     }
 }

@@ -15,7 +15,15 @@ public sealed class DpLevelTests(Xunit.Abstractions.ITestOutputHelper output) : 
     [InlineData("histogram epsilon=1 column=age range=0,100")]
     public async Task Answers_OfNeighbouringTables_DifferOnlyWithinTheSensitivity(string job)
     {
-        string[] rows = ["120,48213,mayor,m,100", "51.2,,cook,f,42.7", "50,,cook,f,", "1e30,-1e30,king,x,-5", "old,?,,,n/a", "-3,0,nurse,m,0"];
+        string[] rows =
+        [
+            "120,48213,mayor,m,100",
+            "51.2,,cook,f,42.7",
+            "50,,cook,f,",
+            "1e30,-1e30,king,x,-5",
+            "old,?,,,n/a",
+            "-3,0,nurse,m,0",
+        ];
         List<(long[] Sum, Protocol.Hash256 Request)> runs = [];
         foreach (string row in rows)
         {
@@ -40,11 +48,19 @@ public sealed class DpLevelTests(Xunit.Abstractions.ITestOutputHelper output) : 
         Assert.Equal(1, PrivacyLoss.Of(GaussianRounds.Cost(rules.Noise!, 1)).EpsilonAt(1e-5), 0.01);
         var (noise, draws) = (new DiscreteGaussian(rules.Noise!.Deviation), new RandomDraws(new Random(1).NextBytes));
         long Noisy(long sum) => sum + Enumerable.Range(0, rules.Leaders).Sum(_ => noise.Draw(draws));
-        var runs = Enumerable.Range(0, 1000).Select(_ => new PrivateEstimates(exact with { Sum = Array.ConvertAll(exact.Sum!, Noisy) })).ToList();
-        int Covered(double truth, Func<PrivateEstimates, PrivateEstimates.Interval> of) => runs.Select(of).Count(i => i.Low <= truth && truth <= i.High);
+        var runs = Enumerable
+            .Range(0, 1000)
+            .Select(_ => new PrivateEstimates(exact with { Sum = Array.ConvertAll(exact.Sum!, Noisy) }))
+            .ToList();
+        int Covered(double truth, Func<PrivateEstimates, PrivateEstimates.Interval> of) =>
+            runs.Select(of).Count(i => i.Low <= truth && truth <= i.High);
 
-        double[] ages = [.. sites.Rows.SelectMany(site => site).Select(row => double.Parse(row.Split(',')[0], CultureInfo.InvariantCulture)).Order()];
-        double mean = ages.Average(), deviation = Math.Sqrt(ages.Sum(age => Math.Pow(age - mean, 2)) / (ages.Length - 1));
+        double[] ages =
+        [
+            .. sites.Rows.SelectMany(site => site).Select(row => double.Parse(row.Split(',')[0], CultureInfo.InvariantCulture)).Order(),
+        ];
+        double mean = ages.Average(),
+            deviation = Math.Sqrt(ages.Sum(age => Math.Pow(age - mean, 2)) / (ages.Length - 1));
         int[] covered =
         [
             Covered(6000, run => run.Rows),

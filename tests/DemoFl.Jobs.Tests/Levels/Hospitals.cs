@@ -26,7 +26,8 @@ internal sealed class Hospitals
     {
         var random = new Random(5);
         string[] jobs = ["clerk", "nurse", "cook"];
-        string Row(int i) => FormattableString.Invariant($"{random.Next(2000, 8000) / 100.0},,{jobs[i % 3]},{"fm"[i % 2]},{random.Next(1, 99)}");
+        string Row(int i) =>
+            FormattableString.Invariant($"{random.Next(2000, 8000) / 100.0},,{jobs[i % 3]},{"fm"[i % 2]},{random.Next(1, 99)}");
         (_folder, Rows) = (folder, [.. Enumerable.Range(0, sites).Select(_ => Enumerable.Range(0, rows).Select(Row).ToList())]);
         folder.Write("schema.json", Schema);
     }
@@ -85,14 +86,26 @@ internal sealed class Hospitals
         (await Assert.ThrowsAsync<NoAnswerException>(() => AskAsync(job, subject))).Message;
 
     public SubjectOrder OrderOf(SubjectTerms terms, int dropouts = 0) =>
-        new(_run, new Round(1), terms, Layout.Masked, [.. Rows.Select((_, site) => new NodeId(Hash256.Of([(byte)site])))], Rows.Count - dropouts, default, default);
+        new(
+            _run,
+            new Round(1),
+            terms,
+            Layout.Masked,
+            [.. Rows.Select((_, site) => new NodeId(Hash256.Of([(byte)site])))],
+            Rows.Count - dropouts,
+            default,
+            default
+        );
 
     public async Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state)
     {
         var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
         foreach (var party in parties)
         {
-            var (vector, answer) = (new RingVector(RingWidth.Bits64, order.Length), await party.AnswerAsync(order, new Broadcast(state), default));
+            var (vector, answer) = (
+                new RingVector(RingWidth.Bits64, order.Length),
+                await party.AnswerAsync(order, new Broadcast(state), default)
+            );
             answer.Write(vector, lanes);
             sum.Add(vector);
             Answers += answer is BlankAnswer ? 0 : 1;
@@ -104,13 +117,17 @@ internal sealed class Hospitals
     private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source) =>
         TaskRegistry.HandlersFor(
             ["statistics", "regression", "histogram"],
-            new PartyDataset(name => Datasets.LoadColumn($"csv:{source.Path}", name, DatasetLimits.None), () => source, 10, KeepsBooks) { Author = "analyst" }
+            new PartyDataset(name => Datasets.LoadColumn($"csv:{source.Path}", name, DatasetLimits.None), () => source, 10, KeepsBooks)
+            {
+                Author = "analyst",
+            }
         );
 
     private sealed class Broadcast(SubjectState state) : IRoundContent
     {
         public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
 
-        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) => throw new NotSupportedException();
+        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
+            throw new NotSupportedException();
     }
 }

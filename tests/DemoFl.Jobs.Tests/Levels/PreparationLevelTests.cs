@@ -27,7 +27,11 @@ public sealed class PreparationLevelTests : FolderTests
     public async Task AuditedOrOld_APlantedValue_IsNotInTheModel(bool isOld)
     {
         Sites.Rows[1].Add("50,48213,mayor,m,50");
-        Assert.Contains("ignores 'load'", (await PrepareAsync(Sites, isOld ? null : ProtectionLevel.Audited)).Warnings, StringComparison.Ordinal);
+        Assert.Contains(
+            "ignores 'load'",
+            (await PrepareAsync(Sites, isOld ? null : ProtectionLevel.Audited)).Warnings,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -21,7 +21,9 @@ public sealed class StrictLevelTests : FolderTests
         Assert.Empty(plan.State.Exact[plan.Parts[AnswerPart.Moments, 1]]);
         Assert.Equal([0, 0, 150, 150], plan.State.Exact[plan.Parts[AnswerPart.Levels, 2]].Order());
         Assert.Equal("strict", (string?)result.ToJson("statistics")["level"]);
-        Assert.All([result.ToText(), result.ToPage()], text => Assert.Contains("3 sites; protection level strict", text, StringComparison.Ordinal));
+        Assert.All([result.ToText(), result.ToPage()], text =>
+            Assert.Contains("3 sites; protection level strict", text, StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -55,7 +57,9 @@ public sealed class StrictLevelTests : FolderTests
     public async Task Regression_AfterStatisticsAndAWithdrawal_IsRefusedBeforeAnyExactSum()
     {
         // Without a second number there are no correlations, so only the second dry run compares with the whole table.
-        Sites.Rows.ForEach(site => Enumerable.Range(0, site.Count).ToList().ForEach(row => site[row] = site[row][site[row].IndexOf(',')..]));
+        Sites.Rows.ForEach(site =>
+            Enumerable.Range(0, site.Count).ToList().ForEach(row => site[row] = site[row][site[row].IndexOf(',')..])
+        );
         await Sites.AskAsync("statistics");
         Sites.Rows[2].RemoveAt(7);
         Assert.Contains("in fewer than 10 rows", await Sites.RefusalAsync("regression columns=sex"), StringComparison.Ordinal);
@@ -78,7 +82,10 @@ public sealed class StrictLevelTests : FolderTests
     {
         Sites.Rows[0].Add("50,,cook,,50");
         await Sites.AskAsync("regression columns=age");
-        Assert.Matches(@"^WARNING: \d0 of 450 rows were dropped at random.*audited.*cohort", (await Sites.AskAsync("regression columns=age,sex")).ToText());
+        Assert.Matches(
+            @"^WARNING: \d0 of 450 rows were dropped at random.*audited.*cohort",
+            (await Sites.AskAsync("regression columns=age,sex")).ToText()
+        );
     }
 
     [Fact]

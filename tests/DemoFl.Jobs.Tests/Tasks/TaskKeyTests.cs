@@ -31,5 +31,9 @@ public sealed class TaskKeyTests
     [InlineData("task=histogram column=a range=5,1", "range is 5,1.")]
     [InlineData("task=histogram column=a bins=0", "--set bins=0: bins is '0'; allowed: 1 to 500.")]
     public void Read_KeyThatDoesNotFitTheTask_IsNamed(string settings, string message) =>
-        Assert.StartsWith(message, Assert.Throws<SettingsException>(() => JobFile.Read(null, settings.Split(' '))).Message, StringComparison.Ordinal);
+        Assert.StartsWith(
+            message,
+            Assert.Throws<SettingsException>(() => JobFile.Read(null, settings.Split(' '))).Message,
+            StringComparison.Ordinal
+        );
 }

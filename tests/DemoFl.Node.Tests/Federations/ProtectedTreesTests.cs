@@ -10,7 +10,13 @@ namespace DemoFl.Node.Tests.Federations;
 /// <summary>Coopetitive and differentially private trees with real keys, leaders and budgets.</summary>
 public sealed class ProtectedTreesTests : FolderTests
 {
-    private static readonly TreeSettings Settings = new() { Rounds = 3, Depth = 1, Bins = 8, HeldOut = 0 };
+    private static readonly TreeSettings Settings = new()
+    {
+        Rounds = 3,
+        Depth = 1,
+        Bins = 8,
+        HeldOut = 0,
+    };
     private static readonly TableTask Sick = Patients.WithBounds(Patients.Sick);
     private static readonly string[] Owners = ["a", "b", "c"];
 
@@ -38,7 +44,11 @@ public sealed class ProtectedTreesTests : FolderTests
         // Parties do not rely on the server to replace such leaders.
         var terms = new SubjectTerms(TreeDeclarations.Sealed, default, 1);
         var order = new SubjectOrder(default, default, terms, Layout.Rotating, [parties[0].Id, outsiders[0].Id], 2, default, default);
-        Assert.Contains("not a party", DisclosureGate.Of(parties[0].Options).AsParty(order, seated.Leaders)!.Reason, StringComparison.Ordinal);
+        Assert.Contains(
+            "not a party",
+            DisclosureGate.Of(parties[0].Options).AsParty(order, seated.Leaders)!.Reason,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -85,7 +95,9 @@ public sealed class ProtectedTreesTests : FolderTests
         if (succeeds)
         {
             // No dose reaches the last cells of its histogram, so they hold the leaders' noise alone.
-            var counts = System.Text.Json.Nodes.JsonNode.Parse(File.ReadAllLines(federation.Server.NewestCheckpoint!)[2])!["sum"]!.AsArray();
+            var counts = System.Text.Json.Nodes.JsonNode.Parse(File.ReadAllLines(federation.Server.NewestCheckpoint!)[2])![
+                "sum"
+            ]!.AsArray();
             double noise = Math.Sqrt(counts.TakeLast(28).Average(count => Math.Pow((long)count!, 2)));
             Assert.InRange(noise / GaussianRounds.Deviation(run.Noise, 3), 0.3, 2);
         }

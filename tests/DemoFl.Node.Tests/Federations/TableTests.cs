@@ -68,12 +68,16 @@ public sealed class TableTests : IDisposable
         foreach (int withdrawn in (int[])[0, 1])
         {
             await using var federation = await Federation.StartAsync(JobOf(Layout.Masked));
-            federation.JoinAll(Owners.Select((rows, i) =>
-            {
-                var trainer = TrainerOf($"n-{i}", Clean($"{i}.csv", rows[(i == 0 ? withdrawn : 0)..]));
-                trainer.Log = new(() => _folder[$"{i}.book"], MinRows: 10, Author: "");
-                return trainer;
-            }));
+            federation.JoinAll(
+                Owners.Select(
+                    (rows, i) =>
+                    {
+                        var trainer = TrainerOf($"n-{i}", Clean($"{i}.csv", rows[(i == 0 ? withdrawn : 0)..]));
+                        trainer.Log = new(() => _folder[$"{i}.book"], MinRows: 10, Author: "");
+                        return trainer;
+                    }
+                )
+            );
             await federation.CompleteAsync();
             Assert.Equal(withdrawn, federation.Events.All.OfType<CoordinatorEvent.PreparationLimited>().Count());
         }

@@ -76,7 +76,11 @@ public sealed class DisclosureGateTests : FolderTests
         var gate = DisclosureGate.Of(_options);
         Assert.All(Declarations.All.Where(d => d.SumsStaySecret), declared =>
         {
-            Assert.Contains($"--allow {declared.Task}", AtJoin(_options, Exact with { Subject = declared.Subject }), StringComparison.Ordinal);
+            Assert.Contains(
+                $"--allow {declared.Task}",
+                AtJoin(_options, Exact with { Subject = declared.Subject }),
+                StringComparison.Ordinal
+            );
             Assert.NotNull(gate.Objection(OrderOf(declared.Subject)));
         });
         Assert.NotNull(gate.Objection(OrderOf(JointTreeRun.Subject)));
@@ -122,7 +126,8 @@ public sealed class DisclosureGateTests : FolderTests
         Assert.Equal(1, Charge(3, new ExactAnswer([1])), 5);
     }
 
-    private static string? AtJoin(NodeOptions options, JobTerms job) => DisclosureGate.Of(options).AtJoin("fl", default, default, job)?.Reason;
+    private static string? AtJoin(NodeOptions options, JobTerms job) =>
+        DisclosureGate.Of(options).AtJoin("fl", default, default, job)?.Reason;
 
     private static SubjectOrder OrderOf(string subject, NoiseTerms? noise = null, ulong round = 1) =>
         new(default, new Round(round), new SubjectTerms(subject, default, 1) { Noise = noise }, Layout.Rotating, [], 3, default, default);

@@ -19,9 +19,30 @@ public sealed class IdleServerMetricsTests : FolderTests
         var settings = RunningServer.Settings(Folder.Path, key) with { HttpPort = 0, Certificate = certificate };
         await using var listener = await Listener.StartAsync(settings, Folder["audit.jsonl"], _ => { }, TimeProvider.System);
         var jobs = JobStore.Open(Folder.Path);
-        jobs.Take(new() { Number = 1, State = JobState.Failed, EndedUnixMs = now.AddMinutes(-10).ToUnixTimeMilliseconds() });
-        jobs.Take(new() { Number = 2, State = JobState.Running, Waiting = "1 of 3 parties joined" });
-        jobs.Take(new() { Number = 3, State = JobState.Waiting, Waiting = JobStore.Suspended });
+        jobs.Take(
+            new()
+            {
+                Number = 1,
+                State = JobState.Failed,
+                EndedUnixMs = now.AddMinutes(-10).ToUnixTimeMilliseconds(),
+            }
+        );
+        jobs.Take(
+            new()
+            {
+                Number = 2,
+                State = JobState.Running,
+                Waiting = "1 of 3 parties joined",
+            }
+        );
+        jobs.Take(
+            new()
+            {
+                Number = 3,
+                State = JobState.Waiting,
+                Waiting = JobStore.Suspended,
+            }
+        );
         listener.Current.Jobs = new JobsView(jobs, _ => null);
 
         var metrics = await ScrapeAsync(listener);
@@ -40,7 +61,9 @@ public sealed class IdleServerMetricsTests : FolderTests
     {
         using var http = new HttpClient();
         string[] lines = (await http.GetStringAsync(new Uri(listener.Pages!, "metrics"))).Split('\n');
-        return lines.Where(line => line.StartsWith("demofl_", StringComparison.Ordinal)).Select(line => line.Split(' '))
+        return lines
+            .Where(line => line.StartsWith("demofl_", StringComparison.Ordinal))
+            .Select(line => line.Split(' '))
             .ToDictionary(parts => parts[0], parts => double.Parse(parts[1], CultureInfo.InvariantCulture));
     }
 }

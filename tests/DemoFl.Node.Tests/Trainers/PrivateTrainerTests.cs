@@ -15,9 +15,15 @@ public sealed class PrivateTrainerTests : FolderTests
     [Fact]
     public async Task Run_PerOwner_AveragesClippedUpdatesWithEqualWeights()
     {
-        var steps = new Dictionary<string, float> { ["n-0"] = 1e6f, ["n-1"] = 0.1f, ["n-2"] = float.NaN };
-        await using var fake = await new FakeTrainer((header, model, replies, _) =>
-            FakeTrainer.ReplyAsync(replies, [.. model.Select(p => p + steps[header.Party])], FakeTrainer.GoodSummary())
+        var steps = new Dictionary<string, float>
+        {
+            ["n-0"] = 1e6f,
+            ["n-1"] = 0.1f,
+            ["n-2"] = float.NaN,
+        };
+        await using var fake = await new FakeTrainer(
+            (header, model, replies, _) =>
+                FakeTrainer.ReplyAsync(replies, [.. model.Select(p => p + steps[header.Party])], FakeTrainer.GoodSummary())
         ).StartAsync();
 
         // A norm of 2 is 0.5 in each of 16 coordinates, and the diverged party counts as zero.
@@ -79,8 +85,9 @@ public sealed class PrivateTrainerTests : FolderTests
     }
 
     private static Task<FakeTrainer> SummingAsync(bool confirms) =>
-        new FakeTrainer((_, model, replies, _) =>
-            FakeTrainer.ReplyAsync(replies, [.. model.Select(_ => 5f)], new TrainSummary { SampleCount = 100, PerExample = confirms })
+        new FakeTrainer(
+            (_, model, replies, _) =>
+                FakeTrainer.ReplyAsync(replies, [.. model.Select(_ => 5f)], new TrainSummary { SampleCount = 100, PerExample = confirms })
         )
         {
             Description = new TrainerDescription { PerExample = confirms },

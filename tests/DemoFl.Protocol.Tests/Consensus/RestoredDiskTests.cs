@@ -63,7 +63,10 @@ public sealed class RestoredDiskTests
         ConsensusInput Heard(long index) =>
             new ConsensusInput.Received(
                 Some.Node(_coordinator),
-                Append(backup.State.Ballot.Value, At(index, backup.State.Ballot.Value), []) with { Speaker = backup.Disk }
+                Append(backup.State.Ballot.Value, At(index, backup.State.Ballot.Value), []) with
+                {
+                    Speaker = backup.Disk,
+                }
             );
     }
 

@@ -87,7 +87,9 @@ public sealed class NamedTokenTests : FolderTests
         await server.StopAsync();
         Assert.Equal(
             Enumerable.Repeat("alice download job 7 (spring)", Calls).Prepend("admin create-token alice (analyst)"),
-            AuditReader.Lines(Folder["audit.jsonl"]).Where(line => line.TryGetProperty("user", out _))
+            AuditReader
+                .Lines(Folder["audit.jsonl"])
+                .Where(line => line.TryGetProperty("user", out _))
                 .Select(line => $"{line.GetProperty("user")} {line.GetProperty("action")} {line.GetProperty("reason")}")
         );
     }
@@ -115,7 +117,12 @@ public sealed class NamedTokenTests : FolderTests
     }
 
     private static AccessToken Token(string name, AccessRole role = AccessRole.Analyst) =>
-        new() { Name = name, Role = role, Sha256 = TokenRules.HashOf($"secret-{name}") };
+        new()
+        {
+            Name = name,
+            Role = role,
+            Sha256 = TokenRules.HashOf($"secret-{name}"),
+        };
 
     private static async Task CreateAsync(GrpcChannel channel, AccessToken token) =>
         Assert.Empty((await new AccessTokens.AccessTokensClient(channel).CreateAsync(token, ScriptedJobs.Call)).Sha256);
@@ -124,8 +131,14 @@ public sealed class NamedTokenTests : FolderTests
     {
         string[] parts = method.Split('/');
         var options = new CallOptions(new Metadata { { "authorization", $"Bearer secret-{user}" } });
-        using var call = channel.CreateCallInvoker()
-            .AsyncUnaryCall(new Method<byte[], byte[]>(MethodType.Unary, $"demofl.v1.{parts[0]}", parts[1], Bytes, Bytes), null, options, []);
+        using var call = channel
+            .CreateCallInvoker()
+            .AsyncUnaryCall(
+                new Method<byte[], byte[]>(MethodType.Unary, $"demofl.v1.{parts[0]}", parts[1], Bytes, Bytes),
+                null,
+                options,
+                []
+            );
         try
         {
             await call.ResponseAsync.WaitAsync(TestServer.Patience);

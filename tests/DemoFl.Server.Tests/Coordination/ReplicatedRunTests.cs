@@ -100,7 +100,13 @@ public sealed class ReplicatedRunTests
         for (int i = 0; i < TokenRules.MaxTokens; i++)
         {
             string name = $"{i}".PadLeft(TokenRules.MaxNameLength, 'n');
-            var token = new AccessToken { Name = name, CreatedBy = name, Role = AccessRole.Viewer, Sha256 = TokenRules.HashOf(name) };
+            var token = new AccessToken
+            {
+                Name = name,
+                CreatedBy = name,
+                Role = AccessRole.Viewer,
+                Sha256 = TokenRules.HashOf(name),
+            };
             token.CreatedUnixMs = token.ExpiresUnixMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
             run.Take(new ClusterNote { Tokens = new() { Created = token } });
         }
@@ -152,7 +158,12 @@ public sealed class ReplicatedRunTests
 
         run = ReplicatedRun.Read(run.Write(), 1);
         run.Take(Job(1, JobState.Running));
-        run.Take(new ClusterNote { JobBegun = new JobBegun { Job = run.Jobs.First().Job, Run = { run.Jobs.First().Run } } });
+        run.Take(
+            new ClusterNote
+            {
+                JobBegun = new JobBegun { Job = run.Jobs.First().Job, Run = { run.Jobs.First().Run } },
+            }
+        );
         Assert.Equal((new RunId(1), 2), (run.Progress!.Run, run.Progress.CommittedRounds));
         Assert.Equal(Id(7), Assert.Single(run.Facts).Removed);
     }

@@ -13,8 +13,18 @@ public sealed class JobCurvesTests
             Rounds =
             [
                 new() { Round = 1, Stage = "means" },
-                new() { Round = 3, IsValidation = true, TrainingLoss = 9 },
-                new() { Round = 5, IsValidation = true, TrainingLoss = 7 },
+                new()
+                {
+                    Round = 3,
+                    IsValidation = true,
+                    TrainingLoss = 9,
+                },
+                new()
+                {
+                    Round = 5,
+                    IsValidation = true,
+                    TrainingLoss = 7,
+                },
             ],
             Evaluations = [new(6, 2, 3, 100, 4, null, new Dictionary<string, double> { ["auc"] = 1 })],
         };

@@ -15,7 +15,11 @@ public sealed class PageAccessTests
     public void IsLocal_ByPeerHostAndProxyHeader_NeedsAllToAgree(string peer, string host, string header, bool expected)
     {
         var http = new DefaultHttpContext();
-        (http.Connection.RemoteIpAddress, http.Request.Host, http.Request.Headers[header]) = (IPAddress.Parse(peer), new HostString(host), "x");
+        (http.Connection.RemoteIpAddress, http.Request.Host, http.Request.Headers[header]) = (
+            IPAddress.Parse(peer),
+            new HostString(host),
+            "x"
+        );
         Assert.Equal(expected, PageAccess.IsLocal(http));
     }
 }

@@ -1,5 +1,3 @@
-using DemoFl.Wire;
-
 namespace DemoFl.Relay.Tests.Sessions;
 
 public sealed class NodeReportTests

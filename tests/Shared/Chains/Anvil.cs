@@ -30,7 +30,10 @@ internal sealed class Anvil : IAsyncDisposable
     public static async Task<Anvil> StartAsync(string? state = null, params string[] options)
     {
         var process = new Started(
-            Started.Command(Program, ["--port", "0", "--accounts", "1", .. options, .. state is null ? Array.Empty<string>() : ["--state", state]])
+            Started.Command(
+                Program,
+                ["--port", "0", "--accounts", "1", .. options, .. state is null ? Array.Empty<string>() : ["--state", state]]
+            )
         );
         string line = await process.LineAsync(l => l.StartsWith("Listening on ", StringComparison.Ordinal));
         return new Anvil(process, new Uri($"http://{line["Listening on ".Length..].Trim()}"));

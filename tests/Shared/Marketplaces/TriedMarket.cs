@@ -36,7 +36,12 @@ internal sealed class TriedMarket : IAsyncDisposable
     public IEnumerable<Member> Owners => _members.Where(m => m.Key != "buyer").Select(m => m.Value);
 
     /// <summary>Opens a market with a buyer, and with clinics that have shared their part of the diabetes data.</summary>
-    public static async Task<TriedMarket> OpenAsync(int clinics, OwnerRules? rules = null, Func<MarketSettings, MarketSettings>? configure = null, TimeProvider? clock = null)
+    public static async Task<TriedMarket> OpenAsync(
+        int clinics,
+        OwnerRules? rules = null,
+        Func<MarketSettings, MarketSettings>? configure = null,
+        TimeProvider? clock = null
+    )
     {
         var market = new TriedMarket();
         (market._configure, market._clock) = (configure ?? market._configure, clock ?? market._clock);

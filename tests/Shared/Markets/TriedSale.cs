@@ -50,7 +50,10 @@ internal sealed class TriedSale : ISaleParties, IDisposable
             .. owners.Values.Select(
                 (o, i) =>
                     SignedText.Of(
-                        OwnerConsent.Of(asked, o.Item1.Account, $"owner {i}", new byte[32], o.Item2) with { Draw = RoleDraw.CommitmentTo($"{i}") },
+                        OwnerConsent.Of(asked, o.Item1.Account, $"owner {i}", new byte[32], o.Item2) with
+                        {
+                            Draw = RoleDraw.CommitmentTo($"{i}"),
+                        },
                         MarketJson.Default.OwnerConsent,
                         o.Item1
                     )
@@ -60,7 +63,10 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         int validators = (request with { Owners = rows.Length }).Validators;
         Sale = Sale.Parse(
             JsonSerializer.Serialize(
-                new SaleTerms(asked, consents, _aggregator.Account, accounts[..^validators], accounts[^validators..]) { Draw = [.. accounts.Select((_, i) => $"{i}")] },
+                new SaleTerms(asked, consents, _aggregator.Account, accounts[..^validators], accounts[^validators..])
+                {
+                    Draw = [.. accounts.Select((_, i) => $"{i}")],
+                },
                 MarketJson.Default.SaleTerms
             )
         );
@@ -91,7 +97,9 @@ internal sealed class TriedSale : ISaleParties, IDisposable
     {
         var chain = new LocalChain(TimeProvider.System);
         using var creator = new Wallet(chain, AccountKey.Create());
-        var market = request.IsLegacy ? await ModelMarket.CreateAsync(creator, default) : (await ModelEscrow.CreateAsync(creator, default)).Funds;
+        var market = request.IsLegacy
+            ? await ModelMarket.CreateAsync(creator, default)
+            : (await ModelEscrow.CreateAsync(creator, default)).Funds;
         var owners = rows.Select(r => (Key: AccountKey.Create(), Rows: r)).ToDictionary(o => o.Key.Account);
         var sale = new TriedSale(secret, request, rows, chain, market, owners);
         chain.Grant(sale._buyer.Account, Money);

@@ -20,7 +20,9 @@ internal static class JobDelete
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var job = await Server.Connect(parsed, cancellation).DeleteAsync(parsed.GetValue(Number));
-        await parsed.InvocationConfiguration.Output.WriteLineAsync(parsed.GetValue(Json) ? JobText.JsonOf(job) : $"Job {job.Number} is deleted.");
+        await parsed.InvocationConfiguration.Output.WriteLineAsync(
+            parsed.GetValue(Json) ? JobText.JsonOf(job) : $"Job {job.Number} is deleted."
+        );
         return ExitCode.Success;
     }
 }

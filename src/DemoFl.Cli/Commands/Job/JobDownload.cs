@@ -14,7 +14,12 @@ internal static class JobDownload
 
     public static Command Create()
     {
-        var command = new Command("download", "Download a finished job's models, report and tables, from any server of a cluster.") { Number, Out, Json };
+        var command = new Command("download", "Download a finished job's models, report and tables, from any server of a cluster.")
+        {
+            Number,
+            Out,
+            Json,
+        };
         Server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
@@ -34,7 +39,14 @@ internal static class JobDownload
             ["number"] = number,
             ["folder"] = Path.GetFullPath(folder),
             ["model"] = model is null ? null : Path.GetFullPath(Path.Combine(folder, model.Name)),
-            ["files"] = new JsonArray([.. files.Select(f => new JsonObject { ["name"] = f.Name, ["sha256"] = f.Sha256, ["bytes"] = f.Size })]),
+            ["files"] = new JsonArray([
+                .. files.Select(f => new JsonObject
+                {
+                    ["name"] = f.Name,
+                    ["sha256"] = f.Sha256,
+                    ["bytes"] = f.Size,
+                }),
+            ]),
         };
         Facts.Write(parsed, Json, facts, output => output.WriteLine($"Job {number} is downloaded to {folder}."));
         return ExitCode.Success;

@@ -25,7 +25,9 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
             return ExitCodeOf(await WaitAsync(job));
         }
 
-        await Output.WriteLineAsync(json ? JobText.JsonOf(job) : $"Job {job.Number} is submitted. Follow it with `demofl job logs {job.Number}`.");
+        await Output.WriteLineAsync(
+            json ? JobText.JsonOf(job) : $"Job {job.Number} is submitted. Follow it with `demofl job logs {job.Number}`."
+        );
         return ExitCode.Success;
     }
 
@@ -75,7 +77,10 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
         if (!json)
         {
             await WriteResultAsync(job);
-            string where = checkpoint is null ? "" : job.Results.Count > 0 ? $" Results: `demofl job download {number}`." : $" Model: {checkpoint}";
+            string where =
+                checkpoint is null ? ""
+                : job.Results.Count > 0 ? $" Results: `demofl job download {number}`."
+                : $" Model: {checkpoint}";
             await Output.WriteLineAsync(TextTable.Printable($"  {job.Reason.TrimEnd('.')}.{where}"));
         }
 

@@ -12,7 +12,12 @@ internal static class JobRetry
 
     public static Command Create()
     {
-        var command = new Command("retry", "Run a finished job again as a new job, with its stored settings and files.") { Number, Wait, Json };
+        var command = new Command("retry", "Run a finished job again as a new job, with its stored settings and files.")
+        {
+            Number,
+            Wait,
+            Json,
+        };
         Server.AddTo(command);
         command.SetAction(RunAsync);
         return command;

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Output;
 using DemoFl.Lab.Demos;
 using DemoFl.Marketplace.Members;
 using DemoFl.Marketplace.Pages;
@@ -66,7 +65,12 @@ internal static class MarketDemo
     {
         using var stop = new StopSignal(watchInput: false);
         await using var market = new DemoMarket();
-        await market.StartAsync(parsed.GetValue(Scrambled), fixesRoles: !parsed.GetValue(Pages), ConsoleLog.At(LogLevel.Warning), stop.Token);
+        await market.StartAsync(
+            parsed.GetValue(Scrambled),
+            fixesRoles: !parsed.GetValue(Pages),
+            ConsoleLog.At(LogLevel.Warning),
+            stop.Token
+        );
         if (!parsed.GetValue(Pages))
         {
             return await SellAsync(parsed, market, stop.Token);
@@ -122,7 +126,9 @@ internal static class MarketDemo
         text.WriteLine(
             "Nobody sees their rows, and they do not see the model: it is encrypted by a key of 3,072 bits, which the buyer makes now."
         );
-        text.WriteLine(isLegacy ? "Step 0 has random weights." : "Step 0 is the baseline, which predicts the mean. The best checkpoint is sold.");
+        text.WriteLine(
+            isLegacy ? "Step 0 has random weights." : "Step 0 is the baseline, which predicts the mean. The best checkpoint is sold."
+        );
         text.WriteLine();
         text.WriteLine("  step             RMSE");
         void Report(int step, double off) => text.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {step, 4}   {off, 14:0.0}"));

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Output;
 using DemoFl.Marketplace.Desk;
 
 namespace DemoFl.Cli.Commands.Market;
@@ -10,7 +9,11 @@ internal static class MarketInvite
 {
     public static Command Create()
     {
-        var roster = new Option<FileInfo>("--roster") { Description = "The server's roster file. Created if it is missing.", Required = true };
+        var roster = new Option<FileInfo>("--roster")
+        {
+            Description = "The server's roster file. Created if it is missing.",
+            Required = true,
+        };
         var json = Facts.JsonOption();
         var command = new Command(
             "invite",

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Net;
 using System.Numerics;
 using System.Text.Json.Nodes;
-using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Market;
@@ -150,7 +149,12 @@ internal static class MarketServe
         {
             new EventLines(Console.Out).Write(
                 "listening",
-                new JsonObject { ["address"] = server.Address.ToString(), ["contract"] = server.Facts.Contract.Address, ["escrow"] = server.Facts.Escrow?.Address }
+                new JsonObject
+                {
+                    ["address"] = server.Address.ToString(),
+                    ["contract"] = server.Facts.Contract.Address,
+                    ["escrow"] = server.Facts.Escrow?.Address,
+                }
             );
         }
         else

@@ -61,16 +61,21 @@ internal static class PrivacyBook
         string? log = new DisclosureLogPlace(book, state).Newest();
         double epsilon = log is null ? 0 : PrivacyLoss.Of(DisclosureLogFile.Read(log).Spent).EpsilonAt(delta);
         var questions = log is null ? [] : QuestionLog.Read(log);
-        var json = new JsonObject { ["epsilon"] = epsilon, ["delta"] = delta, ["questions"] = QuestionLines.ToJson(questions) };
+        var json = new JsonObject
+        {
+            ["epsilon"] = epsilon,
+            ["delta"] = delta,
+            ["questions"] = QuestionLines.ToJson(questions),
+        };
         Facts.Write(parsed, Json, json, output =>
         {
             output.WriteLine(
                 log is null ? $"No privacy budget has been spent. There is no disclosure log next to the data or in {state} (see --state)."
                 : epsilon == 0 ? "No privacy budget has been spent."
-                    : string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"Privacy budget spent per row: epsilon at most {NumberText.Trimmed(epsilon)}, at delta {delta}."
-                    )
+                : string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"Privacy budget spent per row: epsilon at most {NumberText.Trimmed(epsilon)}, at delta {delta}."
+                )
             );
             QuestionLines.Write(questions, output);
         });

@@ -21,7 +21,7 @@ internal static class QuestionLines
             string author = q.Author.Length > 0 ? q.Author : "(no author)";
             string[] lines =
             [
-                $"{q.Number,4}  {q.Time:u}  {author}, level {q.Level}, {Count(q.Sites.Length, "site")}, {q.Subsets[0].Rows:N0} of your rows",
+                $"{q.Number, 4}  {q.Time:u}  {author}, level {q.Level}, {Count(q.Sites.Length, "site")}, {q.Subsets[0].Rows:N0} of your rows",
                 $"      {q.Text}",
                 .. q.Flags.Select(flag => $"      FLAGGED: {TextOf(flag, q.Number)}"),
             ];
@@ -50,7 +50,12 @@ internal static class QuestionLines
             ["sites"] = JsonOutput.ArrayOf(question.Sites),
             ["rows"] = question.Subsets[0].Rows,
             ["flags"] = new JsonArray([
-                .. question.Flags.Select(flag => new JsonObject { ["question"] = flag.Question, ["rows"] = flag.Rows, ["sites"] = flag.Sites }),
+                .. question.Flags.Select(flag => new JsonObject
+                {
+                    ["question"] = flag.Question,
+                    ["rows"] = flag.Rows,
+                    ["sites"] = flag.Sites,
+                }),
             ]),
         };
 }

@@ -9,7 +9,11 @@ namespace DemoFl.Cli.Commands.Stats;
 /// <summary>Options of every <c>demofl stats</c> command. Each is the short form of a job with that task.</summary>
 internal sealed class QueryOptions(string task)
 {
-    private readonly Option<int> _parties = new("--parties") { Description = "Number of parties to wait for.", DefaultValueFactory = _ => 3 };
+    private readonly Option<int> _parties = new("--parties")
+    {
+        Description = "Number of parties to wait for.",
+        DefaultValueFactory = _ => 3,
+    };
     private readonly Option<string[]> _set = new("--set")
     {
         HelpName = "KEY=VALUE",
@@ -17,8 +21,14 @@ internal sealed class QueryOptions(string task)
         DefaultValueFactory = _ => [],
     };
     private readonly Option<FileInfo?> _page = new("--page") { Description = "Also write an HTML report to this file." };
-    private readonly Option<string?> _level = new("--level") { Description = "Protection level: audited, strict or dp. Every owner must accept it." };
-    private readonly Option<double?> _epsilon = new("--epsilon") { Description = "Privacy budget of the query, for tasks that have level dp." };
+    private readonly Option<string?> _level = new("--level")
+    {
+        Description = "Protection level: audited, strict or dp. Every owner must accept it.",
+    };
+    private readonly Option<double?> _epsilon = new("--epsilon")
+    {
+        Description = "Privacy budget of the query, for tasks that have level dp.",
+    };
     private readonly ServerOptions _server = new();
 
     private OperatorOptions Service => field ??= new(_server.Tls);
@@ -46,7 +56,8 @@ internal sealed class QueryOptions(string task)
 
         keys = [(TaskRegistry.Key, task), ("parties", IsGiven(_parties) ? OwnData.InRange(parsed, _parties, 1, 10_000) : null), .. keys];
         keys = [.. keys, (LevelKey.Key, parsed.GetValue(_level)), (PrivateJob.Key, parsed.GetValue(_epsilon))];
-        var settings = keys.Where(k => k.Value is not (null or "")).Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
+        var settings = keys.Where(k => k.Value is not (null or ""))
+            .Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
         var values = JobFile.Read(path: null, [.. settings, .. parsed.GetValue(_set)!]);
 
         if (isRemote)

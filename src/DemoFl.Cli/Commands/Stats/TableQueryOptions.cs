@@ -32,5 +32,8 @@ internal sealed class TableQueryOptions(string task, string schema, string minRo
 
     /// <inheritdoc cref="QueryOptions.RunAsync"/>
     public Task<int> RunAsync(ParseResult parsed, params (string Key, object? Value)[] keys) =>
-        _query.RunAsync(parsed, [("schema", parsed.GetValue(_schema)!.FullName), ("min-rows", OwnData.InRange(parsed, _minRows, 1, 1_000_000)), .. keys]);
+        _query.RunAsync(
+            parsed,
+            [("schema", parsed.GetValue(_schema)!.FullName), ("min-rows", OwnData.InRange(parsed, _minRows, 1, 1_000_000)), .. keys]
+        );
 }

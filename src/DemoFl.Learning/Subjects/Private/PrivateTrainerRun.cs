@@ -22,7 +22,11 @@ internal sealed class PrivateTrainerRun(CoordinatorRules rules) : IRoundSubject
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var current = (TrainingState)state;
-        float[] delta = PrivateTrainerVectors.Mean(sum.Integers(), _terms, _terms.Unit == PrivacyUnit.Owner ? 1 : -rules.Training.LearningRate);
+        float[] delta = PrivateTrainerVectors.Mean(
+            sum.Integers(),
+            _terms,
+            _terms.Unit == PrivacyUnit.Owner ? 1 : -rules.Training.LearningRate
+        );
         float[] moments = current.Moments?.Values.ToArray() ?? [];
         byte[] model = TrainingRun.Changed(current, parameters => Step(delta, parameters, moments));
         var next = current.Moments is { } before ? new Moments(before.Layout, moments) : null;

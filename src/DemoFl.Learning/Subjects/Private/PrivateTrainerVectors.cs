@@ -47,6 +47,8 @@ internal static class PrivateTrainerVectors
     {
         double count = Math.Round((double)sum[^1] / PrivateRounds.RowStepsOf(terms));
         double scale = factor * terms.Clip / (ClippedSum.Steps * terms.SampleRate * count);
-        return count >= 1 ? [.. sum.SkipLast(1).Select(v => (float)(v * scale))] : throw new UnusableSumException("the parties have no rows");
+        return count >= 1
+            ? [.. sum.SkipLast(1).Select(v => (float)(v * scale))]
+            : throw new UnusableSumException("the parties have no rows");
     }
 }

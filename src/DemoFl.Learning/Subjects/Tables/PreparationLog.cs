@@ -31,9 +31,10 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         }
 
         // The server's threshold is the default one, so an owner with a higher one withholds small columns itself.
-        long[] answer = isExact && isAudited && MinRows <= TablePreparation.FullSupport
-            ? preparation.Measure(rows, ProtectionLevel.Audited, cancellation)
-            : Screened(preparation, rows, book, isExact, cancellation);
+        long[] answer =
+            isExact && isAudited && MinRows <= TablePreparation.FullSupport
+                ? preparation.Measure(rows, ProtectionLevel.Audited, cancellation)
+                : Screened(preparation, rows, book, isExact, cancellation);
         return new ExactAnswer(answer) { Book = isExact ? book : null };
     }
 
@@ -71,13 +72,17 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         var sketches = preparation.Columns.ToDictionary(column => column.Field.Name, column => SketchOf(column.ValuesIn(rows), book));
         if (level == ProtectionLevel.Strict && sketches.Count > 0)
         {
-            var features = ImmutableSortedDictionary.Create<string, ColumnVersion>(StringComparer.Ordinal)
+            var features = ImmutableSortedDictionary
+                .Create<string, ColumnVersion>(StringComparer.Ordinal)
                 .SetItems(sketches.Select(sketch => KeyValuePair.Create(SketchKeys.Feature(sketch.Key), sketch.Value)));
             bool isSample = (long)HeldOut * order.Participants.Length >= MinRows;
             book.EnterPreparation(new ExactAnswers(ExactGroup.Of(order), MinRows, features), isSample);
         }
 
-        var columns = sketches.ToDictionary(s => $"feature {s.Key}", s => new RowSetSketch.Column(s.Value.Digest, RowSetSketch.Pack(s.Value)));
+        var columns = sketches.ToDictionary(
+            s => $"feature {s.Key}",
+            s => new RowSetSketch.Column(s.Value.Digest, RowSetSketch.Pack(s.Value))
+        );
         var covered = new RowSetSketch(rows.Count, rows.Count, [], columns);
         string text = $"preparation of training on {string.Join(", ", sketches.Keys)}";
         book.EnterQuestion(new($"{order.Run}", Author, text, QueryLevels.NameOf(level), MinRows, QueryLevels.PartiesOf(order), [covered]));

@@ -32,7 +32,8 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
             return await HeavyWork.OnThreadOfItsOwn(() =>
                 level is not null && Log is not null
                     ? Log.Answer(order, _preparation, rows, cancellation)
-                    : new ExactAnswer(_preparation.Measure(rows, level, cancellation)));
+                    : new ExactAnswer(_preparation.Measure(rows, level, cancellation))
+            );
         }
 
         var bytes = await content.BytesAsync(cancellation);

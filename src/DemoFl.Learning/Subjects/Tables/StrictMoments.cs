@@ -56,7 +56,8 @@ internal static class StrictMoments
             return;
         }
 
-        double mean = values.Average(), range = values.Max() - values.Min();
+        double mean = values.Average(),
+            range = values.Max() - values.Min();
         double deviation = Math.Sqrt(values.Average(value => (value - mean) * (value - mean)));
         if (range > 0)
         {
@@ -86,12 +87,14 @@ internal static class StrictMoments
             return (modes.Count > 0 ? modes.Mean : middle, half);
         }
 
-        var bins = NumberGrid.Denoised(words[2..], least)
+        var bins = NumberGrid
+            .Denoised(words[2..], least)
             .Select((rows, bin) => (Rows: rows, Middle: (PowerOfTwoBins.From(bin) + PowerOfTwoBins.To(bin)) / 2))
             .ToList();
 
         // The median bin, because noise in one distant bin would dominate a mean.
-        long total = bins.Sum(bin => bin.Rows), below = 0;
+        long total = bins.Sum(bin => bin.Rows),
+            below = 0;
         double median = bins.Find(bin => 2 * (below += bin.Rows) >= total).Middle;
         below = 0;
         double size = bins.OrderBy(bin => Math.Abs(bin.Middle)).First(bin => 4 * (below += bin.Rows) >= 3 * total).Middle;

@@ -19,11 +19,14 @@ internal sealed class TablePreparation
     /// <summary>A standard deviation below this fraction of the mean is the rounding error of a constant column.</summary>
     private const double MinRelativeStdDev = 1e-7;
 
-    private readonly int _oldLength, _length;
+    private readonly int _oldLength,
+        _length;
 
     public TablePreparation(TableTask task)
     {
-        var columns = task.Inputs.All.Index().Where(i => i.Item.IsMeasured)
+        var columns = task
+            .Inputs.All.Index()
+            .Where(i => i.Item.IsMeasured)
             .Select(i => new Column(task.Schema.Fields[i.Item.Field], i.Index, i.Item.IsScaled));
 
         // Residual-based losses use a standardised target; the log link for counts needs no scaling.
@@ -32,7 +35,8 @@ internal sealed class TablePreparation
         _length = _oldLength = 1 + (Columns.Length * ColumnMoments.Words);
         foreach (var (index, column) in Columns.Index())
         {
-            int first = 1 + (index * ColumnMoments.Words), screening = 2 + (column.Bounds is null ? PowerOfTwoBins.Count : 0);
+            int first = 1 + (index * ColumnMoments.Words),
+                screening = 2 + (column.Bounds is null ? PowerOfTwoBins.Count : 0);
             Columns[index] = column with { Moments = first..(first + ColumnMoments.Words), Screening = _length..(_length += screening) };
         }
     }
@@ -67,7 +71,8 @@ internal sealed class TablePreparation
     {
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out var target);
         var least = new SmallestCount(FullSupport, parties);
-        List<string> ignored = [], rough = [];
+        List<string> ignored = [],
+            rough = [];
         foreach (var column in Columns)
         {
             var (count, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
@@ -140,6 +145,10 @@ internal sealed class TablePreparation
             : null;
 
         public double[] ValuesIn(Dataset rows) =>
-            [.. Enumerable.Range(0, rows.Count).Select(row => (double)(Feature is { } index ? rows.FeaturesOf(row)[index] : rows.TargetOf(row)))];
+            [
+                .. Enumerable
+                    .Range(0, rows.Count)
+                    .Select(row => (double)(Feature is { } index ? rows.FeaturesOf(row)[index] : rows.TargetOf(row))),
+            ];
     }
 }

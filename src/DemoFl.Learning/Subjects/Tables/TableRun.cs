@@ -129,13 +129,16 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <summary>Exact sums need every party. After two attempts parties may drop out, and the others answer with noise.</summary>
     private NextStep.Ask AskPreparation(SubjectState state)
     {
-        return new(new SubjectQuestion(TermsAt(Level ?? ProtectionLevel.Strict))
-        {
-            TakesAllUntil = new Round(2),
-            LegacyTerms = Level is null ? TermsAt(null) : null,
-        });
+        return new(
+            new SubjectQuestion(TermsAt(Level ?? ProtectionLevel.Strict))
+            {
+                TakesAllUntil = new Round(2),
+                LegacyTerms = Level is null ? TermsAt(null) : null,
+            }
+        );
 
-        SubjectTerms TermsAt(ProtectionLevel? level) => new(QueryLevels.SubjectOf(Preparation, level), state.Hash, _preparation.LengthAt(level));
+        SubjectTerms TermsAt(ProtectionLevel? level) =>
+            new(QueryLevels.SubjectOf(Preparation, level), state.Hash, _preparation.LengthAt(level));
     }
 
     private static NextStep.Ask Ask(string subject, SubjectState state, int length) =>

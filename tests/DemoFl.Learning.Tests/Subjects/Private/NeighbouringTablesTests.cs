@@ -44,7 +44,11 @@ public sealed class NeighbouringTablesTests : FolderTests
 
     [Fact]
     public void Load_ColumnMissing_IsStillRefused() =>
-        Assert.Contains("no column 'sick'", Assert.Throws<MisfitException>(() => Answers("7,b,no", "sick", last: "x")).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "no column 'sick'",
+            Assert.Throws<MisfitException>(() => Answers("7,b,no", "sick", last: "x")).Message,
+            StringComparison.Ordinal
+        );
 
     /// <summary>A party's answers to a centring round and a gradient round. The given row is one of its training rows.</summary>
     private long[][] Answers(string row, string target, string classes = """ "no", "yes" """, string last = "sick")

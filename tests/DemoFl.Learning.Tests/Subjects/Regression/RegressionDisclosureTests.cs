@@ -109,7 +109,10 @@ public sealed class RegressionDisclosureTests : FolderTests
 
         var (regression, reason) = await AskAsync();
         Assert.Null(regression);
-        Assert.Equal("'sick' is nearly constant: fewer than 10 rows may differ, and the sums would expose them; choose another target", reason);
+        Assert.Equal(
+            "'sick' is nearly constant: fewer than 10 rows may differ, and the sums would expose them; choose another target",
+            reason
+        );
         Assert.All(_play.Seen, seen => Assert.Equal(RegressionStage.Sizes, seen.State.Stage));
     }
 

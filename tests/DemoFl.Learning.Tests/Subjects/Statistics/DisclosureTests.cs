@@ -53,7 +53,8 @@ public sealed class DisclosureTests : FolderTests
     }
 
     [Fact]
-    public async Task Levels_ThatNobodyHas_CannotBeToldFromRareOnes() => Assert.False((await AskAsync()).Fields[Ward].Cells[3].Rows.IsExact);
+    public async Task Levels_ThatNobodyHas_CannotBeToldFromRareOnes() =>
+        Assert.False((await AskAsync()).Fields[Ward].Cells[3].Rows.IsExact);
 
     /// <summary>A ward's only healthy patient could be inferred from the other cells.</summary>
     [Fact]

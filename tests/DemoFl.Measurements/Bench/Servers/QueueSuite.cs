@@ -33,7 +33,9 @@ internal sealed class QueueSuite : ISuite
                 samples.Add([.. UsageOf("server", processes[..3], folder), .. UsageOf("node", processes[3..], folder)]);
                 if (jobs % 20 == 0)
                 {
-                    await Console.Error.WriteLineAsync($"{jobs} jobs: {string.Join(", ", samples[^1].Select(u => $"{u.Name} {u.Value:0.#}"))}");
+                    await Console.Error.WriteLineAsync(
+                        $"{jobs} jobs: {string.Join(", ", samples[^1].Select(u => $"{u.Name} {u.Value:0.#}"))}"
+                    );
                 }
             }
 
@@ -48,7 +50,8 @@ internal sealed class QueueSuite : ISuite
             double[] Peak(int third, int kind) => [thirds[third].Max(sample => sample[kind].Value)];
 
             // A node's record of what it has sent grows by design.
-            var growth = samples[0].Select((u, i) => Row.Compare(u.Name, u.Unit, Peak(2, i), Peak(1, i), u.Name == "node disk" ? null : Budget.AtMost(1.15)));
+            var growth = samples[0]
+                .Select((u, i) => Row.Compare(u.Name, u.Unit, Peak(2, i), Peak(1, i), u.Name == "node disk" ? null : Budget.AtMost(1.15)));
             return [.. growth, Row.AtMost("a query, from the command's start to its exit", "s", 5, seconds)];
         }
         finally
@@ -78,7 +81,18 @@ internal sealed class QueueSuite : ISuite
         await InvokeAsync("keys", "ca", "--name", "bench", "--out", $"{folder}/ca");
         foreach (int i in Three)
         {
-            await InvokeAsync("keys", "server", "--name", $"s{i}", "--host", "localhost", "--ca", $"{folder}/ca", "--out", $"{folder}/k{i}");
+            await InvokeAsync(
+                "keys",
+                "server",
+                "--name",
+                $"s{i}",
+                "--host",
+                "localhost",
+                "--ca",
+                $"{folder}/ca",
+                "--out",
+                $"{folder}/k{i}"
+            );
             await File.WriteAllLinesAsync($"{folder}/{i}.csv", Enumerable.Range(i, 100).Select(x => $"{x},{x % 7}").Prepend("x,y"));
         }
 
@@ -86,8 +100,26 @@ internal sealed class QueueSuite : ISuite
         await InvokeAsync(["keys", "peers", "--run", "bench", "--out", $"{folder}/peers.yaml", .. peers]);
         foreach (int i in Three)
         {
-            string[] cluster = ["--cluster", $"{folder}/peers.yaml", "--key", $"{folder}/k{i}/s{i}.key", "--admin-token-file", $"{folder}/token"];
-            await Start(["server", "--service", "--keep-jobs", "10", "--port", $"{ports[i]}", "--folder", $"{folder}/server{i}", .. cluster]);
+            string[] cluster =
+            [
+                "--cluster",
+                $"{folder}/peers.yaml",
+                "--key",
+                $"{folder}/k{i}/s{i}.key",
+                "--admin-token-file",
+                $"{folder}/token",
+            ];
+            await Start([
+                "server",
+                "--service",
+                "--keep-jobs",
+                "10",
+                "--port",
+                $"{ports[i]}",
+                "--folder",
+                $"{folder}/server{i}",
+                .. cluster,
+            ]);
         }
 
         foreach (int i in Three)
@@ -137,7 +169,18 @@ internal sealed class QueueSuite : ISuite
     private static async Task InvokeAsync(params string[] arguments)
     {
         using var said = new StringWriter();
-        if (await Cli.CommandLine.Parse(arguments).InvokeAsync(new() { Output = said, Error = said, ProcessTerminationTimeout = null }) != 0)
+        if (
+            await Cli
+                .CommandLine.Parse(arguments)
+                .InvokeAsync(
+                    new()
+                    {
+                        Output = said,
+                        Error = said,
+                        ProcessTerminationTimeout = null,
+                    }
+                ) != 0
+        )
         {
             throw new MeasurementException($"demofl {arguments[0]} {arguments[1]} failed: {said}");
         }
