@@ -33,18 +33,13 @@ internal static class QueueKeys
         {
             IsInIdentity = true,
             CameLater = true,
+            Form = () => TextOf(NodeName.MaxLength),
             Apply = (text, _) => NodeName.IsValid(text) ? text : null,
         },
         QueryKey.Text(Purpose, $"one line of up to {MaxPurposeLength} characters", "the reason for the job, shown to data owners") with
         {
             Shapes = false,
-            Form = () =>
-                new JsonObject
-                {
-                    ["type"] = "string",
-                    ["minLength"] = 1,
-                    ["maxLength"] = MaxPurposeLength,
-                },
+            Form = () => TextOf(MaxPurposeLength),
             Apply = (text, _) => text.Trim() is { Length: > 0 and <= MaxPurposeLength } line && !line.Any(char.IsControl) ? line : null,
         },
         JobSetting.Duration(
@@ -76,5 +71,13 @@ internal static class QueueKeys
             Dataset = values.TextOf(Dataset) ?? "",
             Purpose = values.TextOf(Purpose) ?? "",
             GatherDeadline = DurationText.TryParse(values.Texts[GatherDeadline], out var deadline) ? deadline : default,
+        };
+
+    private static JsonObject TextOf(int maxLength) =>
+        new()
+        {
+            ["type"] = "string",
+            ["minLength"] = 1,
+            ["maxLength"] = maxLength,
         };
 }
