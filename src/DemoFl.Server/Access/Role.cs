@@ -15,7 +15,7 @@ internal enum Role
     /// <summary>An institution that is listed: its TLS certificate holds its key.</summary>
     Institution,
 
-    /// <summary>Whoever asks from this very machine, and a viewer from anywhere.</summary>
+    /// <summary>Any caller on loopback, and a viewer from any address.</summary>
     Observer,
 
     /// <summary>A user with any valid token.</summary>
