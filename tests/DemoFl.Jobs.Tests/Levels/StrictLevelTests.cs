@@ -83,7 +83,7 @@ public sealed class StrictLevelTests : FolderTests
         Sites.Rows[0].Add("50,,cook,,50");
         await Sites.AskAsync("regression columns=age");
         Assert.Matches(
-            @"^WARNING: \d0 of 450 rows were dropped at random.*audited.*cohort",
+            @"^WARNING: \d0 of 450 rows were dropped at random.*To use all rows, ask at level audited\.\r?\n",
             (await Sites.AskAsync("regression columns=age,sex")).ToText()
         );
     }
