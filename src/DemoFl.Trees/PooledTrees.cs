@@ -35,12 +35,14 @@ public static class PooledTrees
         while (state.Progress.Stage != TreeStage.Level || TreeRun.KindOf(state, settings.Rounds) is not null)
         {
             var (progress, parents) = (state.Progress, state.Parents);
-            state = TreeRun.Take(state, log =>
+
+            // No party reads the log here, so earlier records are dropped instead of being copied and hashed at every level.
+            state = TreeRun.Take(new TreeState([], progress, parents), log =>
             {
                 if (progress.Stage is TreeStage.Spread or TreeStage.Cuts)
                 {
                     long[] counts = new long[new BinningLayout(progress).Length];
-                    BinningAnswer.Write(progress, table, counts);
+                    BinningAnswer.Write(progress, table, counts, workers);
                     return BinningRounds.Take(progress, [], counts, log);
                 }
 

@@ -56,7 +56,33 @@ public sealed class SameTreesTests : FolderTests
         Assert.Equal(undisturbed, TreeRunFixture.Bytes(await play.GrowAsync()));
     }
 
-    private static (TableTask Task, string[] Lines) Of(string target)
+    /// <summary>Nodes of both releases share runs, so the digests are those of release 2's model files.</summary>
+    [Theory]
+    [InlineData("sick", 256, 1, 0, "03c017d227249093")]
+    [InlineData("stage", 32, 0, 0, "1ee5faafe7848497")]
+    [InlineData("days", 200, 1, 50, "02f0966110a0fce2")]
+    [InlineData("visits", 256, 5, 0.5, "d4114a54b358948e")]
+    public void Grow_AnyNumberOfThreads_EqualsRelease2(string target, int bins, double lambda, double alpha, string digest)
+    {
+        var (task, lines) = Of(target, rows: 25_001);
+        var settings = Few with { Depth = 7, RowShare = 0.8, ColumnShare = 0.7, Bins = bins, Lambda = lambda, Alpha = alpha, Patience = 2 };
+        var play = new TreeRunFixture(Folder, task, settings);
+        byte[] model = play.Pooled(lines, threads: 1);
+        Assert.Equal(digest, Protocol.Hash256.Of(model).ToString()[..16]);
+        Assert.Equal(model, play.Pooled(lines, threads: 3));
+    }
+
+    [Fact]
+    public async Task Grow_OwnerWithoutATarget_AddsNothing()
+    {
+        var (task, lines) = Of("sick");
+        var play = new TreeRunFixture(Folder, task, Few);
+        JoinThree(play, lines);
+        play.Join("d", ["50,1,a,no,"]);
+        Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(await play.GrowAsync()));
+    }
+
+    private static (TableTask Task, string[] Lines) Of(string target, int rows = 900)
     {
         var task = target switch
         {
@@ -65,7 +91,7 @@ public sealed class SameTreesTests : FolderTests
             "days" => Patients.Days,
             _ => Patients.Visits,
         };
-        return (task, Patients.Lines(task, 900));
+        return (task, Patients.Lines(task, rows));
     }
 
     private static void JoinThree(TreeRunFixture play, string[] lines)

@@ -60,14 +60,14 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
         return state;
     }
 
-    public byte[] Pooled(IEnumerable<string> lines)
+    public byte[] Pooled(IEnumerable<string> lines, int threads = 2)
     {
         string path = folder.Write(
             "pooled.csv",
             string.Join('\n', lines.Prepend(string.Join(',', task.Schema.Fields.Select(f => f.Name)))) + "\n"
         );
         using var rows = SchemaRows.Open(path, task.Schema);
-        return Bytes(PooledTrees.Grow(task, settings, rows, path, threads: 2));
+        return Bytes(PooledTrees.Grow(task, settings, rows, path, threads));
     }
 
     public static byte[] Bytes(BoostedTrees model)

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
@@ -16,6 +17,12 @@ public sealed class ExactAnswer(IReadOnlyList<long> values) : PartyAnswer
                 $"{values.Count} integers of 64 bits do not fit {vector.Length} of {(int)vector.Ring}.",
                 nameof(vector)
             );
+        }
+
+        if (values is long[] array && BitConverter.IsLittleEndian)
+        {
+            MemoryMarshal.AsBytes(array.AsSpan()).CopyTo(vector.Bytes);
+            return;
         }
 
         for (int i = 0; i < values.Count; i++)

@@ -19,7 +19,9 @@ internal static class FloatOrder
     {
         // Adding zero normalises -0 to +0.
         uint bits = BitConverter.SingleToUInt32Bits(value + 0f);
-        return (bits & Sign) == 0 ? bits | Sign : ~bits;
+
+        // Sets the sign bit of a positive value and inverts a negative one, without a branch.
+        return bits ^ ((uint)((int)bits >> 31) | Sign);
     }
 
     /// <summary>The float with this sort key.</summary>

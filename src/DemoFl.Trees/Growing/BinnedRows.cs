@@ -1,39 +1,32 @@
-using System.Collections.Immutable;
 using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace DemoFl.Trees;
 
 /// <summary>A party's rows as bin indices. Missing values use each feature's last bin. Immutable.</summary>
-internal abstract class BinnedRows(int rows, int width)
+internal abstract class BinnedRows
 {
-    /// <summary>Number of rows.</summary>
-    public int Rows => rows;
-
-    /// <summary>Number of features.</summary>
-    public int Width => width;
-
     /// <summary>Quantises rows into bins.</summary>
     /// <param name="progress">Supplies the bin edges.</param>
     /// <param name="values">Row-major feature values; NaN means missing.</param>
-    /// <param name="workers">Worker threads.</param>
-    public static BinnedRows Of(TreeProgress progress, FloatRows values, Workers workers) =>
+    /// <param name="first">The first row to take.</param>
+    /// <param name="rows">The number of rows.</param>
+    public static BinnedRows Of(TreeProgress progress, FloatRows values, int first, int rows) =>
         Enumerable.Range(0, progress.Features.Length).All(f => progress.BinsOf(f) <= byte.MaxValue + 1)
-            ? new BinnedRows<byte>(progress, values, workers)
-            : new BinnedRows<ushort>(progress, values, workers);
+            ? new BinnedRows<byte>(progress, values, first, rows)
+            : new BinnedRows<ushort>(progress, values, first, rows);
 
     /// <summary>Accumulates the rows' gradient pairs into a histogram.</summary>
     /// <param name="rows">Indices of the rows to add.</param>
     /// <param name="pairs">Gradient and packed Hessian of every row, interleaved.</param>
     /// <param name="layout">Sampled features and their histogram offsets.</param>
-    /// <param name="columns">Range of the layout's features to process.</param>
     /// <param name="sums">The node's histogram.</param>
-    public abstract void Sum(ReadOnlySpan<int> rows, ReadOnlySpan<long> pairs, LevelLayout layout, Range columns, Span<long> sums);
+    public abstract void Sum(ReadOnlySpan<int> rows, ReadOnlySpan<long> pairs, LevelLayout layout, Span<long> sums);
 
     /// <summary>Stably partitions rows by a split, left rows first, and returns the left count.</summary>
     public abstract int Divide(Span<int> rows, Span<int> spare, TreeSplit split, int missing);
-
-    /// <summary>Index of the leaf that a row reaches.</summary>
-    public abstract int LeafOf(int row, ImmutableArray<TreeNode> tree, TreeProgress progress);
 }
 
 /// <summary>Binned rows with bin indices stored as the given integer type.</summary>
@@ -44,86 +37,80 @@ internal sealed unsafe class BinnedRows<T> : BinnedRows
     private const int PrefetchDistance = 12;
 
     private readonly T[] _bins;
+    private readonly int _width;
 
-    public BinnedRows(TreeProgress progress, FloatRows values, Workers workers)
-        : base(values.Count, progress.Features.Length)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public BinnedRows(TreeProgress progress, FloatRows values, int first, int rows)
     {
-        _bins = new T[checked(values.Count * Width)];
-        workers.DoRows(Rows, (from, to) =>
+        _width = progress.Features.Length;
+        _bins = new T[checked(rows * _width)];
+        for (int row = 0; row < rows; row++)
         {
-            for (int feature = 0; feature < Width; feature++)
+            var cells = values[first + row];
+            for (int feature = 0; feature < cells.Length; feature++)
             {
-                int missing = progress.BinsOf(feature) - 1;
-                float[] edges = progress.Cuts[feature];
-                bool hasLevels = progress.Features[feature].HasLevels;
-                for (int row = from; row < to; row++)
-                {
-                    float value = values[row, feature];
-                    _bins[(row * Width) + feature] = T.CreateTruncating(
-                        float.IsNaN(value) ? missing
-                        : hasLevels ? (int)value
-                        : BinOf(edges, value)
-                    );
-                }
+                float value = cells[feature];
+                _bins[(row * _width) + feature] = T.CreateTruncating(
+                    float.IsNaN(value) ? progress.BinsOf(feature) - 1
+                    : progress.Features[feature].HasLevels ? (int)value
+                    : BinOf(progress.Cuts[feature], value)
+                );
             }
-        });
+        }
     }
 
-    public override void Sum(ReadOnlySpan<int> rows, ReadOnlySpan<long> pairs, LevelLayout layout, Range columns, Span<long> sums)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public override void Sum(ReadOnlySpan<int> rows, ReadOnlySpan<long> pairs, LevelLayout layout, Span<long> sums)
     {
-        var (from, count) = columns.GetOffsetAndLength(layout.Columns.Length);
-        int to = from + count,
-            width = Width,
-            last = rows.Length - 1;
-        bool isAll = layout.Columns.Length == width;
+        nint count = layout.Columns.Length,
+            width = _width;
         fixed (T* bins = _bins)
-        fixed (
-            int* offsets = layout.Offsets,
-                chosen = layout.Columns,
-                row = rows
-        )
-        fixed (
-            long* pair = pairs,
-                sum = sums
-        )
+        fixed (int* offsets = layout.Offsets, chosen = layout.Columns, row = rows)
+        fixed (long* pair = pairs, sum = sums)
         {
-            for (int i = 0; i < rows.Length; i++)
+            // Two rows at a time share the look-ups of each feature. An odd last row is paired with zero.
+            for (int i = 0, last = rows.Length - 1; i <= last; i += 2)
             {
-                T* cells = bins + ((nint)row[i] * width);
-                if (System.Runtime.Intrinsics.X86.Sse.IsSupported)
+                if (Sse.IsSupported && i < last - PrefetchDistance)
                 {
-                    nint next = row[Math.Min(i + PrefetchDistance, last)];
-                    System.Runtime.Intrinsics.X86.Sse.Prefetch0(bins + (next * width));
-                    System.Runtime.Intrinsics.X86.Sse.Prefetch0(pair + (2 * next));
+                    Prefetch(bins, pair, width, row[i + PrefetchDistance]);
+                    Prefetch(bins, pair, width, row[i + PrefetchDistance + 1]);
                 }
 
-                var own = System.Runtime.Intrinsics.Vector128.Load(pair + (2 * (nint)row[i]));
-                if (isAll)
+                nint one = row[i],
+                    other = row[Math.Min(i + 1, last)];
+                T* oneBins = bins + (one * width),
+                    otherBins = bins + (other * width);
+                var onePair = Vector128.Load(pair + (2 * one));
+                var otherPair = i < last ? Vector128.Load(pair + (2 * other)) : Vector128<long>.Zero;
+                for (nint c = 0; c < count; c++)
                 {
-                    for (int c = from; c < to; c++)
-                    {
-                        long* cell = sum + (2 * (nint)(offsets[c] + int.CreateTruncating(cells[c])));
-                        System.Runtime.Intrinsics.Vector128.Store(System.Runtime.Intrinsics.Vector128.Load(cell) + own, cell);
-                    }
-                }
-                else
-                {
-                    for (int c = from; c < to; c++)
-                    {
-                        long* cell = sum + (2 * (nint)(offsets[c] + int.CreateTruncating(cells[chosen[c]])));
-                        System.Runtime.Intrinsics.Vector128.Store(System.Runtime.Intrinsics.Vector128.Load(cell) + own, cell);
-                    }
+                    nint feature = chosen[c];
+                    long* cells = sum + (2 * (nint)offsets[c]);
+                    Add(cells, oneBins[feature], onePair);
+                    Add(cells, otherBins[feature], otherPair);
                 }
             }
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override int Divide(Span<int> rows, Span<int> spare, TreeSplit split, int missing)
     {
-        byte[] goesLeft = [.. Enumerable.Range(0, missing + 1).Select(bin => (byte)(split.IsLeft(bin, missing) ? 1 : 0))];
+        if (rows.IsEmpty)
+        {
+            return 0;
+        }
+
+        byte[] goesLeft = new byte[missing + 1];
+        for (int bin = 0; bin <= missing; bin++)
+        {
+            goesLeft[bin] = (byte)(split.IsLeft(bin, missing) ? 1 : 0);
+        }
+
         int left = 0,
             right = 0,
-            width = Width,
+            width = _width,
             count = rows.Length;
         fixed (T* bins = &_bins[split.Feature])
         fixed (
@@ -147,22 +134,32 @@ internal sealed unsafe class BinnedRows<T> : BinnedRows
         return left;
     }
 
-    public override int LeafOf(int row, ImmutableArray<TreeNode> tree, TreeProgress progress)
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Add(long* cells, T bin, Vector128<long> pair)
     {
-        int at = 0;
-        while (tree[at].Split is { } split)
-        {
-            bool isLeft = split.IsLeft(int.CreateTruncating(_bins[(row * Width) + split.Feature]), progress.BinsOf(split.Feature) - 1);
-            at = tree[at].Left + (isLeft ? 0 : 1);
-        }
-
-        return at;
+        long* cell = cells + (2 * (nuint)uint.CreateTruncating(bin));
+        (Vector128.Load(cell) + pair).Store(cell);
     }
 
-    /// <summary>Bin index: the number of edges at or below the value.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Prefetch(T* bins, long* pairs, nint width, nint row)
+    {
+        Sse.Prefetch0(bins + (row * width));
+        Sse.Prefetch0(bins + (row * width) + width - 1);
+        Sse.Prefetch0(pairs + (2 * row));
+    }
+
+    /// <summary>Bin index: the number of edges at or below the value. A branchless binary search.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BinOf(float[] edges, float value)
     {
-        int at = Array.BinarySearch(edges, value);
-        return at >= 0 ? at + 1 : ~at;
+        int bin = 0;
+        for (int candidates = edges.Length + 1; candidates > 1; candidates -= candidates >> 1)
+        {
+            int half = candidates >> 1;
+            bin += half & -(edges[bin + half - 1] <= value ? 1 : 0);
+        }
+
+        return bin;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DemoFl.Learning;
 
 namespace DemoFl.Trees;
@@ -11,11 +12,28 @@ internal sealed class Gradients(Objective objective, GradientUnits units)
     /// <summary>Largest change of the log count per tree (XGBoost's max_delta_step).</summary>
     public const double MaxPoissonStep = 0.7;
 
-    /// <summary>Writes one gradient pair per output.</summary>
-    /// <param name="margins">The row's current margins.</param>
-    /// <param name="target">Class index or regression target.</param>
-    /// <param name="pairs">Receives gradients and packed Hessians, interleaved.</param>
-    public void Write(ReadOnlySpan<float> margins, float target, Span<long> pairs)
+    /// <summary>Writes the rows' gradient pairs.</summary>
+    /// <param name="rows">Row indices.</param>
+    /// <param name="margins">Current margins, by row, then output.</param>
+    /// <param name="targets">Class indices or regression targets.</param>
+    /// <param name="pairs">Per output, receives gradients and packed Hessians, interleaved.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Write(ReadOnlySpan<int> rows, ReadOnlySpan<float> margins, ReadOnlySpan<float> targets, long[][] pairs)
+    {
+        int outputs = pairs.Length;
+        long[] own = new long[2 * outputs];
+        foreach (int row in rows)
+        {
+            Write(margins.Slice(row * outputs, outputs), targets[row], own);
+            for (int output = 0; output < outputs; output++)
+            {
+                (pairs[output][2 * row], pairs[output][(2 * row) + 1]) = (own[2 * output], own[(2 * output) + 1]);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void Write(ReadOnlySpan<float> margins, float target, Span<long> pairs)
     {
         if (objective.Outputs == 2)
         {
@@ -62,6 +80,7 @@ internal sealed class Gradients(Objective objective, GradientUnits units)
 
     private double WeightOf(float label) => objective.ClassWeights.IsDefaultOrEmpty ? 1 : objective.ClassWeights[(int)label];
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void Put(Span<long> pair, double gradient, double hessian, double weight)
     {
         double most = GradientUnits.Most * units.Gradient;

@@ -2,45 +2,37 @@ using System.Collections.Immutable;
 
 namespace DemoFl.Trees;
 
-/// <summary>Assignment of a party's rows to the nodes of a growing tree.</summary>
-internal sealed class RowPartition(int[] rows)
+/// <summary>Assignment of rows to the nodes of a growing tree.</summary>
+/// <param name="bins">The rows.</param>
+/// <param name="spare">Scratch space for one index per row, which the partitions of one thread may share.</param>
+internal sealed class RowPartition(BinnedRows bins, int[] spare)
 {
-    private readonly int[] _spare = new int[rows.Length];
+    private readonly int[] _rows = new int[spare.Length];
 
     // Row range per node; null until the node's parent is partitioned.
-    private readonly List<(int First, int Count)?> _ranges = [(0, rows.Length)];
+    private Range?[] _ranges = [];
 
     /// <summary>Row indices of a node.</summary>
-    public ReadOnlySpan<int> this[int index] => _ranges[index] is var (first, count) ? rows.AsSpan(first, count) : [];
+    public ReadOnlySpan<int> this[int index] => _ranges[index] is { } range ? _rows.AsSpan(range) : [];
 
-    /// <summary>Applies the splits added since the last call.</summary>
-    public void Follow(ImmutableArray<TreeNode> tree, BinnedRows bins, TreeProgress progress, Workers workers)
+    /// <summary>Starts a tree with these rows at its root.</summary>
+    public void Reset(ReadOnlySpan<int> rows)
     {
-        while (_ranges.Count < tree.Length)
-        {
-            _ranges.Add(null);
-        }
+        rows.CopyTo(_rows);
+        _ranges = [0..rows.Length];
+    }
 
-        // A party that was offline may be several levels behind.
-        while (
-            Enumerable
-                .Range(0, tree.Length)
-                .Where(p => tree[p].Split is not null && _ranges[p] is not null && _ranges[tree[p].Left] is null)
-                .ToArray()
-                is { Length: > 0 } open
-        )
+    /// <summary>Applies the splits added since the last call. Children follow their parents, so one pass covers several levels.</summary>
+    public void Follow(ImmutableArray<TreeNode> tree, TreeProgress progress)
+    {
+        Array.Resize(ref _ranges, tree.Length);
+        for (int node = 0; node < tree.Length; node++)
         {
-            workers.Do(open.Length, i =>
+            if (tree[node] is { Split: { } split, Left: var left } && _ranges[left] is null && _ranges[node] is { } range)
             {
-                var (node, (first, count)) = (tree[open[i]], _ranges[open[i]]!.Value);
-                int left = bins.Divide(
-                    rows.AsSpan(first, count),
-                    _spare.AsSpan(first, count),
-                    node.Split!,
-                    progress.BinsOf(node.Split!.Feature) - 1
-                );
-                (_ranges[node.Left], _ranges[node.Left + 1]) = ((first, left), (first + left, count - left));
-            });
+                int middle = range.Start.Value + bins.Divide(_rows.AsSpan(range), spare, split, progress.BinsOf(split.Feature) - 1);
+                (_ranges[left], _ranges[left + 1]) = (range.Start..middle, middle..range.End);
+            }
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 
 namespace DemoFl.Trees;
 
@@ -10,6 +11,9 @@ internal sealed class SplitSearch
 
     /// <summary>Up to this many categories, splits are one-versus-rest, as in XGBoost.</summary>
     private const int MaxOneHotCategories = 4;
+
+    /// <summary>Relative slack of the gain bound, far above rounding error.</summary>
+    private const double BoundSlack = 1e-9;
 
     private readonly TreeProgress _progress;
     private readonly LevelLayout _layout;
@@ -75,6 +79,7 @@ internal sealed class SplitSearch
         return all;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private void TryThresholds(int column, ReadOnlySpan<long> cells, Sums all, Sums missing, double before, ref Candidate best)
     {
         bool hasMissing = missing.Packed != 0;
@@ -88,12 +93,29 @@ internal sealed class SplitSearch
             }
 
             left = new Sums(left.Gradient + cells[2 * (bin - 1)], left.Packed + cells[(2 * bin) - 1]);
-            Try(column, bin, left, all, before, hasMissing ? false : null, ref best);
-            if (hasMissing)
+            if (MayExceed(left, all, before + best.Gain))
+            {
+                Try(column, bin, left, all, before, hasMissing ? false : null, ref best);
+            }
+
+            if (hasMissing && MayExceed(left.Plus(missing), all, before + best.Gain))
             {
                 Try(column, bin, left.Plus(missing), all, before, isMissingLeft: true, ref best);
             }
         }
+    }
+
+    /// <summary>
+    /// Rules out most thresholds without a division. G² / (H + lambda) bounds a child's score, since alpha and a step limit only lower it.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool MayExceed(Sums left, Sums all, double score)
+    {
+        double gl = _units.GradientOf(left.Gradient),
+            gr = _units.GradientOf(all.Gradient - left.Gradient),
+            hl = _units.HessianOf(left.Packed) + _settings.Lambda,
+            hr = _units.HessianOf(all.Packed - left.Packed) + _settings.Lambda;
+        return (gl * gl * hr) + (gr * gr * hl) >= score * (1 - BoundSlack) * hl * hr;
     }
 
     /// <summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DemoFl.Privacy;
 
 namespace DemoFl.Trees;
@@ -23,11 +24,24 @@ internal static class Subsampling
     }
 
     /// <summary>Whether a row is held out for validation.</summary>
-    public static bool IsHeldOut(ulong row, TreeSettings settings) => ShareOf(row, settings.Seed ^ HeldOut) < settings.HeldOut;
+    public static bool IsHeldOut(ulong row, TreeSettings settings) => ShareOf(row, Mixing.Of(settings.Seed ^ HeldOut)) < settings.HeldOut;
 
-    /// <summary>Whether a row is in a boosting round's subsample.</summary>
-    public static bool IsDrawn(ulong row, TreeSettings settings, int round) =>
-        settings.RowShare >= 1 || ShareOf(row, Mixing.Of(settings.Seed) + (ulong)round) < settings.RowShare;
+    /// <summary>Copies the rows to <paramref name="order"/>, a boosting round's subsample first, and returns its size.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static int Draw(ReadOnlySpan<int> rows, ReadOnlySpan<ulong> hashes, TreeSettings settings, int round, Span<int> order)
+    {
+        var (key, share) = (Mixing.Of(Mixing.Of(settings.Seed) + (ulong)round), settings.RowShare);
+        var (drawn, last) = (0, rows.Length - 1);
+        foreach (int row in rows)
+        {
+            int step = ShareOf(hashes[row], key) < share ? 1 : 0;
+            (order[drawn], order[last]) = (row, row);
+            drawn += step;
+            last -= 1 - step;
+        }
+
+        return drawn;
+    }
 
     /// <summary>Features sampled for a boosting round, ascending; at least one.</summary>
     public static int[] ColumnsOf(int count, TreeSettings settings, int round)
@@ -45,5 +59,6 @@ internal static class Subsampling
         return columns;
     }
 
-    private static double ShareOf(ulong row, ulong draw) => (Mixing.Of(row ^ Mixing.Of(draw)) >> 11) * (1.0 / (1L << 53));
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static double ShareOf(ulong row, ulong key) => (long)(Mixing.Of(row ^ key) >> 11) * (1.0 / (1L << 53));
 }

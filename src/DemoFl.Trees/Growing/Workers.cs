@@ -5,7 +5,10 @@ namespace DemoFl.Trees;
 internal sealed class Workers(int threads)
 {
     /// <summary>Minimum rows per thread.</summary>
-    private const int LeastRows = 4_096;
+    private const int LeastRows = 8_192;
+
+    /// <summary>One thread per core.</summary>
+    public static Workers All { get; } = new(Environment.ProcessorCount);
 
     /// <summary>Runs independent work items.</summary>
     public void Do(int pieces, Action<int> work)
@@ -24,13 +27,6 @@ internal sealed class Workers(int threads)
 
     /// <summary>Number of chunks to use for this many rows.</summary>
     public int PiecesOf(int rows) => Math.Clamp(rows / LeastRows, 1, threads);
-
-    /// <summary>Processes all rows in half-open ranges.</summary>
-    public void DoRows(int rows, Action<int, int> work) => DoRows(rows, (from, to) =>
-        {
-            work(from, to);
-            return true;
-        });
 
     /// <summary>Processes all rows in half-open ranges and returns the results in range order.</summary>
     public T[] DoRows<T>(int rows, Func<int, int, T> work)

@@ -47,7 +47,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, bool keepsBook
 
         var (layout, _, units) = progress.Level();
         var sums = LevelSums.Empty(layout, new HistogramPool());
-        _grower ??= new TreeGrower(trees, table.Values, table.Targets, new Workers(Environment.ProcessorCount));
+        _grower ??= new TreeGrower(trees, table.Values, table.Targets, Workers.All);
         _grower.Answer(trees, layout, sums, cancellation);
         return JointLevel.Answer(sums, layout, trees, units);
     }

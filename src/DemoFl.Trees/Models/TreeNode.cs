@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 
 namespace DemoFl.Trees;
 
@@ -33,6 +34,7 @@ public sealed record TreeSplit(int Feature, bool IsMissingLeft, float Gain)
     public bool IsLeft(float value) => Right.IsEmpty ? value < Threshold : Right.BinarySearch((int)value) < 0;
 
     /// <summary>Whether a bin goes left. The last bin holds missing values.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal bool IsLeft(int bin, int missing) =>
         bin == missing ? IsMissingLeft
         : Right.IsEmpty ? bin < Bin

@@ -1,32 +1,39 @@
+using System.Runtime.CompilerServices;
+
 namespace DemoFl.Trees;
 
 /// <summary>A party's vector for the two binning rounds that precede training.</summary>
 internal static class BinningAnswer
 {
-    public static void Write(TreeProgress progress, PartyTable table, long[] answer)
+    /// <summary>Features counted in one pass over the rows: few enough that their histograms stay in the cache.</summary>
+    private const int ColumnsPerPass = 8;
+
+    public static void Write(TreeProgress progress, PartyTable table, long[] answer, Workers workers)
     {
         var layout = new BinningLayout(progress);
         answer[0] = table.Values.Count;
-        for (int column = 0; column < progress.Features.Length; column++)
-        {
-            if (progress.Features[column].HasLevels)
-            {
-                continue;
-            }
+        int[] numeric = [.. Enumerable.Range(0, progress.Features.Length).Where(column => !progress.Features[column].HasLevels)];
+        int[][] groups = [.. numeric.Chunk(ColumnsPerPass)];
+        workers.Do(groups.Length, group => Count(progress, layout, table.Values, groups[group], answer));
+        WriteTargets(progress, table.Targets, answer.AsSpan(layout.Target));
+    }
 
-            var grid = progress.Stage == TreeStage.Spread ? null : progress.Grids[column];
-            var counts = answer.AsSpan(layout[column]);
-            for (int row = 0; row < table.Values.Count; row++)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void Count(TreeProgress progress, BinningLayout layout, FloatRows values, int[] columns, long[] answer)
+    {
+        bool isSpread = progress.Stage == TreeStage.Spread;
+        for (int row = 0; row < values.Count; row++)
+        {
+            var cells = values[row];
+            foreach (int column in columns)
             {
-                float value = table.Values[row, column];
+                float value = cells[column];
                 if (!float.IsNaN(value))
                 {
-                    counts[grid?.PlaceOf(value) ?? FloatOrder.PowerOf(value)]++;
+                    answer[layout[column] + (isSpread ? FloatOrder.PowerOf(value) : progress.Grids[column]!.PlaceOf(value))]++;
                 }
             }
         }
-
-        WriteTargets(progress, table.Targets, answer.AsSpan(layout.Target));
     }
 
     private static void WriteTargets(TreeProgress progress, float[] targets, Span<long> answer)

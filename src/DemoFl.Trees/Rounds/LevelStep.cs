@@ -38,7 +38,7 @@ internal sealed class LevelStep(
         bool isLast = progress.Growing[0].Depth + 1 == progress.Settings.Depth;
         foreach (var (output, tree) in progress.Growing.Index())
         {
-            long[][] all = AllOf(output, tree, sums, search);
+            var all = AllOf(output, tree, sums, search);
             var root = tree.Depth == 0 ? search.Root(search.Total(all[0])) : null;
             var decisions = new SplitDecision?[all.Length];
             workers.Do(all.Length, i => decisions[i] = search.Best(all[i], root?.Cover ?? tree.Nodes[tree.Open[i]].Cover));
@@ -62,9 +62,9 @@ internal sealed class LevelStep(
 
     /// <summary>Histograms of all open nodes of a tree, using sibling subtraction.</summary>
     /// <exception cref="UnusableSumException">A party's rows have changed since the previous level.</exception>
-    private long[][] AllOf(int output, GrowingTree tree, LevelSums sums, SplitSearch search)
+    private ArraySegment<long>[] AllOf(int output, GrowingTree tree, LevelSums sums, SplitSearch search)
     {
-        long[][] all = new long[tree.Open.Length][];
+        var all = new ArraySegment<long>[tree.Open.Length];
         ImmutableArray<(int Output, int Node)> measured = layout.Measured;
         for (int i = 0; i < measured.Length; i++)
         {
@@ -84,7 +84,7 @@ internal sealed class LevelStep(
                 }
 
                 // Siblings are adjacent.
-                long[] sibling = all[at ^ 1] = arrays is null ? new long[parent.Length] : parent;
+                var sibling = all[at ^ 1] = arrays is null ? GC.AllocateUninitializedArray<long>(parent.Count) : parent;
                 LevelSums.Subtract(parent, all[at], sibling);
             }
         }

@@ -59,24 +59,18 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         long[] answer = new long[order.Length];
         if (progress.Stage is TreeStage.Spread or TreeStage.Cuts)
         {
-            BinningAnswer.Write(progress, table, answer);
+            BinningAnswer.Write(progress, table, answer, Workers.All);
         }
         else
         {
             var layout = LayoutOf(order, progress);
             if (_grower is null)
             {
-                _grower = new TreeGrower(progress, table.Values, table.Targets, new Workers(Environment.ProcessorCount));
+                _grower = new TreeGrower(progress, table.Values, table.Targets, Workers.All);
                 _read = (table with { Values = new FloatRows(1) }, own);
             }
 
-            var sums = LevelSums.Empty(layout, new HistogramPool());
-            _grower.Answer(progress, layout, sums, cancellation);
-            sums.Quality.CopyTo(answer, 0);
-            for (int i = 0; i < sums.Histograms.Length; i++)
-            {
-                sums.Histograms[i].CopyTo(answer.AsSpan(layout.PlaceOf(i)));
-            }
+            _grower.Answer(progress, layout, LevelSums.Of(layout, answer), cancellation);
         }
 
         return new ExactAnswer(answer) { Book = own };

@@ -87,7 +87,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             : Take(standing, log =>
             {
                 var layout = new LevelLayout(standing.Progress, KindOf(standing, rounds)!.Value);
-                return new LevelStep(standing.Progress, layout, standing.Parents, new Workers(Environment.ProcessorCount)).Take(
+                return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(
                     LevelSums.Of(layout, integers),
                     log
                 );

@@ -31,4 +31,4 @@ internal sealed class TreeState(byte[] log, TreeProgress progress, ParentSums[]?
 /// <summary>The coordinator's cached sums of a split node.</summary>
 /// <param name="Pairs">The node's histogram.</param>
 /// <param name="Measured">Expected totals of the child that is aggregated next.</param>
-internal sealed record ParentSums(long[] Pairs, Sums Measured);
+internal sealed record ParentSums(ArraySegment<long> Pairs, Sums Measured);

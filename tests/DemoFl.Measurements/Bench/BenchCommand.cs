@@ -41,7 +41,7 @@ internal static class BenchCommand
         new OwnersTreesSuite(),
         new JointOwnersSuite(),
         new PrivateTreesSuite(),
-        new TreesSuite(),
+        new TreesSuite(), new TreesSuite(onAllCores: true),
         new TreeRoundsSuite(),
         new JointTreesSuite(),
         new LedgerSuite(),

@@ -5,12 +5,14 @@ using DemoFl.Trees;
 namespace DemoFl.Measurements.Bench.Trees;
 
 /// <summary>Tree training on one dataset against XGBoost's <c>hist</c>: time, accuracy and scaling.</summary>
-internal sealed class TreesSuite : ISuite
+/// <param name="onAllCores">Whether to measure only the wall time on all cores, in alternating pairs.</param>
+internal sealed class TreesSuite(bool onAllCores = false) : ISuite
 {
     private const int Rows = 100_000,
         Columns = 28,
         Seeds = 8,
         Growth = 10,
+        ThreadPairs = 3,
         GrownPairs = 3;
 
     /// <summary>Prints CPU seconds, wall seconds and test AUC per seed.</summary>
@@ -41,7 +43,7 @@ internal sealed class TreesSuite : ISuite
         MinRows = 1,
     };
 
-    public string Name => "trees";
+    public string Name => onAllCores ? "trees-threads" : "trees";
 
     public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
     {
@@ -56,6 +58,19 @@ internal sealed class TreesSuite : ISuite
             made.Write(train, rows);
             made.Write(test, rows / 5);
             var (table, fresh) = (made.Read(train), made.Read(test));
+            if (onAllCores)
+            {
+                List<double> own = [], reference = [];
+                for (int pair = 0; pair < (isQuick ? 1 : ThreadPairs); pair++)
+                {
+                    // The second seed counts, so that both sides are warm.
+                    own.Add(Measure(made.Task, table, fresh, Environment.ProcessorCount, seeds: 2)[1].Wall);
+                    reference.AddRange((await XgboostAsync(train, test, Environment.ProcessorCount, seeds: 2)).Skip(1).Select(t => t.Wall));
+                }
+
+                return reference.Count == 0 ? [] : [Row.Compare(Name, "s", [.. own], [.. reference], Budget.AtMost(1))];
+            }
+
             List<Row> measured = [];
             var ours = Measure(made.Task, table, fresh, threads: 1, seeds);
             if (await XgboostAsync(train, test, threads: 1, seeds) is { Length: > 0 } theirs)
@@ -66,15 +81,6 @@ internal sealed class TreesSuite : ISuite
                 double[] areas = [.. theirs.Select(t => t.Area)];
                 measured.Add(
                     Row.Compare("trees-auc", "AUC", [.. ours.Select(o => o.Area)], areas, Budget.AtLeast(1 - (0.002 / areas.Average())))
-                );
-                int threads = Environment.ProcessorCount;
-                measured.Add(
-                    Row.Compare(
-                        "trees-threads",
-                        "s",
-                        [.. Measure(made.Task, table, fresh, threads, seeds).Select(o => o.Wall)],
-                        [.. (await XgboostAsync(train, test, threads, seeds)).Select(t => t.Wall)]
-                    )
                 );
             }
 
