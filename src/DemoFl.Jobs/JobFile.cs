@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace DemoFl.Jobs;
 
 /// <summary>
@@ -29,6 +31,13 @@ public static class JobFile
     {
         var errors = new List<SettingError>();
         return Check(Form.Parse("job", text, errors), overrides, defaults: null, errors);
+    }
+
+    /// <summary>The keys that a file and its overrides set, with their values as written and not validated.</summary>
+    internal static Dictionary<string, string> Peek(string? path, IReadOnlyList<string> overrides)
+    {
+        var given = (path is null ? [] : Form.Read(path, [])).Select(entry => $"{entry.Key}={string.Join(',', entry.Texts ?? [])}");
+        return given.Concat(overrides).Select(text => text.Split('=', 2)).GroupBy(p => p[0]).ToDictionary(g => g.Key, g => g.Last()[^1]);
     }
 
     /// <summary>
@@ -180,9 +189,26 @@ public static class JobFile
         {
             errors.Add(Form.Keys.Unknown(where, name));
         }
+        else if (ListIn(entry[(equals + 1)..]) is { } items)
+        {
+            Take(new SettingEntry(name, where, items, IsList: true, []), texts, errors);
+        }
         else
         {
             texts[name] = (entry[(equals + 1)..], where);
+        }
+    }
+
+    /// <summary>The items of a JSON array of strings; null for any other text, such as a column named [mg].</summary>
+    private static string[]? ListIn(string text)
+    {
+        try
+        {
+            return text.StartsWith('[') ? JsonSerializer.Deserialize<string[]>(text) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
         }
     }
 }

@@ -43,6 +43,7 @@ internal static class NodeCommand
     private static readonly Option<bool> Insecure = SharedOptions.Insecure();
     private static readonly Option<bool> Json = SharedOptions.Json();
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
+    private static readonly Option<bool> WithText = SharedOptions.WithText();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
@@ -88,7 +89,7 @@ internal static class NodeCommand
             """)
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, KeepModel,
+            Dataset, ListDataset, RequireApproval, KeepModel, WithText,
         };
         Data.AddTo(command);
         Trust.AddTo(command);
@@ -108,7 +109,7 @@ internal static class NodeCommand
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         var (trust, named) = (Trust.Read(parsed), parsed.GetValue(Dataset)!);
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
-        INodeObserver observer = events is not null ? new NodeEventLines(events) : new NodeLines(Console.Out);
+        INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
         var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
         var outcomes = await new NodeHost(parsed.GetValue(Servers)!, parsed.GetValue(Name)!, owner, data, trust, observer)
@@ -122,6 +123,11 @@ internal static class NodeCommand
             Started = () =>
             {
                 TrustWarning.Write(trust);
+                if (parsed.GetValue(WithText))
+                {
+                    events?.Write("started", []);
+                }
+
                 if (named.Length == 0)
                 {
                     Data.WarnIfSynthetic(parsed);
@@ -131,6 +137,10 @@ internal static class NodeCommand
         if (events is null)
         {
             Console.WriteLine($"The run is over: {outcomes[0].Reason}.");
+        }
+        else if (parsed.GetValue(WithText))
+        {
+            events.Write("finished", new() { ["reason"] = outcomes[0].Reason, ["text"] = $"The run is over: {outcomes[0].Reason}." });
         }
 
         return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;

@@ -27,6 +27,23 @@ internal static class RunCommand
     private static readonly Option<ListFormat> Format = new("--format") { Description = "With --list-settings: text, schema (JSON schema for editors) or markdown.", Hidden = true };
     private static readonly Option<bool> Json = SharedOptions.Json();
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
+    private static readonly Option<bool> WithText = SharedOptions.WithText();
+    private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
+
+    private static readonly Option<string[]> Party = new("--party")
+    {
+        HelpName = "[NAME=]DATA",
+        Description = "A party with its own table, or with trainer:TRAINER (repeatable). Default: the job's data is split.",
+        DefaultValueFactory = _ => [],
+    };
+
+    private static readonly Option<string[]> Trainer = new("--trainer")
+    {
+        HelpName = "TRAINER",
+        Description = "A Python trainer to start, as FILE.py:NAME or MODULE:NAME, or a running trainer's address. Give one per party, "
+            + "or one for all (3 by default). NAME may be a list of trainers, or a function of (party, parties).",
+        DefaultValueFactory = _ => [],
+    };
 
     public static Command Create()
     {
@@ -38,6 +55,8 @@ internal static class RunCommand
               demofl run job.yaml --folder runs/mnist
               demofl run --set data=mnist:data/mnist --set model=cnn --set parties=100 --set fraction=0.1
               demofl run job.yaml --folder runs/mnist --resume  after Ctrl-C
+              demofl run --trainer party.py:trainer             your own model, in Python
+              demofl run job.yaml --party north.csv --party east.csv --party south.csv
               demofl run job.yaml --dry-run                     validate and print the plan
 
             A job file:
@@ -51,14 +70,19 @@ internal static class RunCommand
             Exit codes: 0 done, 1 the run failed, 2 wrong input, 3 refused, 4 server unreachable, 130 interrupted.
             """)
         {
-            JobPath, Set, Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Level,
+            JobPath, Set, Party, Trainer, WithText, ExitWithInput,
+            Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Level,
         };
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
     }
 
     /// <summary>Runs a job with a live table on a terminal, lines or JSON elsewhere, and writes its report.</summary>
-    public static async Task<RunResult> ExecuteAsync(JobValues job, RunOptions options, bool json, string? report, CancellationToken cancellation)
+    public static async Task<RunResult> ExecuteAsync(JobValues job, RunOptions options, bool json, string? report, CancellationToken cancellation) =>
+        await ExecuteAsync(job, options, json, withText: false, report, cancellation);
+
+    private static async Task<RunResult> ExecuteAsync(
+        JobValues job, RunOptions options, bool json, bool withText, string? report, CancellationToken cancellation)
     {
         RunCheck.Require(job, options, report);
         string reportFile = report ?? Path.Combine(options.Folder, RunReport.FileName);
@@ -72,7 +96,7 @@ internal static class RunCommand
         }
         else
         {
-            result = await new LocalRun(job, options, new LineDisplay(Console.Out, json)).ExecuteAsync(cancellation);
+            result = await new LocalRun(job, options, new LineDisplay(Console.Out, json, withText)).ExecuteAsync(cancellation);
         }
 
         result.Report.Write(reportFile);
@@ -93,18 +117,19 @@ internal static class RunCommand
         }
 
         var file = parsed.GetValue(JobPath);
-        var job = LocalJob.Read(file?.FullName, parsed.GetValue(Set)!);
         string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", Path.GetFileNameWithoutExtension(file?.Name ?? "job")));
+        var (job, parties) = LocalParties.Read(
+            file?.FullName, parsed.GetValue(Set)!, parsed.GetValue(Party)!, parsed.GetValue(Trainer)!, folder);
         var options = new RunOptions(
             folder, parsed.GetValue(Resume), parsed.GetValue(AllowPlain), parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(HttpPort),
-            parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older };
+            parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older, Parties = parties };
         bool json = parsed.GetValue(Json);
         if (parsed.GetValue(DryRun))
         {
             return Show(RunCheck.Of(job, options, parsed.GetValue(Report)?.FullName), parsed.InvocationConfiguration.Output, json);
         }
 
-        using var stop = new StopSignal(watchInput: false);
+        using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         if (job.IsLedger)
         {
             string? report = parsed.GetValue(Report)?.FullName;
@@ -122,7 +147,7 @@ internal static class RunCommand
             Warn("PLAIN: no privacy. The server sees every update.");
         }
 
-        var result = await ExecuteAsync(job, options, json, parsed.GetValue(Report)?.FullName, stop.Token);
+        var result = await ExecuteAsync(job, options, json, parsed.GetValue(WithText), parsed.GetValue(Report)?.FullName, stop.Token);
         if (!json)
         {
             Summarise(job.Task, result);

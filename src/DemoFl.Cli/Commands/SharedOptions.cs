@@ -114,6 +114,11 @@ internal static class SharedOptions
         Description = "Minimum level of log messages on standard error.", DefaultValueFactory = _ => LogLevel.Warning,
     };
 
+    public static Option<bool> WithText() => new("--with-text")
+    {
+        Description = "With --json: add each event's line for people, as the field text. For use by a parent process.", Hidden = true,
+    };
+
     public static Option<bool> ExitWithInput() => new("--exit-with-input")
     {
         Description = "Stop when standard input closes. For use by a parent process.", Hidden = true,

@@ -1,11 +1,12 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Cli.Output;
 
 /// <summary>Plain lines where there is no terminal, or the server's JSON as it is.</summary>
-internal sealed class LineDisplay(TextWriter output, bool json) : IRunDisplay
+internal sealed class LineDisplay(TextWriter output, bool json, bool withText = false) : IRunDisplay
 {
     private static readonly TimeSpan WaitingLinesApart = TimeSpan.FromSeconds(2);
     private long _lastWaiting = Stopwatch.GetTimestamp();
@@ -24,9 +25,21 @@ internal sealed class LineDisplay(TextWriter output, bool json) : IRunDisplay
 
         if (json || text.Length > 0)
         {
-            output.WriteLine(json ? line : $"  {text}");
+            output.WriteLine(json ? JsonOf(line, text) : $"  {text}");
         }
     }
 
-    public void Round(ReportedRound row, string line) => output.WriteLine(json ? line : RoundTable.Line(row));
+    public void Round(ReportedRound row, string line) => output.WriteLine(json ? JsonOf(line, RoundTable.Line(row)) : RoundTable.Line(row));
+
+    private string JsonOf(string line, string text)
+    {
+        if (!withText)
+        {
+            return line;
+        }
+
+        var fields = JsonNode.Parse(line)!;
+        fields["text"] = text.Trim();
+        return fields.ToJsonString();
+    }
 }

@@ -5,7 +5,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Cli.Output;
 
 /// <summary>What happens to nodes, as JSON objects, one a line.</summary>
-internal sealed class NodeEventLines(EventLines lines) : INodeObserver
+internal sealed class NodeEventLines(EventLines lines, bool withText = false) : INodeObserver
 {
     public void On(string node, NodeEvent happened)
     {
@@ -46,6 +46,11 @@ internal sealed class NodeEventLines(EventLines lines) : INodeObserver
             case NodeEvent.Joined m:
                 (line["server"], line["left"], line["reason"]) = (m.Server, m.Left, m.Reason);
                 break;
+        }
+
+        if (withText)
+        {
+            line["text"] = NodeLines.Of(node, happened);
         }
 
         lines.Write(char.ToLowerInvariant(kind[0]) + kind[1..], line);

@@ -6,7 +6,9 @@ namespace DemoFl.Cli.Output;
 /// <summary>What happens to nodes, as plain lines.</summary>
 internal sealed class NodeLines(TextWriter output) : INodeObserver
 {
-    public void On(string node, NodeEvent happened) => output.WriteLine($"{node}: {happened switch
+    public void On(string node, NodeEvent happened) => output.WriteLine(Of(node, happened));
+
+    public static string Of(string node, NodeEvent happened) => $"{node}: {happened switch
     {
         NodeEvent.SlotTaken m => $"holds slot {m.Slot} in term {m.Term}",
         NodeEvent.KeysEstablished m => $"has keys with all leaders of term {m.Term}{(m.Classical.IsEmpty ? "" : $", from P-256 alone with slot {string.Join(", ", m.Classical)}: earlier releases know no ML-KEM")}",
@@ -21,5 +23,5 @@ internal sealed class NodeLines(TextWriter output) : INodeObserver
         NodeEvent.Joined m when m.Left == m.Server => $"joined {m.Server} again, which was lost ({m.Reason})",
         NodeEvent.Joined m => $"moved to {m.Server}, because {m.Left} was lost ({m.Reason})",
         _ => happened.ToString(),
-    }}");
+    }}";
 }

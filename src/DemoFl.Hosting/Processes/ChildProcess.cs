@@ -38,10 +38,7 @@ internal sealed class ChildProcess : IDisposable
 
     public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!)
-        {
-            RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
-        };
+        var start = new ProcessStartInfo(Environment.ProcessPath!);
 
         // Under `dotnet demofl.dll` the process is dotnet, and the program its first argument.
         if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet")
@@ -54,6 +51,13 @@ internal sealed class ChildProcess : IDisposable
             start.ArgumentList.Add(argument);
         }
 
+        return Start(name, start, onLine);
+    }
+
+    /// <summary>Starts another program, which must also stop when its standard input closes.</summary>
+    public static ChildProcess Start(string name, ProcessStartInfo start, Action<string> onLine)
+    {
+        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         var child = new ChildProcess(name, Process.Start(start) ?? throw new IOException($"Cannot start {start.FileName}."));
         child.Completion = child.RunAsync(onLine);
         return child;

@@ -11,6 +11,9 @@ namespace DemoFl.Hosting.Runs;
 /// <param name="servers">Their names.</param>
 internal sealed class LocalIdentities(JobValues job, string folder, params IReadOnlyList<string> servers)
 {
+    /// <inheritdoc cref="RunOptions.Parties"/>
+    public IReadOnlyList<LocalParty> Parties { get; set; } = [];
+
     public string KeyFolder => Path.Combine(folder, "keys");
 
     public string RosterFile => Path.Combine(folder, "roster.txt");
@@ -22,6 +25,8 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     public string KeyFileOf(string server) => Path.Combine(folder, $"{server}.key");
 
     public static string ProcessName(int process) => string.Create(CultureInfo.InvariantCulture, $"node-{process + 1:D3}");
+
+    public string NameOf(int process) => Parties.Count > 0 ? Parties[process].Name : ProcessName(process);
 
     /// <summary>Whether a node of this name is in a process of that one.</summary>
     public static bool IsHosted(string node, string process) => node == process || node.StartsWith($"{process}-", StringComparison.Ordinal);
@@ -67,30 +72,14 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     /// <param name="level">Of its log.</param>
     public IEnumerable<string> NodeArguments(int process, string address, LogLevel level)
     {
-        // Each process would take all cores for itself.
-        int threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties));
-        var (first, count) = PartiesOf(process);
         return
         [
             "node",
             "--server",
             address,
             "--name",
-            ProcessName(process),
-            "--count",
-            $"{count}",
-            "--data",
-            job.Data,
-            "--partition",
-            job.Partition,
-            "--parts",
-            $"{job.Parties}",
-            "--index",
-            $"{first}",
-            "--partition-seed",
-            $"{job.Seed}",
-            "--threads",
-            $"{threads}",
+            NameOf(process),
+            .. DataArguments(process),
             "--keys",
             KeyFolder,
             "--roster",
@@ -107,9 +96,23 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         ];
     }
 
+    private string[] DataArguments(int process)
+    {
+        // Each process would take all cores for itself.
+        int threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties));
+        if (Parties.ElementAtOrDefault(process) is { } party)
+        {
+            return party.Trainer is { } address ? ["--trainer", address] : ["--data", party.Data, "--threads", $"{threads}"];
+        }
+
+        var (first, count) = PartiesOf(process);
+        string[] part = ["--parts", $"{job.Parties}", "--index", $"{first}", "--partition-seed", $"{job.Seed}"];
+        return ["--count", $"{count}", "--data", job.Data, "--partition", job.Partition, .. part, "--threads", $"{threads}"];
+    }
+
     private IEnumerable<string> NamesOf(int process)
     {
         int count = PartiesOf(process).Count;
-        return count == 1 ? [ProcessName(process)] : Enumerable.Range(1, count).Select(i => $"{ProcessName(process)}-{i}");
+        return count == 1 ? [NameOf(process)] : Enumerable.Range(1, count).Select(i => $"{ProcessName(process)}-{i}");
     }
 }

@@ -17,7 +17,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     /// <summary>From so many nodes on, making their keys takes long enough to be mentioned.</summary>
     private const int Many = 200;
 
-    private const string ServerName = "server";
+    internal const string ServerName = "server";
 
     private readonly TaskCompletionSource<string> _address = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly LocalIdentities _identities = new(job, options.Folder, ServerName);
@@ -43,12 +43,15 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             Say("preparing", new JsonObject { ["nodes"] = job.Parties });
         }
 
+        await using var trainers = new LocalTrainers(Console.Error);
+        string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
+        _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
         _names = _identities.Prepare();
         using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine);
         int exitCode;
         try
         {
-            exitCode = await SuperviseAsync(server, cancellation);
+            exitCode = await SuperviseAsync(server, trainers.Failure, cancellation);
         }
         finally
         {
@@ -62,7 +65,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         return new RunResult(exitCode, written with { Succeeded = exitCode == ExitCode.Success, Reason = _reason, Checkpoint = _checkpoint }, options.Folder);
     }
 
-    private async Task<int> SuperviseAsync(ChildProcess server, CancellationToken cancellation)
+    private async Task<int> SuperviseAsync(ChildProcess server, Task<CliException> trainerFailed, CancellationToken cancellation)
     {
         var interrupted = new TaskCompletionSource();
         await using var registration = cancellation.Register(() => interrupted.TrySetResult());
@@ -72,11 +75,16 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             var failed = FirstFailureAsync();
             using var over = new CancellationTokenSource();
             var standingStill = _standstill.WatchAsync(Say, LastComplaint, over.Token);
-            var first = await Task.WhenAny(server.Completion, failed, interrupted.Task, standingStill);
+            var first = await Task.WhenAny(server.Completion, failed, interrupted.Task, standingStill, trainerFailed);
             await over.CancelAsync();
             if (first == standingStill)
             {
                 throw await standingStill;
+            }
+
+            if (trainerFailed.IsCompleted && !cancellation.IsCancellationRequested)
+            {
+                throw await trainerFailed;
             }
 
             if (first == failed && !server.Completion.IsCompleted && !cancellation.IsCancellationRequested)
@@ -175,7 +183,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             }
 
             var arguments = _identities.NodeArguments(process, address, options.Log).Concat(["--min-leaders", $"{options.MinLeaders}", "--min-k", $"{options.MinKMin}"]);
-            _nodes.Add(ChildProcess.Start(LocalIdentities.ProcessName(process), options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine));
+            _nodes.Add(ChildProcess.Start(_identities.NameOf(process), options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine));
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Ledgers;
+using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -33,7 +34,7 @@ internal sealed class RunCheck
     public static RunCheck Of(JobValues job, RunOptions options, string? report)
     {
         var check = new RunCheck();
-        check.Plan = check.PlanOf(job, options);
+        check.Plan = options.Parties.Count > 0 ? check.PlanOfParties(job, options) : check.PlanOf(job, options);
         check.CheckWithoutData(job, options, report);
         check._warnings.AddRange(CareText.Warnings(job));
         check.CheckRoom();
@@ -84,14 +85,15 @@ internal sealed class RunCheck
     private void CheckWithoutData(JobValues job, RunOptions options, string? report)
     {
         CheckPolicy(job, options);
-        if (job.Model == TrainingPlan.ExternalModel)
+        string[] data = [.. options.Parties.Select(party => party.Data).DefaultIfEmpty(job.Data)];
+        if (job.Model == TrainingPlan.ExternalModel && !data.All(DataSettings.IsTrainer))
         {
-            AddWrong("model is external, and the nodes of 'demofl run' have no trainer for it. Use 'demofl server', and 'demofl node --trainer'.");
+            AddWrong("model is external, so every party needs a trainer. Add --trainer FILE.py:NAME, or use 'demofl node --trainer'.");
         }
 
-        if (job.Task is not TrainingTask && !Datasets.IsTable(job.Data))
+        if (job.Task is not TrainingTask && Array.Find(data, d => DataSettings.IsTrainer(d) || !Datasets.IsTable(d)) is { } other)
         {
-            AddWrong($"task is {job.Task.Name}, and data is {job.Data}, which is no table. Set data to the path of a table.");
+            AddWrong($"task is {job.Task.Name}, and data is {other}, which is no table. Set data to the path of a table.");
         }
 
         foreach (string problem in RunPlace.Problems(options.Folder, options.Resume, job))
@@ -114,6 +116,26 @@ internal sealed class RunCheck
     {
         _problems.Add(problem);
         _onlyRefused = false;
+    }
+
+    private PartiesPlan? PlanOfParties(JobValues job, RunOptions options)
+    {
+        try
+        {
+            foreach (var party in options.Parties.Where(party => party.Trainer is null))
+            {
+                Datasets.Check(party.Data, DatasetLimits.None);
+            }
+
+            bool awaitsStart = job.Start == LocalParties.StartIn(options.Folder) && options.Parties[0].IsScript;
+            int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Parameters.Length;
+            return new PartiesPlan(job, options.Parties, values, options.Folder);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            AddWrong(Refusals.Line(e));
+            return null;
+        }
     }
 
     private IRunPlan? PlanOf(JobValues job, RunOptions options)

@@ -10,6 +10,9 @@ internal sealed record RunOptions(
     /// <summary>Checkpoints that the server keeps besides the newest; null for every one.</summary>
     public int? OlderCheckpoints { get; init; } = ServerSettings.DefaultOlderCheckpoints;
 
+    /// <summary>The parties with their own data; empty if the run splits the job's.</summary>
+    public IReadOnlyList<LocalParty> Parties { get; init; } = [];
+
     /// <summary>What is done to a leader, for a demonstration; null for nothing.</summary>
     public LeaderKill? Kill { get; init; }
 }

@@ -1,25 +1,28 @@
-"""Train your own model in a DemoFl federation.
+"""Federated learning and analytics with secure aggregation.
 
-A party's node calls a *trainer* that runs in the owner's own process, on the same machine: it sends the parameters of a round, and gets the
-trained ones back with a few counts. Masking, the protocol and the network beyond this machine stay in the node.
+    trainers = [PyTorchTrainer(model, dataset, loss) for dataset in datasets]
+    result = demofl.run(trainers, rounds=10)
 
-    import torch
-    import demofl
-    from demofl.pytorch import PyTorchTrainer
+:func:`run` runs a federation on this machine. Across machines, each data owner calls :func:`join`, and an analyst submits jobs through
+:func:`connect`. All three start the program ``demofl``, which does the masking and the networking.
 
-    trainer = PyTorchTrainer(model, dataset, torch.nn.functional.cross_entropy)
-    demofl.serve(trainer, "unix:/run/user/1000/alice.sock")
-
-then ``demofl node --trainer unix:/run/user/1000/alice.sock ...``. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.scikit`, :mod:`demofl.arrays`.
-Federations that standardize their columns: :mod:`demofl.scaling`. A server's own way from the parties' mean to the next model: :class:`Strategy`.
+A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.scikit`, :mod:`demofl.arrays`. :func:`serve`
+offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a :class:`Strategy` replaces the
+server's step.
 """
 
 from . import scaling, trees
+from .local import describe, run
+from .results import Result
+from .remote import RemoteJob, Service, connect
+from .node import Node, join
+from .errors import Error
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 __all__ = [
-    "AddressError", "Evaluation", "GradientSum", "Job", "JobRefused", "Plan", "Round", "Server", "Strategy", "Trainer", "TrainingCancelled",
-    "Update", "scaling", "serve", "start", "trees",
+    "AddressError", "Error", "Evaluation", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob", "Result", "Round", "Server",
+    "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "run", "scaling", "serve", "start",
+    "trees",
 ]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
 import importlib
 import importlib.util
 import logging
@@ -38,7 +39,9 @@ def main() -> int:
         parser.error(f"{arguments.trainer}: {error}")
     try:
         is_made = not isinstance(trainer, type) and (hasattr(trainer, "train") or hasattr(trainer, "step"))
-        serve(trainer if is_made else trainer(), arguments.listen)
+        trainer = trainer if is_made else trainer()
+        with trainer if hasattr(trainer, "__enter__") else contextlib.nullcontext():
+            serve(trainer, arguments.listen)
     except AddressError as error:
         parser.error(str(error))
     return 0

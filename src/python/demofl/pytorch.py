@@ -169,6 +169,11 @@ class PyTorchTrainer:
         _warn_of_omissions(selection, tensors)
         safetensors.save(path, tensors)
 
+    def load_result(self, parameters: Parameters) -> None:
+        """Puts the federation's model into the module, which keeps its local tensors. :func:`demofl.run` ends with this call."""
+        with self._modes.training():
+            self._load(parameters)
+
     def local_tensors(self) -> Parameters:
         """Float32 copies of the tensors named in ``local``. With a checkpoint they make up this party's model."""
         selection = self._selection()

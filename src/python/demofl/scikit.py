@@ -82,6 +82,10 @@ class SklearnTrainer:
         """Writes zeros of the right shapes, where linear models start, for a job's ``start:``."""
         safetensors.save(path, {name: np.zeros(shape) for name, shape in self._shapes.items()})
 
+    def load_result(self, parameters: Parameters) -> None:
+        """Puts the federation's model into the attribute ``estimator``. :func:`demofl.run` ends with this call."""
+        self._load(parameters)
+
     def _checked_holdout(self, features: np.ndarray, labels: np.ndarray) -> Tuple[np.ndarray, np.ndarray]:
         features, labels, columns = np.asarray(features, dtype=np.float64), np.asarray(labels), self._features.shape[1]
         if labels.ndim != 1 or len(labels) == 0 or features.shape != (len(labels), columns):

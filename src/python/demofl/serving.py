@@ -55,12 +55,15 @@ def start(trainer: Union[Trainer, Strategy], address: str) -> Server:
     ``address`` is ``unix:PATH``, a socket that only this user may open, or ``http://127.0.0.1:PORT``, where port 0 takes a free one. Raises
     :class:`AddressError` for any other: who can call a trainer can see what its data teach.
     """
+    return _listen(StrategyService(trainer) if _is_strategy(trainer) else TrainerService(trainer), address)
+
+
+def _listen(service: Union[TrainerService, StrategyService], address: str) -> Server:
     target = _target(address)
     server = grpc.server(
         futures.ThreadPoolExecutor(max_workers=_THREADS, thread_name_prefix="demofl"), maximum_concurrent_rpcs=_MAX_CALLS,
         # Otherwise a second trainer on the same port would silently take half of the calls.
         options=[("grpc.so_reuseport", 0)])
-    service = StrategyService(trainer) if _is_strategy(trainer) else TrainerService(trainer)
     server.add_generic_rpc_handlers(service.handlers())
     # A socket gets its permissions from the mask at its making: a moment later would be too late.
     mask = os.umask(0o177) if target.startswith("unix:") else None

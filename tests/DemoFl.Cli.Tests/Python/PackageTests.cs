@@ -12,6 +12,9 @@ public sealed class PackageTests
     [PythonFact("pytest", "grpc", "google.protobuf", "sklearn")]
     public Task Sklearn_ItsOwnTests_Pass() => PassAsync("test_scikit.py");
 
+    [PythonFact("pytest", "grpc", "google.protobuf", "pandas")]
+    public Task Federation_ItsOwnTests_Pass() => PassAsync("federated");
+
     private static string[] Files(string pattern) =>
         [.. new DirectoryInfo(Path.Combine(Interpreter.Package, "tests")).GetFiles(pattern).Select(file => file.Name)];
 

@@ -57,9 +57,9 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
     }
 
     /// <summary>Prints every event until the job ends.</summary>
-    public async Task<JobEntry> LogAsync(uint number)
+    public async Task<JobEntry> LogAsync(uint number, bool withText = false)
     {
-        var display = new LineDisplay(Output, json);
+        var display = new LineDisplay(Output, json, withText);
         var checkpoint = default(JsonNode);
         var job = await client.FollowAsync(number, (happened, line) =>
         {

@@ -1,0 +1,109 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>A party of a local run that has its own data and node process.</summary>
+/// <param name="Name">The node's name.</param>
+/// <param name="Data">A dataset, or <c>trainer:</c> and an address or a Python trainer's FILE.py:NAME.</param>
+internal sealed record LocalParty(string Name, string Data)
+{
+    public string? Trainer => DataSettings.IsTrainer(Data) ? Data[DataSettings.TrainerPrefix.Length..] : null;
+
+    /// <summary>Whether the run has to start the trainer.</summary>
+    public bool IsScript => Trainer is { } trainer && trainer.Split(':')[0] is not ("unix" or "http" or "https");
+}
+
+/// <summary>Reads a job together with <c>--party</c> and <c>--trainer</c>, which decide some of its defaults.</summary>
+internal static class LocalParties
+{
+    /// <summary>The fewest parties that nodes accept in a sum by default.</summary>
+    private const int DefaultCount = 3;
+
+    /// <summary>Where the first trainer saves the initial model of a job that names none.</summary>
+    public static string StartIn(string folder) => Path.Combine(folder, "start.safetensors");
+
+    /// <exception cref="CliException">The parties do not fit each other or the job.</exception>
+    /// <exception cref="SettingsException">The job is invalid.</exception>
+    public static (JobValues Job, LocalParty[] Parties) Read(string? path, string[] set, string[] data, string[] trainers, string folder)
+    {
+        LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(Parse)];
+        if (parties.Length == 0)
+        {
+            return (LocalJob.Read(path, set), []);
+        }
+
+        bool isOneForAll = (data, trainers) is ([], [_]);
+        var given = JobFile.Peek(path, set);
+        if (!isOneForAll && parties.Length < DefaultCount && !given.ContainsKey("k-min"))
+        {
+            throw new CliException(
+                "Secure aggregation needs three parties: of two, each can subtract its own update from the sum. "
+                    + "Add parties, or for a test lower k-min, leaders and the option --min-k."
+            );
+        }
+
+        var defaults = Defaults(parties, given, folder);
+        if (!isOneForAll || !given.ContainsKey(QueueKeys.Sites))
+        {
+            defaults["parties"] = $"{(isOneForAll ? DefaultCount : parties.Length)}";
+        }
+
+        set = [.. set, .. defaults.Where(d => !given.ContainsKey(d.Key)).Select(d => $"{d.Key}={d.Value}")];
+        var job = LocalJob.Read(path, set);
+        parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(Parse)] : parties;
+        return Objection(job, parties, given) is { } objection
+            ? throw new CliException(objection)
+            : (LocalJob.Read(path, [.. set, $"processes={parties.Length}"]), parties);
+    }
+
+    /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
+    private static LocalParty Parse(string text, int index) =>
+        text.Split('=', 2) is [var name, var data] && name.AsSpan().IndexOfAny(@",:/\") < 0 && !File.Exists(text)
+            ? new(name, data)
+            : new(LocalIdentities.ProcessName(index), text);
+
+    private static Dictionary<string, string> Defaults(LocalParty[] parties, Dictionary<string, string> given, string folder)
+    {
+        var defaults = new Dictionary<string, string>();
+        bool isTraining = given.GetValueOrDefault(TaskRegistry.Key, "training") == "training";
+        bool hasTrainer = isTraining && parties.Any(party => party.Trainer is not null);
+        bool isExternal = hasTrainer && given.GetValueOrDefault("model", TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
+        if (hasTrainer)
+        {
+            // Trainers that share a machine are slow without having failed.
+            defaults["upload-deadline"] = "24h";
+        }
+
+        if (isExternal || !given.ContainsKey("data"))
+        {
+            defaults["evaluate"] = "false";
+        }
+
+        if (isExternal)
+        {
+            defaults["model"] = TrainingPlan.ExternalModel;
+            defaults["start"] = parties[0].IsScript || File.Exists(StartIn(folder)) ? StartIn(folder) : StartModel.Random;
+        }
+        else if (isTraining && !given.ContainsKey("schema") && Array.Find(parties, party => party.Trainer is null) is { } first)
+        {
+            // Without a schema, the server takes the model's input shape from a dataset.
+            defaults["data"] = first.Data;
+        }
+
+        return defaults;
+    }
+
+    private static string? Objection(JobValues job, LocalParty[] parties, Dictionary<string, string> given) =>
+        Array.Find(parties, party => !NodeName.IsValid(party.Name) || party.Name == LocalRun.ServerName) is { } invalid
+            ? $"'{invalid.Name}' is not a party's name. A name is not 'server', and has {NodeName.Rule}."
+        : parties.CountBy(party => party.Name).FirstOrDefault(n => n.Value > 1).Key is { } twice
+            ? $"Two parties are named {twice}. Give each its own name."
+        : job.Parties != parties.Length ? $"parties is {job.Parties}, but {parties.Length} are given. Leave the key parties out."
+        : job.IsLedger ? "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`."
+        : given.GetValueOrDefault("partition", "iid") != "iid" ? "partition is set, but each party has its own data. Leave partition out."
+        : null;
+}

@@ -1,0 +1,95 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Processes;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>The Python processes of a local run's trainers, one per party. Their side is <c>demofl/_party.py</c>.</summary>
+internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
+{
+    private const string Ready = "demofl trainer at ";
+
+    private readonly List<ChildProcess> _processes = [];
+    private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when a trainer's process ends.</summary>
+    public Task<CliException> Failure => _failure.Task;
+
+    /// <summary>Returns the parties with their trainers' addresses, once all are listening.</summary>
+    /// <param name="parties">All parties of the run.</param>
+    /// <param name="start">Where the first party saves the initial model; null if there is one.</param>
+    /// <param name="cancellation">Interrupts the wait.</param>
+    /// <exception cref="CliException">Python is missing, or a trainer fails to load.</exception>
+    public async Task<LocalParty[]> StartAsync(IReadOnlyList<LocalParty> parties, string? start, CancellationToken cancellation)
+    {
+        var ready = Task.WhenAll(
+            parties.Select((party, i) => party.IsScript ? Start(party, i, parties.Count, i == 0 ? start : null) : Task.FromResult(party))
+        );
+        return await Task.WhenAny(ready, Failure).WaitAsync(cancellation) == ready ? await ready : throw await Failure;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Task.WhenAll(_processes.Select(process => process.StopAsync()));
+        _processes.ForEach(process => process.Dispose());
+    }
+
+    /// <summary>DEMOFL_PYTHON, or the virtual environment's that this program is installed in, or the PATH's.</summary>
+    private static string Interpreter()
+    {
+        string name = OperatingSystem.IsWindows() ? "python.exe" : "python3";
+        return Environment.GetEnvironmentVariable("DEMOFL_PYTHON") is { Length: > 0 } named ? named
+            : File.Exists(Path.Combine(AppContext.BaseDirectory, "..", "pyvenv.cfg")) ? Path.Combine(AppContext.BaseDirectory, name)
+            // Process.Start would look beside this program and in the working directory first.
+            : (Environment.GetEnvironmentVariable("PATH") ?? "")
+                .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
+                .Select(folder => Path.Combine(folder, name))
+                .FirstOrDefault(File.Exists, name);
+    }
+
+    private static CliException NoPython(string interpreter) =>
+        new($"--trainer needs the Python package demofl, and {interpreter} is missing or lacks it. Install it, or set DEMOFL_PYTHON.");
+
+    private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
+    {
+        var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
+        (python.Environment["DEMOFL_PARTY"], python.Environment["DEMOFL_PARTIES"]) = ($"{index}", $"{count}");
+        python.Environment.TryAdd("OMP_NUM_THREADS", $"{Math.Max(1, Environment.ProcessorCount / count)}");
+        try
+        {
+            _processes.Add(ChildProcess.Start(party.Name, python, OnLine));
+        }
+        catch (Win32Exception)
+        {
+            throw NoPython(python.FileName);
+        }
+
+        _ = WatchAsync(_processes[^1], python.FileName, ready.Task);
+        return ready.Task;
+
+        void OnLine(string line)
+        {
+            if (line.StartsWith(Ready, StringComparison.Ordinal))
+            {
+                ready.TrySetResult(party with { Data = DataSettings.TrainerPrefix + line[Ready.Length..] });
+            }
+            else if (line.Length > 0)
+            {
+                messages.WriteLine($"{party.Name}: {line}");
+            }
+        }
+    }
+
+    private async Task WatchAsync(ChildProcess process, string interpreter, Task ready)
+    {
+        int exitCode = await process.Completion;
+        string why = process.Errors.Length > 0 ? process.Errors : $"exit code {exitCode}";
+        _failure.TrySetResult(
+            why.Contains("demofl._party", StringComparison.Ordinal) && why.Contains("No module named", StringComparison.Ordinal)
+                ? NoPython(interpreter)
+                : new CliException($"The trainer of {process.Name} failed: {why}", ready.IsCompleted ? ExitCode.Failed : ExitCode.Usage)
+        );
+    }
+}

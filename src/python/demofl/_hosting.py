@@ -1,0 +1,117 @@
+"""Makes this process's trainers and DataFrames available to nodes on the same machine."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import os
+import sys
+import tempfile
+import threading
+import time
+from pathlib import Path
+from typing import Any, Callable, List, Optional, Tuple
+
+import grpc
+
+from ._service import TrainerService
+from ._settings import is_path
+from .errors import Error
+from .serving import Server, _listen
+
+_MAX_SOCKET_PATH = 100
+_CANCEL_SECONDS = 5
+
+
+def is_table(data: Any) -> bool:
+    return is_path(data) or hasattr(data, "to_csv")
+
+
+def as_trainer(party: Any, index: int, count: int) -> Any:
+    """The trainer for party ``index`` of ``count``."""
+    if isinstance(party, type) or not all(callable(getattr(party, method, None)) for method in ("describe", "train")):
+        raise TypeError(
+            f"party {index + 1} of {count} is a {type(party).__name__}; give a table's path, a DataFrame, "
+            "or a trainer such as demofl.pytorch.PyTorchTrainer(model, dataset, loss)")
+    return party
+
+
+class Host(contextlib.ExitStack):
+    """Owns a private temporary folder, with the sockets of trainers and the copies of DataFrames."""
+
+    def __init__(self, *, parallel: bool = True, accept_failures: bool = True) -> None:
+        super().__init__()
+        self.trainers: List[Any] = []
+        self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")))
+        self._turn = None if parallel else threading.RLock()
+        self._accept_failures = accept_failures
+        self._failures: List[Tuple[str, Exception]] = []
+        self._numbers = itertools.count(1)
+        self._deadline = 0.0
+
+    def offer(self, data: Any, name: str, index: int = 0, count: int = 1) -> str:
+        """A table's path or ``trainer:ADDRESS``, as ``--party`` and ``--dataset`` take them."""
+        if is_table(data):
+            return self.table(data)
+        trainer = as_trainer(data, index, count)
+        if hasattr(trainer, "__enter__") and not any(trainer is other for other in self.trainers):
+            self.enter_context(trainer)
+        self.trainers.append(trainer)
+
+        def record(what: str, error: Exception) -> None:
+            self._failures.append((f"The trainer of {name} failed ({what}): {type(error).__name__}: {error}", error))
+
+        turn = self._turn or threading.RLock()
+        server = _listen(_HostedService(trainer, turn, None if self._accept_failures else record), self._address())
+        self.callback(self._stop, server, turn)
+        return f"trainer:{server.address}"
+
+    def table(self, data: Any) -> str:
+        if is_path(data):
+            return os.fspath(data)
+        if not is_table(data):
+            raise TypeError(f"a table is a path or a DataFrame, not a {type(data).__name__}")
+        path = self.folder / f"dataframe-{next(self._numbers)}.csv"
+        data.to_csv(path, index=any(name is not None and name not in data for name in data.index.names))
+        return f"{path},header=yes,decimal=point"
+
+    def check(self) -> None:
+        """Raises if a trainer has failed, unless failures are accepted."""
+        for message, error in self._failures:
+            raise Error(message) from error
+
+    def _stop(self, server: Server, turn: Any) -> None:
+        server.stop()
+        # A cancelled call keeps changing the model until its next plan.check().
+        self._deadline = self._deadline or time.monotonic() + _CANCEL_SECONDS
+        if turn.acquire(timeout=max(0, self._deadline - time.monotonic())):
+            turn.release()
+
+    def _address(self) -> str:
+        if sys.platform == "win32":
+            return "http://127.0.0.1:0"
+        path = self.folder / f"{next(self._numbers)}.sock"
+        if len(os.fsencode(path)) > _MAX_SOCKET_PATH:
+            path = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-", dir="/tmp")), path.name)
+        return f"unix:{path}"
+
+
+class _HostedService(TrainerService):
+    """Takes turns with the other holders of a reentrant lock, and can hand exceptions to the caller instead of logging them."""
+
+    def __init__(self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]]) -> None:
+        super().__init__(trainer)
+        self._turn, self._record = turn, record
+
+    def _trained(self, parameters: Any, shapes: Any, plan: Any, context: Any) -> Any:
+        # The arrays may be views of a model that the next party trains.
+        with self._turn_of(context):
+            summary, pieces = super()._trained(parameters, shapes, plan, context)
+            return summary, list(pieces)
+
+    def _fail(self, context: Any, what: str, error: Exception) -> None:  # type: ignore[override]
+        if self._record is None:
+            super()._fail(context, what, error)
+        else:
+            self._record(what, error)
+            context.abort(grpc.StatusCode.INTERNAL, f"{what}: {type(error).__name__}")

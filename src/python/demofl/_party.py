@@ -1,0 +1,84 @@
+"""One party's trainer process for ``demofl run --trainer``. Arguments: FILE.py:NAME, and the start file to write, or an empty one."""
+
+from __future__ import annotations
+
+import inspect
+import logging
+import os
+import signal
+import sys
+import threading
+import time
+import traceback
+from pathlib import Path
+from typing import Any
+
+from .__main__ import _load
+from ._hosting import Host, as_trainer
+from ._program import POLL_SECONDS
+from .errors import Error
+
+_EXIT_SECONDS = 8
+
+
+def trainer_of(spec: str, index: int, count: int) -> Any:
+    """NAME is a trainer, a list with one per party, or a function or class that takes (), (party) or (party, parties)."""
+    place, _, name = (f"{spec}:trainer" if spec.endswith(".py") or ":" not in spec else spec).rpartition(":")
+    if place.endswith(".py"):
+        if not os.path.isfile(place):
+            raise Error(f"there is no file {place}. Give the trainer as FILE.py:NAME.")
+        sys.path.insert(0, os.path.dirname(os.path.abspath(place)))
+    sys.argv = [place]
+    names = _load(f"{place}:__dict__")
+    if name not in names:
+        raise Error(f"{place} does not define '{name}'. Give the trainer as FILE.py:NAME.")
+    found = names[name]
+    if inspect.isroutine(found) or isinstance(found, type):
+        wanted = [p for p in inspect.signature(found).parameters.values() if p.default is p.empty or p.name in ("party", "parties")]
+        found = found(*(index, count)[:sum(p.kind in (p.POSITIONAL_ONLY, p.POSITIONAL_OR_KEYWORD) for p in wanted)])
+    if isinstance(found, (list, tuple)):
+        if len(found) != count:
+            raise Error(f"{spec} has {len(found)} trainers, and parties is {count}. Add --set parties={len(found)}.")
+        found = found[index]
+    return as_trainer(found, index, count)
+
+
+def _watch_input(lifeline: int, loaded: threading.Event, closed: threading.Event) -> None:
+    """The run holds the input open. Neither loading data nor a call that ignores its cancellation may outlive it."""
+    os.read(lifeline, 1)
+    closed.set()
+    time.sleep(_EXIT_SECONDS if loaded.is_set() else 0)
+    os._exit(0)
+
+
+def main(spec: str, start: str) -> None:
+    index, count = int(os.environ["DEMOFL_PARTY"]), int(os.environ["DEMOFL_PARTIES"])
+    loaded, closed = threading.Event(), threading.Event()
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    threading.Thread(target=_watch_input, args=(os.dup(0), loaded, closed), daemon=True).start()
+    os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+    # The run shows standard output at once, and standard error only after a failure.
+    sys.stderr = sys.stdout
+    logging.basicConfig(level=logging.WARNING, format="%(levelname)s %(name)s: %(message)s")
+    trainer = trainer_of(spec, index, count)
+    if start and not hasattr(trainer, "save_start"):
+        raise Error(f"a {type(trainer).__name__} has no save_start(). Set start to a safetensors file.")
+    loaded.set()
+    with Host(accept_failures=False) as host:
+        address = host.offer(trainer, spec, index, count).removeprefix("trainer:")
+        if start:
+            Path(start).parent.mkdir(parents=True, exist_ok=True)
+            trainer.save_start(start)
+        os.write(1, f"\ndemofl trainer at {address}\n".encode())
+        while not closed.wait(POLL_SECONDS):
+            host.check()
+
+
+if __name__ == "__main__":
+    try:
+        main(*sys.argv[1:])
+    except (Exception, SystemExit) as failure:
+        cause = failure.__cause__ if isinstance(failure, Error) else failure
+        lines = traceback.format_exception(type(cause), cause, cause.__traceback__, limit=-5) if cause else [str(failure)]
+        print("".join(lines).rstrip(), file=sys.__stderr__)
+        sys.exit(1)

@@ -1,0 +1,105 @@
+"""Turns keyword arguments into the program's options. The program alone knows and validates the keys."""
+
+from __future__ import annotations
+
+import datetime
+import itertools
+import json
+import os
+from pathlib import Path
+from typing import Any, Dict, Iterable, List, Mapping, Union
+
+import numpy as np
+
+from . import safetensors
+
+PathLike = Union[str, "os.PathLike[str]"]
+JobLike = Union[PathLike, Mapping[str, Any], None]
+START = "start.safetensors"
+
+
+def path_of(path: PathLike) -> Path:
+    return Path(os.path.abspath(os.path.expanduser(path)))
+
+
+def new_folder(stem: str) -> Path:
+    """Creates runs/STEM, or runs/STEM-2 and so on if it exists."""
+    parent = path_of("runs")
+    parent.mkdir(exist_ok=True)
+    numbers = itertools.count(2)
+    folder = parent / stem
+    while True:
+        try:
+            folder.mkdir()
+            return folder
+        except FileExistsError:
+            folder = parent / f"{stem}-{next(numbers)}"
+
+
+def keys_of(job: JobLike, settings: Mapping[str, Any]) -> Dict[str, Any]:
+    """The keys that are set, as a job file spells them."""
+    given = [*(job.items() if isinstance(job, Mapping) else ()), *settings.items()]
+    return {key.rstrip("_").replace("_", "-"): value for key, value in given if value is not None}
+
+
+def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[str]:
+    """Writes a schema or start model that is given as an object to ``folder``. A run that is there keeps its own."""
+    keys, is_new = dict(keys), not (folder / "journal").exists()
+    if isinstance(keys.get("schema"), Mapping):
+        schema, keys["schema"] = keys["schema"], folder / "job-schema.json"
+        if is_new:
+            keys["schema"].write_text(_json(schema), encoding="utf-8")
+    if not is_path(keys.get("start", "")):
+        start, keys["start"] = keys["start"], folder / START
+        if is_new:
+            save_start(start, folder)
+    file = [] if job is None or isinstance(job, Mapping) else [str(path_of(job))]
+    return file + [
+        f"--set={key}={_json([_text(item) for item in value]) if _is_list(value) else _text(value)}" for key, value in keys.items()]
+
+
+def save_start(start: Any, folder: Path) -> None:
+    if isinstance(start, Mapping):
+        safetensors.save(str(folder / START), start)
+    elif hasattr(start, "save_start"):
+        start.save_start(str(folder / START))
+    else:
+        raise TypeError(f"start= takes a safetensors file, a dict of arrays, or a trainer with save_start(), not a {type(start).__name__}")
+
+
+def flags(options: Mapping[str, Any]) -> List[str]:
+    """True is a bare flag, False and None are left out, and a list repeats its option."""
+    return [
+        f"--{name}" if item is True else f"--{name}={_text(item)}"
+        for name, value in keys_of(None, options).items() for item in (value if _is_list(value) else [value]) if item is not False]
+
+
+def is_path(value: Any) -> bool:
+    return isinstance(value, (str, os.PathLike))
+
+
+def _is_list(value: Any) -> bool:
+    return isinstance(value, Iterable) and not isinstance(value, (str, Mapping)) and getattr(value, "ndim", 1) > 0
+
+
+def _text(value: Any) -> str:
+    if isinstance(value, (bool, np.bool_)):
+        return "true" if value else "false"
+    if isinstance(value, datetime.timedelta):
+        return f"{round(value.total_seconds() * 1000)}ms"
+    if isinstance(value, Mapping):
+        return _json(value)
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
+    return ",".join(map(_text, value)) if _is_list(value) else str(value)
+
+
+def _json(value: Any) -> str:
+    def plain(item: Any) -> Any:
+        if isinstance(item, (np.generic, np.ndarray)):
+            return item.tolist()
+        if isinstance(item, (Mapping, os.PathLike)):
+            return dict(item) if isinstance(item, Mapping) else os.fspath(item)
+        raise TypeError(f"a job's settings are sent as JSON, which cannot hold a {type(item).__name__}")
+
+    return json.dumps(value, ensure_ascii=False, allow_nan=False, default=plain)

@@ -1,0 +1,145 @@
+"""A whole federation on this machine."""
+
+from __future__ import annotations
+
+import json
+import numbers
+import shutil
+import sys
+import time
+from pathlib import Path
+from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence, Union
+
+from . import _settings
+from ._history import Callback, Listener, Watcher
+from ._hosting import Host, is_table
+from ._program import FOLLOW, Process, ask
+from ._settings import JobLike, PathLike
+from .errors import Error
+from .results import Result
+
+
+def run(
+    parties: Union[Iterable[Any], Mapping[str, Any], int, None] = None, job: JobLike = None, *, folder: Optional[PathLike] = None,
+    resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
+    parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, **settings: Any,
+) -> Result:
+    """Runs a job with a server and a node process per party, and the same protocol as across machines. Raises :class:`Error`.
+
+    parties
+        A list, or a dict by name, of trainers, DataFrames or paths of tables. With a number or None, the job's ``data`` is split.
+    job
+        A job file, or a dict of job keys.
+    folder
+        The run folder; by default a new one under ``runs``.
+    resume
+        Continue the run in ``folder`` after its last committed round.
+    progress
+        Print a line per round.
+    callbacks
+        Functions ``callback(round, metrics)``, which get each value of :attr:`Result.history` as soon as it is known.
+    on_event
+        A function that gets each event of ``demofl run --json`` as a dict.
+    parallel
+        Call the trainers concurrently, in threads. By default they take turns, and may share one model.
+    accept_failures
+        A trainer's exception only drops its party from that round, as across machines. By default it ends the run.
+    options
+        Other options of ``demofl run``, such as ``{"http_port": 8080}``.
+    settings
+        Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame, and
+        ``start`` a dict of arrays. By default, the first trainer's ``save_start(path)`` writes the start model.
+
+    Trainers and callbacks that are context managers are entered for the run. A trainer's ``load_result(parameters)`` gets the final model.
+    """
+    if resume and folder is None:
+        raise ValueError("resume=True needs the folder= of the run to continue")
+    keys, watcher = _settings.keys_of(job, settings), Watcher(progress, callbacks, on_event)
+    if isinstance(parties, numbers.Integral):
+        keys["parties"], parties = parties, None
+    named = _named(parties)
+    place = _settings.new_folder(time.strftime("%Y%m%d-%H%M%S")) if folder is None else _settings.path_of(folder)
+    is_own = folder is None or not place.exists()
+    place.mkdir(parents=True, exist_ok=True)
+    try:
+        with watcher.entered(), Host(parallel=parallel, accept_failures=accept_failures) as host:
+            arguments = [f"--party={name}={host.offer(data, name, i, len(named))}" for i, (name, data) in enumerate(named.items())]
+            _require_separate(host.trainers, parallel)
+            if "data" in keys:
+                keys["data"] = host.table(keys["data"])
+            if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
+                _save_default_start(host.trainers[0], job, place)
+            arguments += _settings.flags({**(options or {}), "folder": place, "resume": bool(resume)})
+            _follow(["run", *_settings.job_arguments(job, keys, place), *arguments, *FOLLOW], host, watcher, place)
+            result = Result(place)
+            for trainer in host.trainers:
+                if hasattr(trainer, "load_result") and result.model is not None:
+                    trainer.load_result(result.model)
+    except BaseException as error:
+        if not _has_begun(place):
+            if is_own:
+                shutil.rmtree(place, ignore_errors=True)
+        elif isinstance(error, Error):
+            error.folder = place
+        elif isinstance(error, KeyboardInterrupt):
+            print(f"Interrupted. To continue, add folder={str(place)!r}, resume=True.", file=sys.stderr)
+        raise
+    return result
+
+
+def describe(tables: Any, target: Optional[str] = None) -> Dict[str, Any]:
+    """Drafts a ``schema`` for a table, or a list or dict of tables, as ``demofl data describe`` does.
+
+    ``target`` is the column to predict; by default the last. Review the draft: an ambiguous column has a ``question`` to resolve.
+    """
+    with Host() as host:
+        out = host.folder / "schema.json"
+        for table in _named([tables] if is_table(tables) else tables).values():
+            options: Dict[str, Any] = {"with": out} if out.exists() else {"target": target}
+            ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))
+        return json.loads(out.read_text(encoding="utf-8"))
+
+
+def _named(parties: Any) -> Dict[str, Any]:
+    if parties is None:
+        return {}
+    if is_table(parties) or not isinstance(parties, Iterable):
+        raise TypeError("parties takes a list with a trainer or table for each party; give a job file as job=, a table to split as data=")
+    pairs = parties.items() if isinstance(parties, Mapping) else ((f"node-{i:03}", party) for i, party in enumerate(parties, 1))
+    named = {str(name): party for name, party in pairs}
+    if not named:
+        raise ValueError("there are no parties; give a trainer or table for each")
+    for name in named:
+        if set(name) & set("=,:/\\"):
+            raise ValueError(f"{name!r} is not a party's name; use lower-case letters, digits and hyphens")
+    return named
+
+
+def _require_separate(trainers: List[Any], parallel: bool) -> None:
+    models = [id(trainer.model if hasattr(getattr(trainer, "model", None), "state_dict") else trainer) for trainer in trainers]
+    for trainer, model in zip(trainers, models):
+        if models.count(model) > 1 and (parallel or getattr(trainer, "local_tensors", dict)()):
+            raise ValueError("with parallel=True or local tensors, parties cannot share a model; give each a copy.deepcopy(model)")
+
+
+def _save_default_start(trainer: Any, job: JobLike, folder: Path) -> None:
+    """The program takes this file unless the job names a start or a built-in model."""
+    if hasattr(trainer, "save_start"):
+        _settings.save_start(trainer, folder)
+    elif not _settings.is_path(job):
+        raise ValueError(f"a {type(trainer).__name__} has no save_start(); pass the initial model as start={{name: array}}")
+
+
+def _has_begun(folder: Path) -> bool:
+    return (folder / "journal").exists() or (folder / "ledger").exists()
+
+
+def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path) -> None:
+    with Process(arguments, watcher.message) as process:
+        has_finished = False
+        for event in process.events(host.check):
+            watcher.event(event)
+            has_finished |= event.get("event") == "finished"
+        host.check()
+        # The report adds the last refusal to the server's reason.
+        process.check(Result(folder).report["reason"] if has_finished and (folder / "report.json").exists() else "")

@@ -1,0 +1,195 @@
+"""The job queue of a server that runs with ``--service``."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime
+import math
+import time
+from typing import Any, Dict, Generator, Iterator, List, Optional, Sequence, Union
+
+from . import _settings
+from ._history import Callback, Listener, Watcher
+from ._hosting import Host
+from ._program import FOLLOW, Event, Process, ask
+from ._settings import JobLike, PathLike
+from .errors import Error
+from .results import Result, Table, _table
+
+
+def connect(
+    server: Union[str, Sequence[str]] = "http://127.0.0.1:7070", *, token: Optional[str] = None, token_file: Optional[PathLike] = None,
+    tls_ca: Optional[PathLike] = None, tls_cert: Optional[PathLike] = None, tls_key: Optional[PathLike] = None, proxy: Optional[str] = None,
+) -> Service:
+    """Connects to a service, or to all servers of a cluster. Raises :class:`Error` if it is unreachable or rejects the token.
+
+    The arguments are the options of ``demofl job``. ``token`` is the token itself; it never appears on a command line.
+    """
+    if token is not None and token_file is not None:
+        raise ValueError("give token= or token_file=, not both")
+    files = {"token_file": token_file, "tls_ca": tls_ca, "tls_cert": tls_cert, "tls_key": tls_key}
+    paths = {name: _settings.path_of(path) for name, path in files.items() if path is not None}
+    service = Service(_Client({"server": server, "proxy": proxy, **paths}, token))
+    service._client.ask("job", "list")
+    return service
+
+
+class _Client:
+    def __init__(self, options: Dict[str, Any], token: Optional[str]) -> None:
+        self.options, self._token = options, token
+
+    @contextlib.contextmanager
+    def flags(self) -> Iterator[List[str]]:
+        with Host() as host:
+            options = dict(self.options)
+            if self._token is not None:
+                file = options["token_file"] = host.folder / "token"
+                file.touch(mode=0o600)
+                file.write_text(self._token, encoding="utf-8")
+            yield _settings.flags(options)
+
+    def ask(self, *arguments: str) -> List[Event]:
+        with self.flags() as flags:
+            return ask(*arguments, *flags)
+
+
+class Service:
+    """A service, from :func:`connect`. Every call connects anew, so there is nothing to close."""
+
+    def __init__(self, client: _Client) -> None:
+        self._client = client
+
+    def status(self) -> Dict[str, Any]:
+        """The fields of ``demofl status --json``."""
+        return self._client.ask("status")[0]
+
+    def nodes(self) -> Table:
+        """Each node's ``name``, whether it is ``online`` and ``in_run``, its listed ``datasets``, and why it keeps jobs ``waiting``."""
+        return _table(["name", "online", "in_run", "datasets", "waiting"], (
+            [node["name"], node["inRun"] or not node["left"], node["inRun"], node["datasets"],
+             "; ".join(f"job {hold['job']}: {hold['reason']}" for hold in node["holds"])] for node in self.status()["nodes"]))
+
+    def jobs(self) -> Table:
+        """Each job's ``number``, ``name``, ``state``, ``author``, time ``submitted``, and the ``reason`` why it ended or waits."""
+        return _table(["number", "name", "state", "author", "submitted", "reason"], (
+            [job["number"], job["name"], _state_of(job), job["author"],
+             datetime.datetime.fromtimestamp(int(job["submittedUnixMs"]) // 1000, datetime.timezone.utc), job["reason"] or job["waiting"]]
+            for job in self._client.ask("job", "list")))
+
+    def job(self, number: int) -> RemoteJob:
+        """An earlier job."""
+        return RemoteJob(self._client, self._client.ask("job", "show", str(number))[0]["number"])
+
+    def submit(self, job: JobLike = None, *, name: Optional[str] = None, **settings: Any) -> RemoteJob:
+        """Uploads and queues a job. ``job`` and ``settings`` are as for :func:`run`.
+
+        ``start`` may be a trainer or a dict of arrays. Without a job file, ``model`` then defaults to ``external``.
+        """
+        keys = _settings.keys_of(job, settings)
+        if not _settings.is_path(job):
+            name = name or keys.get("task")
+            if not _settings.is_path(keys.get("start", "")):
+                keys.setdefault("model", "external")
+        if keys.get("model") == "external":
+            keys.setdefault("evaluate", False)
+        if not _settings.is_path(keys.get("data", "")):
+            raise TypeError("data= is a path on the server, and is never uploaded; choose the owners' data with dataset=")
+        with Host() as host:
+            arguments = _settings.job_arguments(job, keys, host.folder) + _settings.flags({"name": name})
+            return RemoteJob(self._client, self._client.ask("job", "submit", *arguments)[0]["number"])
+
+    def run(
+        self, job: JobLike = None, *, name: Optional[str] = None, folder: Optional[PathLike] = None, progress: bool = True,
+        callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None, timeout: Optional[float] = None, **settings: Any,
+    ) -> Result:
+        """:meth:`submit`, then :meth:`RemoteJob.wait`."""
+        submitted = self.submit(job, name=name, **settings)
+        return submitted.wait(folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout)
+
+    def __repr__(self) -> str:
+        return f"<demofl.Service {self._client.options['server']}>"
+
+
+class RemoteJob:
+    """A job in a service's queue."""
+
+    number: int
+    """The job's number, as ``demofl job list`` shows it."""
+
+    def __init__(self, client: _Client, number: int) -> None:
+        self._client, self.number = client, number
+
+    @property
+    def state(self) -> str:
+        """``waiting``, ``running``, ``succeeded``, ``failed`` or ``stopped``, as of now."""
+        return _state_of(self.info())
+
+    def info(self) -> Dict[str, Any]:
+        """The fields of ``demofl job show --json``."""
+        return self._ask("show")
+
+    def events(self, timeout: Optional[float] = None) -> Generator[Event, None, None]:
+        """Yields the events from the job's start to its end, across failovers.
+
+        Raises :class:`Error` at the end unless the job succeeded, and TimeoutError after ``timeout`` seconds.
+        """
+        deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+
+        def check() -> None:
+            if time.monotonic() >= deadline:
+                raise TimeoutError(f"job {self.number} has not ended within {timeout} s; it stays in the queue")
+
+        with self._client.flags() as flags, Process(["job", "logs", str(self.number), *flags, *FOLLOW], Watcher.message) as process:
+            yield from process.events(check)
+            try:
+                process.check()
+            except Error as error:
+                if error.exit_code == 1 and _state_of(job := self.info()) in ("failed", "stopped"):
+                    raise Error(f"Job {self.number} {_state_of(job)}: {job['reason'].rstrip('.')}.") from None
+                raise
+
+    def wait(
+        self, *, folder: Optional[PathLike] = None, progress: bool = True, callbacks: Sequence[Callback] = (),
+        on_event: Optional[Listener] = None, timeout: Optional[float] = None,
+    ) -> Result:
+        """Follows :meth:`events` as :func:`run` does, then downloads the result. Neither Ctrl-C nor a timeout stops the job."""
+        watcher = Watcher(progress, callbacks, on_event)
+        try:
+            with watcher.entered(), contextlib.closing(self.events(timeout)) as events:
+                for event in events:
+                    watcher.event(event)
+        except KeyboardInterrupt:
+            watcher.message(f"Job {self.number} continues. Use service.job({self.number}) to wait for it or stop it.")
+            raise
+        return self.download(folder)
+
+    def download(self, folder: Optional[PathLike] = None) -> Result:
+        """Fetches a finished job into a new or empty folder; by default a new one under ``runs``."""
+        place = _settings.new_folder(f"job-{self.number}") if folder is None else _settings.path_of(folder)
+        try:
+            return Result(self._ask("download", f"--out={place}")["folder"])
+        finally:
+            if folder is None and place.is_dir() and not any(place.iterdir()):
+                place.rmdir()
+
+    def stop(self) -> None:
+        """Ends the job, and keeps its committed rounds."""
+        self._ask("stop")
+
+    def retry(self) -> RemoteJob:
+        """Runs a finished job again, under a new number."""
+        return RemoteJob(self._client, self._ask("retry")["number"])
+
+    def delete(self) -> None:
+        """Removes a finished job and its results from every server."""
+        self._ask("delete")
+
+    def __repr__(self) -> str:
+        return f"<demofl.RemoteJob {self.number}>"
+
+    def _ask(self, command: str, *arguments: str) -> Event:
+        return self._client.ask("job", command, str(self.number), *arguments)[0]
+
+
+def _state_of(job: Event) -> str:
+    return job["state"].removeprefix("JOB_STATE_").lower()

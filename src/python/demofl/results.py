@@ -1,0 +1,150 @@
+"""The results of a local run or a downloaded job."""
+
+from __future__ import annotations
+
+import csv
+import functools
+import html
+import importlib.util
+import json
+from pathlib import Path, PureWindowsPath
+from typing import Any, Dict, Iterable, List, Optional, Sequence
+
+from . import safetensors
+from ._history import History
+from ._hosting import Host
+from ._program import ask
+from ._settings import PathLike, path_of
+from .errors import Error
+from .trainer import Parameters
+
+Table = Any
+"""A pandas DataFrame, or a list with a dict per row where pandas is not installed."""
+
+
+class Result:
+    """A run's folder: a model and its metrics, or a query's tables. ``result[name]`` is short for ``result.tables[name]``.
+
+    It prints as text, and a notebook displays it as HTML.
+    """
+
+    folder: Path
+    """The folder, which has every file of the result."""
+
+    report: Dict[str, Any]
+    """``report.json``: the settings, the outcome, and each round's parties, time and bytes."""
+
+    json: Dict[str, Any]
+    """A query's ``result.json``; otherwise empty."""
+
+    def __init__(self, folder: PathLike) -> None:
+        self.folder = path_of(folder)
+        self.report, self.json = (json.loads(self._read(name) or "{}") for name in ("report.json", "result.json"))
+        if not self.report and not self.json:
+            raise Error(f"{self.folder} has no report.json. Name the folder of a run, or of a downloaded job that has run.", 2)
+
+    @property
+    def model_path(self) -> Optional[Path]:
+        """The final model: safetensors, or XGBoost's JSON for trees. None for a query."""
+        # The folder may have been moved, or come from another machine.
+        last = PureWindowsPath(self.report.get("checkpoint") or "").name
+        names = ["model.json", *([f"checkpoints/{last}", last] if last.endswith(".safetensors") else []), "model.safetensors"]
+        return None if self.json else next((self.folder / name for name in names if (self.folder / name).is_file()), None)
+
+    @functools.cached_property
+    def model(self) -> Optional[Parameters]:
+        """The final model's tensors; None for a query or trees."""
+        path = self.model_path
+        return safetensors.load(str(path)) if path and path.suffix == ".safetensors" else None
+
+    @functools.cached_property
+    def best(self) -> Optional[Parameters]:
+        """The tensors of the best model by the job's ``best-by``; None if no model was evaluated."""
+        path = self.folder / "best.safetensors"
+        return safetensors.load(str(path)) if path.is_file() else None
+
+    @property
+    def history(self) -> Table:
+        """One row per ``round``, for the model after that many training or boosting rounds.
+
+        The columns ``train_*`` and ``val_*`` are the parties' loss, accuracy and named metrics in training and on their validation data.
+        ``loss`` and ``accuracy`` are those of the server's test set, or for trees of the held-out rows.
+        """
+        history = History()
+        kinds = {"rounds": "round", "evaluations": "evaluated"}
+        events = [{**row, "event": kind} for key, kind in kinds.items() for row in self.report.get(key) or []]
+        for event in sorted(events, key=lambda event: event["round"]):
+            history.add(event)
+        names = list(dict.fromkeys(name for metrics in history.steps.values() for name in metrics))
+        return _table(["round", *names], ([step, *map(metrics.get, names)] for step, metrics in sorted(history.steps.items())))
+
+    @property
+    def tables(self) -> Dict[str, Table]:
+        """A query's tables by name, with suppressed cells as missing values. After training with a schema: the final ``evaluation``."""
+        tables = {table["name"]: _table(table["columns"], table["rows"]) for table in self.json.get("tables", [])}
+        for row in self.report.get("rounds") or []:
+            if row.get("subject") == "evaluation" and "plot" in row:
+                tables["evaluation"] = _table(["metric", "value"], ([bar["label"], bar["value"]] for bar in row["plot"]["bars"]))
+        return tables
+
+    @property
+    def warnings(self) -> List[str]:
+        """A query's warnings."""
+        return self.json.get("warnings", [])
+
+    @property
+    def notes(self) -> List[str]:
+        """A query's notes on its method and on suppressed values."""
+        return self.json.get("notes", [])
+
+    def predict(self, table: Any) -> Table:
+        """The final model's predictions for the rows of a DataFrame or a file. For built-in models and trees."""
+        if self.model_path is None:
+            raise Error(f"{self.folder} has no model. Only training and trees produce one.", 2)
+        with Host() as host:
+            out = host.folder / "predictions.csv"
+            ask("model", "predict", str(self.model_path), f"--data={host.table(table)}", "--all", f"--out={out}")
+            with out.open(encoding="utf-8-sig", newline="") as file:
+                columns, *rows = csv.reader(file)
+        return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
+
+    def __getitem__(self, name: str) -> Table:
+        tables = self.tables
+        if name not in tables:
+            raise KeyError(f"there is no table {name!r}; this result has {', '.join(tables) or 'none'}")
+        return tables[name]
+
+    def __repr__(self) -> str:
+        return self._read("result.txt").rstrip() or f"{self.report.get('reason')}. Model: {self.model_path or 'none'}"
+
+    def _repr_html_(self) -> str:
+        if page := self._read("result.html"):
+            # The frame keeps the page's styles to itself, and runs no script of a remote server's.
+            return (
+                f'<iframe sandbox="allow-same-origin" srcdoc="{html.escape(page)}" title="Result" '
+                'style="width: 100%; height: 36em; border: 0" '
+                """onload="const h = this.contentDocument.documentElement.offsetHeight; if (h) this.style.height = h + 2 + 'px'">"""
+                "</iframe>")
+        history = self.history
+        table = history.to_html(index=False, max_rows=12, na_rep="") if len(history) and hasattr(history, "to_html") else ""
+        return f"<p>{html.escape(repr(self))}</p>{table}"
+
+    def _read(self, name: str) -> str:
+        path = self.folder / name
+        return path.read_text(encoding="utf-8") if path.is_file() else ""
+
+
+def _table(columns: Sequence[str], rows: Iterable[Sequence[Any]]) -> Table:
+    if importlib.util.find_spec("pandas") is None:
+        return [dict(zip(columns, row)) for row in rows]
+    return importlib.import_module("pandas").DataFrame(list(rows), columns=list(columns))
+
+
+def _prediction(column: str, text: str) -> Any:
+    """Identifiers and class names stay text, even if they look like numbers."""
+    if not text or not (column in ("index", "label", "predicted", "row") or column.startswith("probability")):
+        return text or None
+    try:
+        return json.loads(text)
+    except ValueError:
+        return text

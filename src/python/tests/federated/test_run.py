@@ -1,0 +1,119 @@
+"""demofl.run and `demofl run --trainer`, with the real program."""
+
+import contextlib
+import os
+import select
+import signal
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+import pytest
+
+import demofl
+import parties
+from demofl import _program
+from parties import STEP, Stepper, leaves_nothing, processes_in  # noqa: F401
+
+TEXT = """a "b": 'c' # ~ \\ é 😀 @d"""
+
+
+def test_interrupted_then_resumed_gives_the_weighted_mean(tmp_path, capsys):
+    shown = threading.Event()
+
+    def interrupt(plan):
+        assert plan.config == {"text": TEXT, "n": 3}
+        if plan.index == 2 and plan.party == "east":
+            assert shown.wait(60)
+            os.kill(os.getpid(), signal.SIGINT)
+            while not threading.Event().wait(0.01):
+                plan.check()
+
+    names, seen = ["north", "east", "south"], []
+    job = {"rounds": np.int64(3), "config": {"text": TEXT, "n": np.int64(3)}, "purpose": TEXT}
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell's background jobs ignore it
+    with pytest.raises(KeyboardInterrupt):
+        demofl.run({name: Stepper(i, interrupt) for i, name in enumerate(names)}, job, folder="run", callbacks=[lambda *_: shown.set()])
+    assert processes_in(tmp_path) == []
+    printed = capsys.readouterr()
+    assert "3/3 parties" in printed.out and "resume=True" in printed.err
+
+    trainers = {name: Stepper(i) for i, name in enumerate(names)}
+    result = demofl.run(trainers, job, folder="run", resume=True, progress=False, callbacks=[lambda *call: seen.append(call)])
+
+    assert result.model["w"] == pytest.approx([3 * STEP] * 2, abs=1e-5)
+    assert trainers["south"].result == pytest.approx(result.model["w"])
+    assert result.history.to_numpy() == pytest.approx(np.array([[n, n * STEP] for n in range(4)]), abs=1e-4)
+    assert seen == [(n, {"val_loss": pytest.approx(n * STEP, abs=1e-4)}) for n in (1, 2, 3)]
+    assert (result.report["job"]["purpose"], result.report["job"]["layout"], capsys.readouterr().out) == (TEXT, "masked", "")
+
+
+def test_trainers_exception_ends_the_run_and_is_the_cause():
+    with pytest.raises(demofl.Error, match="trainer of node-003 failed") as caught:
+        demofl.run([Stepper(0), Stepper(1), Stepper(2, lambda plan: 1 / 0)])
+    assert isinstance(caught.value.__cause__, ZeroDivisionError) and (caught.value.folder / "journal").exists()
+
+
+def test_epsilon_makes_a_round_a_noisy_gradient_step():
+    class Private(Stepper):
+        def clipped_gradients(self, parameters, plan):
+            return demofl.GradientSum({"w": np.zeros(500)}, 1000)
+
+    result = demofl.run([Private(i) for i in range(3)], epsilon=3, rounds=1, start={"w": np.zeros(500)}, parallel=True)
+
+    assert 1e-3 < result.model["w"].std() < 0.1 and result.history.empty
+
+
+def test_regression_over_dataframes_equals_the_pooled_fit():
+    random = np.random.default_rng(1)
+    pooled = pd.DataFrame(random.normal(5, 1, (600, 3)), columns=["dose", "unused", "y"])
+    tables = [pooled[:100], pooled[100:350], pooled[350:]]
+
+    result = demofl.run(tables, task="regression", schema=demofl.describe(tables, "y"), columns=pooled.columns[:1])
+
+    assert list(result["coefficients"]["coefficient"]) == pytest.approx(np.polyfit(pooled.dose, pooled.y, 1)[::-1], abs=1e-5)
+    assert result.model is None and "dose" in repr(result)
+
+
+def test_wrong_key_leaves_no_folder():
+    with pytest.raises(demofl.Error, match="^unknown key 'round'; did you mean 'rounds'") as caught:
+        demofl.run([Stepper(i) for i in range(3)], round=3)
+    assert caught.value.exit_code == 2 and os.listdir("runs") == []
+
+
+@pytest.mark.parametrize("given, more, words", [
+    ("job.yaml", {}, "job="), (Stepper(0), {}, "takes a list"), ([], {}, "no parties"), ([1, 2, 3], {}, "party 1 of 3"),
+    ({"a=b": "a.csv"}, {}, "name"), (3, {"resume": True}, "folder="), ([Stepper(0)] * 3, {"parallel": True}, "cannot share"),
+    (3, {"start": 1}, "start="), (3, {"config": {"a": object()}}, "JSON")])
+def test_wrong_arguments(given, more, words):
+    with pytest.raises((TypeError, ValueError), match=words):
+        demofl.run(given, **more)
+
+
+@pytest.mark.skipif(not hasattr(os, "pidfd_open"), reason="needs Linux")
+def test_killed_caller_takes_the_federation_with_it(tmp_path):
+    script = "import demofl; demofl.run(3, model='softmax', rounds=100000)"
+    with subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE, env={**os.environ, "TMPDIR": str(tmp_path)}) as caller:
+        assert b"server on" in caller.stdout.readline()
+        caller.kill()
+    while found := processes_in(tmp_path):
+        with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(found[0]), "rb", buffering=0) as process:
+            assert select.select([process], [], [], 60)[0]
+
+
+def test_command_starts_a_trainer_per_party():
+    _program.ask("run", f"--trainer={parties.__file__}:Stepper", "--set=rounds=1", "--folder=run")
+
+    assert demofl.Result(Path("run").rename("moved")).model["w"] == pytest.approx([STEP] * 2, abs=1e-5)
+
+
+@pytest.mark.parametrize("python, words", [(sys.executable, r"(?s)trainer of node-00\d failed.*ZeroDivision"), ("absent", "DEMOFL_PYTHON")])
+def test_command_says_why_a_trainer_does_not_start(python, words, monkeypatch):
+    Path("party.py").write_text("trainer = 1 / 0")
+    monkeypatch.setenv("DEMOFL_PYTHON", python)
+    with pytest.raises(demofl.Error, match=words) as caught:
+        _program.ask("run", "--trainer=party.py")
+    assert caught.value.exit_code == 2

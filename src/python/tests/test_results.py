@@ -1,0 +1,63 @@
+"""Results and hosted trainers, without the program."""
+
+import json
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+import grpc
+import numpy as np
+import pytest
+
+import demofl
+from conftest import Caller
+from demofl._hosting import Host
+from demofl.arrays import FunctionTrainer
+
+
+@pytest.fixture(autouse=True)
+def without_pandas(monkeypatch):
+    monkeypatch.setitem(sys.modules, "pandas", None)
+
+
+def test_tables_are_lists_and_the_page_is_sandboxed(tmp_path):
+    (tmp_path / "result.json").write_text(json.dumps({"tables": [{"name": "t", "columns": ["a", "b"], "rows": [[1, None]]}]}))
+    (tmp_path / "result.html").write_text('"></iframe><script>1</script>')
+
+    result = demofl.Result(tmp_path)
+
+    assert result["t"] == [{"a": 1, "b": None}]
+    assert "<script>" not in result._repr_html_() and 'sandbox="allow-same-origin"' in result._repr_html_()
+    with pytest.raises(KeyError, match="this result has t"):
+        result["u"]
+
+
+def test_history_counts_training_rounds_not_protocol_rounds(tmp_path):
+    rounds = [{"round": 1, "stage": "means", "loss": 9}, {"round": 3, "progress": {"done": 1}, "trainingLoss": 2, "metrics": {"f1": 0.5}}]
+    (tmp_path / "report.json").write_text(json.dumps({"rounds": rounds, "evaluations": [{"round": 4, "trainingRounds": 1, "loss": 3}]}))
+
+    assert demofl.Result(tmp_path).history == [{"round": 1, "train_loss": 2, "train_f1": 0.5, "val_loss": 3}]
+
+
+def test_trainers_that_share_a_model_each_send_their_own_update():
+    model = np.zeros(500_000, np.float32)
+
+    def train(parameters, plan):
+        model[:] = plan.round
+        return demofl.Update({"w": model}, 1, 0, 0, 0)
+
+    with Host(parallel=False) as host, ThreadPoolExecutor(4) as threads:
+        callers = [Caller(host.offer(FunctionTrainer(train), "a").removeprefix("trainer:")) for _ in range(4)]
+        updates = list(threads.map(lambda i: callers[i].train({"w": model}, round=i)[0]["w"], range(4)))
+        for caller in callers:
+            caller.channel.close()
+
+    assert [set(np.unique(update)) for update in updates] == [{0}, {1}, {2}, {3}]
+
+
+def test_accepted_failure_is_logged_and_ends_nothing(caplog):
+    with Host(accept_failures=True) as host:
+        caller = Caller(host.offer(FunctionTrainer(lambda *_: 1 / 0), "a").removeprefix("trainer:"))
+        with caller.channel, pytest.raises(grpc.RpcError):
+            caller.train({"w": np.zeros(1)})
+        host.check()
+    assert "ZeroDivisionError" in caplog.text
