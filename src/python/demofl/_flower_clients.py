@@ -1,0 +1,164 @@
+"""Calls Flower's kinds of client in one way. This is the only module that knows Flower's types, and it imports them on first use."""
+
+from __future__ import annotations
+
+import copy
+import inspect
+import secrets
+from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Union
+
+import numpy as np
+
+from .trainer import Parameters
+
+_WEIGHT = "num-examples"
+
+
+class Reply(NamedTuple):
+    """A client's answer. The caller owns the arrays."""
+
+    arrays: Union[Parameters, List[np.ndarray]]
+    examples: Any
+    metrics: Mapping[str, Any]
+
+
+def is_a(candidate: object, *names: str) -> bool:
+    """``isinstance`` for Flower's classes, without importing Flower."""
+    return any(base.__name__ in names and base.__module__.startswith("flwr.") for base in type(candidate).__mro__)
+
+
+def caller_of(client: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> Union[NumPyCaller, AppCaller]:
+    if is_a(client, "NumPyClient", "Client") and (node_config or run_config):
+        raise ValueError("node_config= and run_config= need a ClientApp or a client_fn; a client object has no Context")
+    if is_a(client, "NumPyClient"):
+        return NumPyCaller(client)
+    if not (is_a(client, "ClientApp", "Client") or (callable(client) and not isinstance(client, type))):
+        raise TypeError(f"expected a Flower ClientApp, a client_fn, or an instance of NumPyClient or Client, not a {type(client).__name__}")
+    from flwr.client import ClientApp
+    app = client if is_a(client, "ClientApp") else ClientApp((lambda context: client) if is_a(client, "Client") else client)
+    if any(getattr(mod, "__name__", "") in ("secagg_mod", "secaggplus_mod") for mod in app._mods):
+        raise ValueError("the ClientApp has a SecAgg mod, which needs Flower's server; remove it, because the DemoFl node masks the update")
+    return (ClientFnCaller if app._call else AppCaller)(app, node_config, run_config)
+
+
+class NumPyCaller:
+    """A ``NumPyClient``, called directly: nothing is serialised."""
+
+    def __init__(self, client: Any) -> None:
+        self._client = client
+        self.evaluates = _overrides(client, "evaluate")
+
+    def initial(self) -> List[np.ndarray]:
+        return self._client.get_parameters(config={})
+
+    def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        trained, examples, metrics = _triple(self._client.fit(list(arrays.values()), config), "fit", "arrays")
+        # Copied, because Tensor.numpy() shares memory with a module that the next party may train.
+        return Reply([np.array(array) for array in trained], examples, metrics)
+
+    def evaluate(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        loss, examples, metrics = _triple(self._client.evaluate(list(arrays.values()), config), "evaluate", "loss")
+        return Reply([], examples, {**metrics, "loss": loss})
+
+
+class AppCaller:
+    """A ``ClientApp`` with ``@app.train()``. It gets the messages of Flower's ``FedAvg``, through its mods and lifespan."""
+
+    def __init__(self, app: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> None:
+        from flwr import common
+        if not app._call and "train.default" not in app._registered_funcs:
+            raise ValueError("the ClientApp has no @app.train() function; queries and named actions need Flower's server")
+        self._flwr, self._app = common, app
+        self._context = common.Context(0, secrets.randbits(63), dict(node_config), common.RecordDict(), dict(run_config))
+        self._index, self._state_before = 0, common.RecordDict()
+        self.evaluates = "evaluate.default" in app._registered_funcs
+
+    def initial(self) -> List[np.ndarray]:
+        return []
+
+    def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        # A repeated round starts from the state before it. A lower index is a new job.
+        if index != self._index:
+            self._state_before = self._context.state if index > self._index else self._flwr.RecordDict()
+        self._index, self._context.state = index, copy.deepcopy(self._state_before)
+        try:
+            return self._exchange("train", arrays, config, index)
+        except BaseException:
+            self._context.state = copy.deepcopy(self._state_before)
+            raise
+
+    def evaluate(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        return self._exchange("evaluate", arrays, config, index)
+
+    def _exchange(self, kind: str, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        flwr = self._flwr
+        content = self._send(kind, index, flwr.RecordDict({
+            "arrays": flwr.ArrayRecord({name: flwr.Array(array) for name, array in arrays.items()}), "config": flwr.ConfigRecord(config)}))
+        metrics = dict(_single(content.metric_records, kind, "MetricRecord"))
+        if _WEIGHT not in metrics:
+            raise ValueError(f"the {kind} reply has no metric '{_WEIGHT}'; add it, because FedAvg weights parties by it")
+        trained = _single(content.array_records, kind, "ArrayRecord") if kind == "train" else {}
+        return Reply({name: array.numpy() for name, array in trained.items()}, metrics.pop(_WEIGHT), metrics)
+
+    def _send(self, kind: str, index: int, content: Any) -> Any:
+        reply = self._app(self._flwr.Message(content, self._context.node_id, kind, group_id=str(index)), self._context)
+        if not is_a(reply, "Message"):
+            raise TypeError(f"the ClientApp's {kind} function must return a Message, not a {type(reply).__name__}")
+        if reply.has_error():
+            raise RuntimeError(f"the ClientApp replied with error {reply.error.code}: {reply.error.reason}")
+        return reply.content
+
+
+class ClientFnCaller(AppCaller):
+    """A ``ClientApp(client_fn=...)``. It gets ``FitIns`` and ``EvaluateIns``."""
+
+    def __init__(self, app: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> None:
+        super().__init__(app, node_config, run_config)
+        from flwr.common import recorddict_compat
+        self._compat = recorddict_compat
+        # The node must know before the first round whether the client evaluates, and only the client's class tells.
+        client_fn = _client_fn(app._call)
+        client = client_fn(copy.deepcopy(self._context)) if client_fn else None
+        self.evaluates = client is None or _overrides(getattr(client, "numpy_client", client), "evaluate")
+
+    def initial(self) -> List[np.ndarray]:
+        content = self._send("get_parameters", 0, self._compat.getparametersins_to_recorddict(self._flwr.GetParametersIns({})))
+        return self._flwr.parameters_to_ndarrays(self._compat.recorddict_to_getparametersres(content, False).parameters)
+
+    def _exchange(self, kind: str, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        flwr, compat = self._flwr, self._compat
+        parameters = flwr.ndarrays_to_parameters(list(arrays.values()))
+        if kind == "train":
+            content = self._send(kind, index, compat.fitins_to_recorddict(flwr.FitIns(parameters, config), False))
+            result = self._succeeded(compat.recorddict_to_fitres(content, False))
+            return Reply(flwr.parameters_to_ndarrays(result.parameters), result.num_examples, result.metrics)
+        content = self._send(kind, index, compat.evaluateins_to_recorddict(flwr.EvaluateIns(parameters, config), False))
+        result = self._succeeded(compat.recorddict_to_evaluateres(content))
+        return Reply([], result.num_examples, {**result.metrics, "loss": result.loss})
+
+    def _succeeded(self, result: Any) -> Any:
+        if result.status.code != self._flwr.Code.OK:
+            raise RuntimeError(f"the Flower client replied with {result.status.code.name}: {result.status.message}")
+        return result
+
+
+def _client_fn(call: Any) -> Optional[Any]:
+    """A ClientApp keeps its client_fn only in a closure, inside one more closure for each mod."""
+    captured = inspect.getclosurevars(call).nonlocals if inspect.isfunction(call) else {}
+    return _client_fn(captured["_ffn"]) if "_ffn" in captured else captured.get("client_fn")
+
+
+def _overrides(client: Any, method: str) -> bool:
+    return not getattr(type(client), method).__module__.startswith("flwr.")
+
+
+def _triple(result: Any, method: str, first: str) -> Any:
+    if not (isinstance(result, (tuple, list)) and len(result) == 3 and isinstance(result[2], Mapping)):
+        raise TypeError(f"NumPyClient.{method}() must return ({first}, number of examples, dict of metrics)")
+    return result
+
+
+def _single(records: Mapping[str, Any], kind: str, record: str) -> Any:
+    if len(records) != 1:
+        raise ValueError(f"the {kind} reply has {len(records)} {record}s; FedAvg needs exactly one")
+    return next(iter(records.values()))

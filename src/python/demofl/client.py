@@ -1,0 +1,127 @@
+"""Keeps your own training loop: receive the global model, train, report.
+
+    for round in demofl.client.rounds(model):
+        loss = train_one_epoch(model)
+        round.report(len(dataset), loss=loss)
+
+Pass ``Script("train.py")`` to ``demofl.run`` or ``demofl.join`` to start such a script as a party.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import sys
+from typing import Any, Callable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
+
+from . import safetensors
+from ._exchange import ArrayExchange, Exchange
+from ._figures import count_of, figures_of, update_of
+from ._script import CANCEL, FINISH, Channel
+from ._script import Script as Script  # noqa: F401
+from ._script import ScriptError as ScriptError
+from .trainer import Evaluation, JobRefused, Parameters, Plan, TrainingCancelled
+
+
+class LocalRound:
+    """One round of local training, yielded by :func:`rounds`."""
+
+    plan: Plan
+    """The job's hyperparameters, ``config`` and round ``index``. The script decides which of them to use."""
+
+    def __init__(self, plan: Plan, cancelled: Callable[[], bool]) -> None:
+        self.plan = plan
+        self._cancelled = cancelled
+        self._report: Optional[Tuple[int, Evaluation]] = None
+
+    @property
+    def cancelled(self) -> bool:
+        """Whether the round has closed without this party. The script may then skip to the next round without a report."""
+        return self._cancelled()
+
+    def report(self, examples: int, *, loss: Optional[float] = None, accuracy: Optional[float] = None, **metrics: Any) -> None:
+        """Reports the round's training. The model is sent as it is at the end of the loop's body.
+
+        ``examples`` is the party's weight in the average. ``loss`` and ``accuracy`` are means over these examples. Each further metric is
+        such a mean, or a ``(sum, count)`` pair; it leaves the node only if the job lists it in ``metrics:``.
+        """
+        if self._report is not None:
+            raise RuntimeError("report() was called twice in one round; call it once, after the last epoch")
+        count = count_of(examples)
+        self._report = count, figures_of(count, {"loss": loss, "accuracy": accuracy, **metrics})
+
+
+def rounds(
+    model: Any, *, evaluate: Optional[Callable[[], Mapping[str, Any]]] = None, local: Union[str, type, Sequence[Union[str, type]]] = (),
+    local_path: Optional[str] = None, shared: Union[str, type, Sequence[Union[str, type]]] = (),
+) -> Iterator[LocalRound]:
+    """Yields once for each training round, with the global model loaded into ``model``. Ends when the job does.
+
+    model
+        A PyTorch module, whose frozen parameters are never sent; or a dict of NumPy arrays, whose entries are replaced.
+    evaluate
+        Validates ``model`` in evaluation rounds. It returns the arguments of :meth:`LocalRound.report` as a dict, with at least
+        ``examples`` and ``loss``.
+    local, local_path, shared
+        For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
+    """
+    if isinstance(model, MutableMapping):
+        if local or local_path or shared:
+            raise ValueError("local=, local_path= and shared= need a PyTorch module; leave local arrays out of the dict")
+        return _serve(ArrayExchange(model), evaluate, Channel.inherited())
+    if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
+        from ._torch.exchange import ModuleExchange
+        return _serve(ModuleExchange(model, local, local_path, shared), evaluate, Channel.inherited())
+    raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
+
+
+def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Channel) -> Iterator[LocalRound]:
+    with contextlib.closing(channel):
+        channel.send(evaluate is not None)
+        for method, arguments in iter(channel.receive, None):
+            if method == FINISH:
+                return
+            if method == "train":
+                yield from _train(model, channel, *arguments)
+            elif method == "evaluate" and evaluate is not None:
+                with model.evaluation(*arguments):
+                    channel.send(_evaluation(evaluate()))
+            elif method != CANCEL:
+                channel.send(_answer(model, method, arguments[0]))
+    # The rest of the script would take a half-trained model for the result.
+    raise SystemExit("demofl: the process that started this script has ended")
+
+
+def _train(model: Exchange, channel: Channel, parameters: Parameters, plan: Plan) -> Iterator[LocalRound]:
+    current = LocalRound(plan, channel.poll)
+    try:
+        with model.training(parameters, plan):
+            yield current
+            if current.cancelled:
+                raise TrainingCancelled(f"round {plan.round} is over")
+            if current._report is None:
+                raise ScriptError("the script's loop did not call report(); end each round with round.report(examples, loss=...)")
+        channel.send(update_of(model.trained(parameters), *current._report))
+    except (ScriptError, TrainingCancelled, ValueError) as error:
+        channel.send(error)
+
+
+def _evaluation(result: Any) -> Evaluation:
+    if not isinstance(result, Mapping) or result.get("examples") is None or result.get("loss") is None:
+        raise TypeError('evaluate= must return a dict such as {"examples": 200, "loss": 0.3}')
+    means = dict(result)
+    return figures_of(count_of(means.pop("examples")), means)
+
+
+def _answer(model: Exchange, method: str, argument: Any) -> Any:
+    try:
+        if method == "describe":
+            return model.describe(argument.tensors)
+        if method == "save_start":
+            safetensors.save(argument, model.start())
+        elif method == "load_result":
+            model.load(argument)
+        else:
+            raise ValueError("the script has no validation data; pass evaluate= to rounds()")
+        return True
+    except (ValueError, OSError) as error:
+        return JobRefused(str(error)) if method == "describe" else error

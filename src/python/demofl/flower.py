@@ -1,0 +1,120 @@
+"""Runs Flower clients unchanged, with DemoFl's secure aggregation and failover in place of Flower's server."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+import pathlib
+import pkgutil
+import sys
+from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Tuple, Union
+
+from . import safetensors
+from ._figures import count_of, figures_of, update_of
+from ._flower_clients import Reply, caller_of
+from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
+from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
+
+Config = Union[Mapping[str, Any], Callable[[int], Mapping[str, Any]], None]
+"""A dict, or a function of the round's number, like Flower's ``on_fit_config_fn``."""
+
+
+class FlowerTrainer:
+    """A trainer that calls a Flower client as Flower's ``FedAvg`` does.
+
+    client
+        A ``ClientApp``, a ``client_fn``, or an instance of ``NumPyClient`` or ``Client``.
+    initial
+        The start model, which also gives the arrays' names, order and dtypes: a PyTorch module, an ``ArrayRecord``, or a dict or list of
+        arrays. By default, the client's ``get_parameters()``. With neither, the client gets the job's tensors as float32.
+    node_config, run_config
+        The ``Context``'s. The server cannot change them.
+    train_config, evaluate_config
+        A message's config has the job's ``config:`` and ``server-round``, then these entries, which take precedence.
+    """
+
+    def __init__(
+        self, client: Any, *, initial: Any = None, node_config: Optional[Mapping[str, Any]] = None,
+        run_config: Optional[Mapping[str, Any]] = None, train_config: Config = None, evaluate_config: Config = None,
+    ) -> None:
+        self._client = caller_of(client, node_config or {}, dict(_flat(run_config or {})))
+        self._initial = named_arrays(self._client.initial() if initial is None else initial)
+        self._train_config, self._evaluate_config = train_config, evaluate_config
+        self._metrics = MetricNames()
+        self.evaluates = self._client.evaluates
+
+    def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:
+        """The initial model's shapes, if there is one."""
+        return shapes_of(self._initial) or None
+
+    def train(self, parameters: Parameters, plan: Plan) -> Update:
+        """Calls ``fit``, or the app's train function."""
+        arrays = for_client(parameters, self._initial)
+        reply = _call(self._client.train, arrays, plan, self._train_config)
+        trained, examples = from_client(reply.arrays, arrays), count_of(reply.examples)
+        return update_of(trained, examples, figures_of(examples, self._metrics.translate(reply.metrics, "training")))
+
+    def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
+        """Calls ``evaluate``, or the app's evaluate function."""
+        arrays = for_client(parameters, self._initial)
+        reply = _call(self._client.evaluate, arrays, dataclasses.replace(plan, proximal=0), self._evaluate_config)
+        return figures_of(count_of(reply.examples), self._metrics.translate(reply.metrics, "evaluation"))
+
+    def save_start(self, path: str) -> None:
+        """Writes the initial model as a job's ``start:`` file."""
+        if not self._initial:
+            raise ValueError("the Flower client provides no initial model; pass your ServerApp's, as FlowerTrainer(app, initial=Net())")
+        safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)})
+
+
+def load(
+    folder: Union[str, os.PathLike], partition: Optional[int] = None, partitions: Optional[int] = None, **options: Any,
+) -> FlowerTrainer:
+    """A trainer for the Flower project in ``folder``, with the ``clientapp`` and run config of its ``pyproject.toml``.
+
+    ``partition`` and ``partitions`` become the node config's ``partition-id`` and ``num-partitions``. The options are those of
+    :class:`FlowerTrainer`; ``run_config`` overrides single keys. The folder is added to ``sys.path``.
+    """
+    if sys.version_info >= (3, 11):
+        import tomllib
+    else:
+        import tomli as tomllib  # a dependency of Flower
+    path = pathlib.Path(folder, "pyproject.toml").resolve()
+    try:
+        app = tomllib.loads(path.read_text(encoding="utf-8-sig"))["tool"]["flwr"]["app"]
+        reference, defaults = app["components"]["clientapp"], dict(_flat(app.get("config", {})))
+    except (OSError, ValueError) as error:
+        raise ValueError(f"cannot read {path}: {error}; give the folder of a Flower project") from None
+    except (KeyError, TypeError):
+        raise ValueError(f"{path} names no clientapp in [tool.flwr.app.components]; give the folder of a Flower project") from None
+    overrides = dict(_flat(options.pop("run_config", None) or {}))
+    if unknown := sorted(set(overrides) - set(defaults)):
+        raise ValueError(f"run_config has the key '{unknown[0]}', which {path} lacks; its keys are: {', '.join(defaults)}")
+    if str(path.parent) not in sys.path:
+        sys.path.insert(0, str(path.parent))
+    node_config = {key: value for key, value in (("partition-id", partition), ("num-partitions", partitions)) if value is not None}
+    node_config.update(options.pop("node_config", None) or {})
+    return FlowerTrainer(pkgutil.resolve_name(reference), node_config=node_config, run_config={**defaults, **overrides}, **options)
+
+
+def _call(method: Callable[[Parameters, Dict[str, Any], int], Reply], arrays: Parameters, plan: Plan, own: Config) -> Reply:
+    config = {**dict(_flat(plan.config)), "server-round": plan.index}
+    if plan.proximal:  # as Flower's two FedProx strategies spell it
+        config.update({"proximal-mu": plan.proximal, "proximal_mu": plan.proximal})
+    config.update(own(plan.index) if callable(own) else own or {})
+    plan.check()
+    try:
+        return method(arrays, config, plan.index)
+    except KeyError as error:
+        raise LookupError(
+            f"the Flower client looked up the missing key {error}; if your ServerApp sent it, add it to the job's config, "
+            "and if it belongs to the Context, to the trainer's run_config= or node_config=") from error
+
+
+def _flat(config: Mapping[str, Any], prefix: str = "") -> Iterator[Tuple[str, Any]]:
+    """Nested tables become dotted keys, as in Flower."""
+    for key, value in config.items():
+        if isinstance(value, Mapping):
+            yield from _flat(value, f"{prefix}{key}.")
+        else:
+            yield prefix + key, value

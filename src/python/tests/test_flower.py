@@ -1,0 +1,160 @@
+"""Flower's clients as trainers. Without Flower, a NumPyClient is tested through a stand-in for its base class, and the rest is skipped."""
+
+import importlib.util
+import os
+import sys
+
+import numpy as np
+import pytest
+from own_loop import plan
+
+import demofl
+from demofl import safetensors
+from demofl.flower import FlowerTrainer, load
+
+os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
+HAS_FLOWER = importlib.util.find_spec("flwr") is not None
+needs_flower = pytest.mark.skipif(not HAS_FLOWER, reason="needs Flower: pip install flwr")
+if HAS_FLOWER:
+    from flwr.client import ClientApp, NumPyClient, mod
+    from flwr.common import Array, ArrayRecord, ConfigRecord, Error, Message, MetricRecord, RecordDict
+else:
+    NumPyClient = type("NumPyClient", (), {"__module__": "flwr.client", "evaluate": lambda *_: None, "get_parameters": lambda *_, **__: []})
+    NumPyClient.evaluate.__module__ = NumPyClient.__module__
+
+MODEL = {"w": np.array([2, 4], np.float32)}
+FORMS = [lambda client: client] + [pytest.param(form, marks=needs_flower) for form in (
+    lambda client: client.to_client(), lambda client: lambda context: client.to_client(),
+    lambda client: ClientApp(lambda context: client.to_client(), mods=[lambda message, context, call: call(message, context)]))]
+
+
+class Fitting(NumPyClient):
+    def __init__(self, answer=lambda arrays: ([array + 1 for array in arrays], 10, {"train_loss": 0.5})):
+        self.answer = answer
+
+    def fit(self, parameters, config):
+        self.received, self.config = parameters, dict(config)
+        return self.answer(parameters)
+
+
+class Complete(Fitting):
+    def get_parameters(self, config):
+        return [np.ones(2, np.float64), np.array(7), np.zeros(0), np.array([1])]
+
+    def evaluate(self, parameters, config):
+        return float(parameters[0].sum()), config["rows"], {"accuracy": 0.75, "f1": 0.5}
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_a_client_gets_its_own_order_and_dtypes_and_the_config(form, tmp_path):
+    client = Complete()
+    trainer = FlowerTrainer(form(client), train_config=lambda index: {"lr": 1 / index}, evaluate_config={"rows": 4})
+    model = {"3": np.array([1.5], np.float32), "1": np.array(2.9999998, np.float32), "0": MODEL["w"]}
+
+    trainer.save_start(tmp_path / "start")
+    update = trainer.train(model, plan(2, proximal=0.1, config={"lr": 9, "adam": {"beta": 0.9}}))
+
+    assert {name: array.tolist() for name, array in safetensors.load(tmp_path / "start").items()} == {"0": [1, 1], "1": 7, "3": [1]}
+    assert trainer.describe(None) == {"0": (2,), "1": (), "3": (1,)}
+    assert [array.dtype for array in client.received] == [np.float64, np.int64, np.float64, np.float64]
+    assert client.config == {"lr": 0.5, "adam.beta": 0.9, "server-round": 2, "proximal-mu": 0.1, "proximal_mu": 0.1}
+    assert {name: array.tolist() for name, array in update.parameters.items()} == {"0": [3, 5], "1": 4, "3": [2.5]}
+    assert (update.sample_count, update.loss_sum, update.held_out) == (10, 5, False)
+    assert trainer.evaluates and trainer.evaluate(model, plan()) == demofl.Evaluation(24, 3, 4, {"f1": (2, 4)}, True)
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_a_client_with_only_fit_gets_the_jobs_tensors_in_numeric_order(form, tmp_path):
+    client = Fitting()
+    trainer = FlowerTrainer(form(client))
+
+    update = trainer.train({name: np.float32([name]) for name in sorted(map(str, range(12)))}, plan())
+
+    assert np.concatenate(client.received).tolist() == list(range(12)) and update.parameters["10"] == 11
+    assert not trainer.evaluates and trainer.describe(None) is None
+    with pytest.raises(ValueError, match="initial="):
+        trainer.save_start(tmp_path / "start")
+
+
+def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(caplog):
+    metrics = {"Train Loss": 2, "accuracy": 95.0, "val/loss": 3, "auc": float("nan"), "site": "secret", "curve": [1, 2]}
+    trainer = FlowerTrainer(Fitting(lambda arrays: (arrays, 2, metrics)))
+
+    update = [trainer.train(MODEL, plan(index)) for index in (1, 2)][-1]
+
+    assert (update.loss_sum, update.has_accuracy) == (4, False)
+    assert update.metrics == {"client_accuracy": (190, 2), "val_loss": (6, 2), "auc": (0, 0)}
+    assert caplog.text.count("is omitted") == 2 and "secret" not in caplog.text
+    assert not np.shares_memory(update.parameters["w"], MODEL["w"])
+
+
+@pytest.mark.parametrize("answer, message", [
+    (lambda arrays: arrays, "must return .arrays, number"), (lambda arrays: (arrays * 2, 1, {}), "2 arrays for 1"),
+    (lambda arrays: ([np.ones(3)], 1, {}), "fixed shapes"), (lambda arrays: ([np.array(["a", "b"])], 1, {}), "only real numbers"),
+    (lambda arrays: (arrays, 0, {}), "1 or more"), (lambda arrays: {}["lr"], "missing key 'lr'.*job's config")])
+def test_an_answer_that_cannot_be_averaged_says_why(answer, message):
+    with pytest.raises(Exception, match=message):
+        FlowerTrainer(Fitting(answer)).train(MODEL, plan())
+
+
+@pytest.mark.parametrize("content, message", [
+    (None, "cannot read"), ("[tool", "cannot read"), ("tool = 1", "names no clientapp"),
+    ("\ufeff[tool.flwr.app]\r\ncomponents.clientapp = 'a:b'\r\nconfig.epochs = 1", "'epoch', which .* lacks; its keys are: epochs")])
+def test_a_bad_project_says_why(tmp_path, content, message):
+    if content:
+        (tmp_path / "pyproject.toml").write_bytes(content.encode())
+    with pytest.raises(ValueError, match=message):
+        load(tmp_path, run_config={"epoch": 2})
+
+
+def app_of(train):
+    app = ClientApp()
+    app.train()(lambda message, context: Message(train(message.content, context), reply_to=message))
+    return app
+
+
+def reply(arrays, **metrics):
+    return RecordDict({"model": arrays, "figures": MetricRecord({"num-examples": 1, **metrics})})
+
+
+@needs_flower
+def test_a_project_gets_its_context_and_its_state_survives_only_committed_rounds(tmp_path, monkeypatch):
+    def train(content, context):
+        assert context.node_config == {"partition-id": 0, "num-partitions": 3, "path": "a.csv"}
+        assert context.run_config == {"epochs": 1, "adam.beta": 0.5}
+        state = context.state.setdefault("own", ConfigRecord({"calls": 0}))
+        state["calls"] += 1
+        return Error(2, "no disk") if "fail" in content["config"] else reply(ArrayRecord([content["arrays"]["w"].numpy() * state["calls"]]))
+
+    monkeypatch.setitem(globals(), "APP", app_of(train))
+    monkeypatch.setattr(sys, "path", list(sys.path))
+    (tmp_path / "pyproject.toml").write_text(
+        f"[tool.flwr.app]\ncomponents.clientapp = '{__name__}:APP'\nconfig = {{ epochs = 1, adam.beta = 0.9 }}")
+    trainer = load(tmp_path, 0, 3, node_config={"path": "a.csv"}, run_config={"adam": {"beta": 0.5}})
+
+    assert [trainer.train(MODEL, plan(index)).parameters["w"][0] for index in (1, 2, 2)] == [2, 4, 4]
+    with pytest.raises(RuntimeError, match="error 2: no disk"):
+        trainer.train(MODEL, plan(3, config={"fail": True}))
+    assert [trainer.train(MODEL, plan(index)).parameters["w"][0] for index in (4, 1)] == [6, 2]
+    assert not trainer.evaluates
+
+
+@needs_flower
+def test_an_app_evaluates():
+    app = app_of(None)
+    app.evaluate()(lambda message, context: Message(reply(ArrayRecord(), eval_loss=0.5, eval_acc=0.0), reply_to=message))
+    trainer = FlowerTrainer(app, initial=ArrayRecord({"w": Array(MODEL["w"])}))
+
+    assert trainer.evaluates and trainer.evaluate(MODEL, plan()) == demofl.Evaluation(0.5, 0, 1, {}, True)
+
+
+@needs_flower
+def test_apps_that_need_flowers_server_are_refused():
+    for app, message in [
+        (ClientApp(lambda context: Fitting(), mods=[mod.secaggplus_mod]), "SecAgg mod"), (ClientApp(), "no @app.train"),
+        (Fitting, "an instance of"), (app_of(lambda content, _: content), "0 MetricRecords"),
+        (app_of(lambda *_: RecordDict({"metrics": MetricRecord()})), "no metric 'num-examples'"),
+        (app_of(lambda *_: reply(ArrayRecord({"v": Array(MODEL["w"])}))), "unknown array 'v'"),
+    ]:
+        with pytest.raises((TypeError, ValueError), match=message):
+            FlowerTrainer(app).train(MODEL, plan())
