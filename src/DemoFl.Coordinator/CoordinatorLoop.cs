@@ -130,6 +130,7 @@ public sealed class CoordinatorLoop(
                 Tensors = { job.Parameters.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
             },
             KeepAlive = session.TakesKeepAlives,
+            Prefetch = true,
         };
 
     /// <summary>The model's input shape; empty for an external model.</summary>
@@ -197,6 +198,9 @@ public sealed class CoordinatorLoop(
                 break;
             case CoordinatorEffect.Send { Message: ServerMessage.Beat beat } m:
                 sessions.Find(m.To)?.Send(beat);
+                break;
+            case CoordinatorEffect.Send { Message: ServerMessage.PartiesExpected } m when sessions.Find(m.To) is { SignsEarly: false }:
+                // A leader has rejoined as an older release, and the machine has yet to see it arrive.
                 break;
             case CoordinatorEffect.Send m:
                 sessions.Find(m.To)?.Send(Frame(m.Message));

@@ -209,6 +209,11 @@ internal sealed class NodeLoop : IDisposable
         switch (effect)
         {
             case NodeEffect.Tell m:
+                if (m.Message is NodeMessage.Declined)
+                {
+                    _rounds.CancelPrefetch();
+                }
+
                 await _session.TellAsync(m.Message);
                 break;
             case NodeEffect.RecommendToPeers m:

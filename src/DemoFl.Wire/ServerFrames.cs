@@ -49,6 +49,10 @@ public static class ServerFrames
                 Agreements = { m.Agreements.Select(Records.ToWire) },
             },
         },
+        ServerMessage.PartiesExpected m => new Frame
+        {
+            PartiesExpected = new V1.PartiesExpected { Round = m.Round.Value, Absent = { m.Absent.Select(Field.Of) } },
+        },
         ServerMessage.HoldingsAsked m => new Frame
         {
             HoldingsAsked = new V1.HoldingsAsked
@@ -111,6 +115,9 @@ public static class ServerFrames
             new Round(frame.Replaced.Round), Verified(frame.Replaced.Leaders, "replaced.leaders", verify),
             Records.FromWire(Field.Present(frame.Replaced.Offer, "replaced.offer")),
             Field.List(frame.Replaced.Agreements, "replaced.agreements", WireLimits.MaxSlots, Records.FromWire)),
+        Frame.FrameOneofCase.PartiesExpected => new ServerMessage.PartiesExpected(
+            new Round(frame.PartiesExpected.Round),
+            Field.List(frame.PartiesExpected.Absent, "absent", ServerMessage.PartiesExpected.MaxAbsent, id => Field.Node(id, "absent"))),
         Frame.FrameOneofCase.HoldingsAsked => Asked(frame.HoldingsAsked, run, verify),
         Frame.FrameOneofCase.IntersectionProposed => new ServerMessage.IntersectionProposed(
             new Round(frame.IntersectionProposed.Round), Field.Attempt(frame.IntersectionProposed.Attempt, "attempt"),

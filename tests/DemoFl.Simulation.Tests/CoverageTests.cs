@@ -18,6 +18,8 @@ public class CoverageTests
             .Select(s => $"leader lost while {s}"),
         "reorganisations completed", "slots handed on", "leader sets voted for", "replacements pressed for", "accomplices answered Seed", "accomplices answered Announcement",
         "second nonces announced",
+        "early closings of all parties", "early closings with absent parties", "early sums released to an evil server",
+        "closings in attempt 2 after an early one", "closings in attempt 3 after an early one",
         "calibrations in round 0", "calibrations in later rounds", "leaders replaced in round 0", "fallbacks for legacy nodes",
         "overflows", "overflows with an evil server", "commits after an overflow", "views of an overflow and its repeat",
         "evaluations", "final evaluations skipped",

@@ -73,6 +73,7 @@ internal static class Samples
         new ServerMessage.HoldingsAsked(new Round(42), new Attempt(2), Parties),
         new ServerMessage.HoldingsAsked(new Round(42), new Attempt(2), Parties, ByLeaders: true),
         new ServerMessage.IntersectionProposed(new Round(42), new Attempt(2), Parties),
+        new ServerMessage.PartiesExpected(new Round(42), [Node(1), Node(2)]),
         new ServerMessage.ReleaseAsked(new Round(42), new Attempt(2)),
         new ServerMessage.RoundCommitted(new Round(42), Hash("next"), 2, new RoundTotals(600, 1, 0.5, 20, 30)),
         new ServerMessage.RoundCommitted(new Round(42), Hash("next"), 2, Totals),

@@ -55,6 +55,8 @@ public class ServerFrameBoundsTests
             Add<ServerMessage.HoldingsAsked>("contribution.nonce_hash", f => f.HoldingsAsked.Uploaded[0].NonceHash = Short);
             Add<ServerMessage.IntersectionProposed>("contribution.party", f => f.IntersectionProposed.Intersection[0].Party = Short);
             Add<ServerMessage.IntersectionProposed>("intersection", f => Fill(f.IntersectionProposed.Intersection, WireLimits.MaxParties + 1));
+            Add<ServerMessage.PartiesExpected>(
+                "absent", f => f.PartiesExpected.Absent.Add(Enumerable.Repeat(f.PartiesExpected.Absent[0], 63)));
             Add<ServerMessage.ReleaseAsked>("attempt", f => f.ReleaseAsked.Attempt = 1_000_001);
             Add<ServerMessage.RoundCommitted>("model_hash", f => f.RoundCommitted.ModelHash = Short);
             Add<ServerMessage.RoundCommitted>("parties", f => f.RoundCommitted.Parties = WireLimits.MaxParties + 1);

@@ -30,8 +30,14 @@ internal sealed class RoundBroadcaster
             KnownParties.ToFetch(opened)
         );
         Volatile.Write(ref _lists, [.. _lists.TakeLast(KeptLists - 1), (round, told.Changes)]);
+        var selected = parties.ToHashSet();
         foreach (var session in sessions)
         {
+            if (selected.Contains(session.Node))
+            {
+                session.Selection.Select(round);
+            }
+
             var whole = parties.Length >= session.FetchesPartiesFrom ? toFetch : told;
             session.Send(
                 !session.HearsChanges ? opened

@@ -64,6 +64,12 @@ public sealed class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsSgdOnly"/>
     public bool IsSgdOnly { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
+    internal bool SignsEarly { get; init; }
+
+    /// <summary>Its newest round as a party.</summary>
+    internal PartySelection Selection { get; } = new();
+
     /// <summary>From so many parties on it fetches their whole list; null where it never does.</summary>
     public uint? FetchesPartiesFrom { get; init; }
 
@@ -151,6 +157,7 @@ public sealed class Session
     public void Close()
     {
         _outbox.Writer.TryComplete();
+        Selection.Close();
         lock (_gate)
         {
             _closed = true;

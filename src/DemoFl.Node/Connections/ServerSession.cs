@@ -60,6 +60,9 @@ internal sealed class ServerSession : IDisposable
 
     public V1.Coordinator.CoordinatorClient Vectors { get; }
 
+    /// <summary>Whether the server takes a model request before its round opens.</summary>
+    public bool OffersPrefetch { get; private init; }
+
     /// <summary>Options of a call that belongs to this session.</summary>
     public CallOptions Call(CancellationToken cancellation) => new(_headers, cancellationToken: cancellation);
 
@@ -118,7 +121,11 @@ internal sealed class ServerSession : IDisposable
             var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope), either.Token);
             var pulse = options.CanLead ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
             turn.Joined();
-            return new ServerSession(control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties);
+            return new ServerSession(
+                control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties)
+            {
+                OffersPrefetch = accepted.Prefetch,
+            };
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException && turn.Late.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
@@ -249,7 +256,7 @@ internal sealed class ServerSession : IDisposable
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.CanLead, Token = options.Token,
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
         RoundDetails = true, SgdOnly = (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
-        Datasets = options.Jobs is not null,
+        Datasets = options.Jobs is not null, SignsEarly = true,
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },
         KeepsModel = options.Jobs?.Owner.KeepsModels ?? false,
         Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true, FetchesPartiesFrom = options.FetchesPartiesFrom,

@@ -101,6 +101,13 @@ internal sealed class RoundTasks(
     public void Submit(NodeEffect.SubmitVector effect)
     {
         var (spec, round) = (effect.Spec, _open!);
+
+        // The round after a calibration reuses its update, and an institution has the model already.
+        if (session.OffersPrefetch && spec is not RoundSpec { Purpose: RoundPurpose.Calibration } && options.KnownModel is null)
+        {
+            _streams.Downloads.Prefetch(after: spec.Round);
+        }
+
         if (VectorKinds.Of(spec.Delivery) is not { } kind)
         {
             var keeper = spec.Delivery.KeeperOf(effect.Nonce, effect.Leaders!)!.Value;
@@ -147,6 +154,9 @@ internal sealed class RoundTasks(
             _gate.ReleaseVector(round.Spec, counts: false, () => NoteOf(round, update, receiver.Value.ToString())));
         return null;
     }
+
+    /// <inheritdoc cref="ModelCalls.Cancel"/>
+    public void CancelPrefetch() => _streams.Downloads.Cancel();
 
     /// <summary>The holder of a slot has confirmed its keys.</summary>
     public void Confirm(Slot slot) => _open?.Delivery?.Confirm(slot);
@@ -269,6 +279,7 @@ internal sealed class RoundTasks(
 
     public async ValueTask DisposeAsync()
     {
+        CancelPrefetch();
         if (_open is { } round)
         {
             Close(round.Spec.Round);

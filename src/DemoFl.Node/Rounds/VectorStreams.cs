@@ -19,6 +19,12 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
 
     private delegate void PieceTaker(ReadOnlySpan<byte> piece, int offset);
 
+    public ModelCalls Downloads { get; } = new(request =>
+    {
+        session.Record?.Count(request);
+        return session.Vectors.FetchModel(request, session.Call(CancellationToken.None));
+    });
+
     /// <summary>W_t, checked against the hash that the round's specification signs.</summary>
     public async Task<float[]> FetchModelAsync(RoundOrder spec, CancellationToken cancellation)
     {
@@ -61,11 +67,10 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     private async Task<int> FetchAsync(RoundOrder spec, ReadOnlyMemory<byte> known, PieceTaker take, CancellationToken cancellation)
     {
         var request = new ModelRequest { Round = spec.Round.Value, Known = known.IsEmpty ? ByteString.Empty : Field.Of(Hash256.Of(known.Span)) };
-        session.Record?.Count(request);
-        using var call = session.Vectors.FetchModel(request, session.Call(cancellation));
+        using var call = await Downloads.OpenAsync(request, spec.Content, cancellation);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         int received = 0;
-        while (await call.ResponseStream.MoveNextInTimeAsync(cancellation))
+        do
         {
             if (call.ResponseStream.Current.Header is { Offset: > 0 } header)
             {
@@ -79,6 +84,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
             received += piece.Length;
             PooledPieces.Release(call.ResponseStream.Current);
         }
+        while (await call.ResponseStream.MoveNextInTimeAsync(cancellation));
 
         return new Hash256(hash.GetHashAndReset()) == spec.Content
             ? received

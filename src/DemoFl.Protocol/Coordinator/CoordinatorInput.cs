@@ -18,6 +18,9 @@ public abstract record CoordinatorInput
 
         /// <summary>Whether the node's trainer cannot compute the gradients of L-BFGS.</summary>
         public bool IsSgdOnly { get; init; }
+
+        /// <summary>Whether the node knows <see cref="ServerMessage.PartiesExpected"/>.</summary>
+        public bool SignsEarly { get; init; }
     }
 
     /// <summary>A node's control stream ended. Changes nothing if the node has joined again since.</summary>

@@ -163,7 +163,10 @@ public sealed class CoordinatorMachine
     private void OnArrived(CoordinatorInput.NodeArrived m, List<CoordinatorEffect> effects)
     {
         _leaders.OnDeparture(m.Node);
-        var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.IsLegacy) { IsSgdOnly = m.IsSgdOnly };
+        var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.IsLegacy)
+        {
+            IsSgdOnly = m.IsSgdOnly, SignsEarly = m.SignsEarly,
+        };
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)
         {

@@ -12,6 +12,7 @@ internal sealed class CoordinatorRound
     private readonly UploadWatch _uploads;
     private readonly TimeSpan _openedAt;
     private LeaderSet? _leaders;
+    private EarlyAttempt? _early;
     private RoundClosing? _closing;
     private RoundClosing? _lastAttempt;
     private RoundStage _stage = RoundStage.Uploading;
@@ -98,6 +99,13 @@ internal sealed class CoordinatorRound
         effects.Add(new CoordinatorEffect.Broadcast(new ServerMessage.RoundOpened(Spec)));
     }
 
+    /// <summary>Has the leaders agree on B during the uploads.</summary>
+    public void BeginEarlyAttempt(List<CoordinatorEffect> effects)
+    {
+        _early = new EarlyAttempt(Spec, _leaders!);
+        _early.Invite(effects);
+    }
+
     /// <summary>Waits for the sums of the leaders of an unfinished round.</summary>
     public void TakeUp(TimeSpan now, List<CoordinatorEffect> effects)
     {
@@ -108,6 +116,7 @@ internal sealed class CoordinatorRound
 
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
     {
+        _early?.Watch(input);
         switch (input)
         {
             case CoordinatorInput.VectorReceived m when m.Round == Spec.Round && !Spec.Delivery.ToLeaders:
@@ -123,15 +132,15 @@ internal sealed class CoordinatorRound
             case CoordinatorInput.NodeSaid { Message: NodeMessage.Declined m } said when m.Round == Spec.Round && _uploads.Leave(said.Node, OutCause.Declined, m.Reason):
                 _refusal ??= Spec is SubjectOrder ? $"; a party refused: {m.Reason}" : null;
                 effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Refused(Spec.Round, said.Node, m.Reason)));
-                GoOn(now, effects);
+                OnAbsent(said.Node, now, effects);
                 break;
             case CoordinatorInput.NodeDeparted m when _uploads.Leave(m.Node, OutCause.Left, "left"):
-                GoOn(now, effects);
+                OnAbsent(m.Node, now, effects);
                 break;
 
             // A new life of the node knows nothing of this round.
             case CoordinatorInput.NodeArrived m when _uploads.Leave(m.Node, OutCause.Returned, "joined again"):
-                GoOn(now, effects);
+                OnAbsent(m.Node, now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.LeaderRefused m } said when m.Round == Spec.Round && _leaders?.SeatOf(said.Node) is not null:
                 effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Refused(Spec.Round, said.Node, m.Reason)));
@@ -145,6 +154,9 @@ internal sealed class CoordinatorRound
                 break;
             case CoordinatorInput.Tick when _closing is null && Deadline <= now:
                 OnDeadline(now, effects);
+                break;
+            case CoordinatorInput.NodeSaid when _early is not null:
+                _early.Take(input);
                 break;
             default:
                 StepClosing(input, now, effects);
@@ -161,7 +173,11 @@ internal sealed class CoordinatorRound
     }
 
     /// <summary>A slot is being filled anew: uploads go on, the leaders' work rests, and so do the deadlines.</summary>
-    public void Pause(TimeSpan now) => _pausedAt = now;
+    public void Pause(TimeSpan now)
+    {
+        _pausedAt = now;
+        _early?.Void();
+    }
 
     /// <summary>
     /// The slot is filled. Uploading goes on where it was; later than that, the leaders begin another attempt at closing once the parties have resealed.
@@ -207,6 +223,16 @@ internal sealed class CoordinatorRound
             _halfIn ??= 2 * _uploads.Count >= Spec.Participants.Length ? Age(now) : null;
             GoOn(now, effects);
         }
+    }
+
+    private void OnAbsent(NodeId party, TimeSpan now, List<CoordinatorEffect> effects)
+    {
+        if (!_uploads.HasUploaded(party))
+        {
+            _early?.Exclude(party, effects);
+        }
+
+        GoOn(now, effects);
     }
 
     /// <summary>Goes on as soon as nobody is waited for any more.</summary>
@@ -266,7 +292,7 @@ internal sealed class CoordinatorRound
             return;
         }
 
-        Close(new RoundClosing(Spec, _rules, _leaders, Attempt.First, uploaded), now, effects);
+        Close(new RoundClosing(Spec, _rules, _leaders, Attempt.First, uploaded, _early), now, effects);
     }
 
     private void CloseAgain(TimeSpan now, List<CoordinatorEffect> effects) =>
@@ -275,7 +301,7 @@ internal sealed class CoordinatorRound
     private void Close(RoundClosing closing, TimeSpan now, List<CoordinatorEffect> effects)
     {
         ReportResumed(now, effects);
-        _closing = closing;
+        (_closing, _early) = (closing, null);
         closing.Begin(now, effects);
     }
 }

@@ -5,6 +5,9 @@ internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation,
 {
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsSgdOnly"/>
     public bool IsSgdOnly { get; init; }
+
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
+    public bool SignsEarly { get; init; }
 }
 
 /// <summary>Who is connected, and who among them has keys with every leader of the current term.</summary>
@@ -34,6 +37,9 @@ internal sealed class Membership
 
     /// <summary>The nodes that cannot take part in L-BFGS.</summary>
     public IReadOnlyList<Member> WithoutGradients => Sorted(_members.Values.Where(m => m.IsLegacy || m.IsSgdOnly));
+
+    /// <summary>Whether every node that could take a slot signs early.</summary>
+    public bool CandidatesSignEarly => _members.Values.All(m => m.SignsEarly || !m.CanLead);
 
     public Member? Find(NodeId node) => _members.GetValueOrDefault(node);
 

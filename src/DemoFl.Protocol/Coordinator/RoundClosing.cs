@@ -5,10 +5,13 @@ namespace DemoFl.Protocol;
 /// <summary>
 /// One attempt to close a round at the coordinator (DESIGN section 7, steps 5 and 6): B_0 to the leaders, their B_j, their digests, the durable closing
 /// record, their sums. A round whose leaders changed begins another attempt; this one is forgotten then.
+/// With an <paramref name="early"/> attempt, it first tries to finish that one, and otherwise takes the next number.
 /// </summary>
-internal sealed class RoundClosing(RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, Attempt attempt, PartySet uploaded)
+internal sealed class RoundClosing(
+    RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, Attempt attempt, PartySet uploaded, EarlyAttempt? early = null)
 {
-    private readonly LeaderReports _reports = new(leaders);
+    private LeaderReports _reports = early?.Reports ?? new(leaders);
+    private EarlyAttempt? _early = early;
     private HashSet<NodeId> _left = [];
     private bool _takenUp;
 
@@ -29,7 +32,8 @@ internal sealed class RoundClosing(RoundOrder spec, CoordinatorRules rules, Lead
     public string? Failure { get; private set; }
 
     /// <summary>It failed for k_min.</summary>
-    public bool HasTooFew => Stage == RoundStage.Intersecting && Intersection.Count < spec.KMin && _reports.HaveAllHoldings;
+    public bool HasTooFew =>
+        _early is null && Stage == RoundStage.Intersecting && Intersection.Count < spec.KMin && _reports.HaveAllHoldings;
 
     /// <summary>The leaders by whose silence or word it did.</summary>
     public ImmutableArray<Seat> Culprits { get; private set; } = [];
@@ -58,7 +62,12 @@ internal sealed class RoundClosing(RoundOrder spec, CoordinatorRules rules, Lead
 
         Deadline = now + spec.CloseDeadline;
         Enter(RoundStage.Intersecting, uploaded.Count, effects);
-        SendToLeaders(new ServerMessage.HoldingsAsked(spec.Round, attempt, uploaded, rules.Care.LeadersIntersect), effects);
+
+        // An undecided early attempt asks too: a party may have uploaded without announcing, and a leader would wait for it in vain.
+        if (_early is null || !TryDecideEarly(effects))
+        {
+            AskHoldings(effects);
+        }
     }
 
     /// <summary>Goes on behind the durable record of this attempt, in another process: the leaders' sums are all that is missing.</summary>
@@ -74,6 +83,9 @@ internal sealed class RoundClosing(RoundOrder spec, CoordinatorRules rules, Lead
         {
             case CoordinatorInput.NodeArrived m when _takenUp && Stage == RoundStage.Releasing && leaders!.SeatOf(m.Node) is { } seat:
                 OnReturned(m, seat, effects);
+                break;
+            case CoordinatorInput.NodeSaid when _early?.Take(input) == true:
+                TryDecideEarly(effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.HoldingsReported m } said when m.Round == spec.Round && m.Attempt == attempt:
                 OnHoldings(said.Node, m.Holdings, effects);
@@ -111,6 +123,27 @@ internal sealed class RoundClosing(RoundOrder spec, CoordinatorRules rules, Lead
             effects.Add(new CoordinatorEffect.Send(node.Node, new ServerMessage.ReleaseAsked(spec.Round, attempt)));
         }
     }
+
+    /// <summary>Closes over the early attempt, or falls back to a full one within the same deadline. False while undecided.</summary>
+    private bool TryDecideEarly(List<CoordinatorEffect> effects)
+    {
+        if (!_early!.CanClose(uploaded))
+        {
+            (_early, _reports, attempt) = (null, new LeaderReports(leaders), attempt.Next);
+            AskHoldings(effects);
+        }
+        else if (_reports.AllAgree)
+        {
+            (_early, Intersection) = (null, uploaded);
+            Enter(RoundStage.Agreeing, Intersection.Count, effects);
+            PrepareClosing(effects);
+        }
+
+        return _early is null;
+    }
+
+    private void AskHoldings(List<CoordinatorEffect> effects) => SendToLeaders(
+        new ServerMessage.HoldingsAsked(spec.Round, attempt, uploaded, _early is null && rules.Care.LeadersIntersect), effects);
 
     private void OnHoldings(NodeId leader, ImmutableArray<NodeId> holdings, List<CoordinatorEffect> effects)
     {

@@ -33,6 +33,13 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
     {
         _round = new CoordinatorRound(spec, rules, leaders.Seated, now);
         _round.Open(effects);
+
+        // Where leaders intersect, an older replacement would drop shares of a third attempt that overtake its control stream.
+        if (leaders.Seated?.Seats.All(s => members.Find(s.Holder) is { SignsEarly: true }) == true
+            && (!rules.Care.LeadersIntersect || members.CandidatesSignEarly))
+        {
+            _round.BeginEarlyAttempt(effects);
+        }
     }
 
     /// <summary>Goes on with the round that an earlier process of the run was closing.</summary>

@@ -52,6 +52,16 @@ public abstract record ServerMessage
     /// </summary>
     public sealed record HoldingsAsked(Round Round, Attempt Attempt, PartySet Uploaded, bool ByLeaders = false) : ServerMessage;
 
+    /// <summary>
+    /// To a leader that signs early: all participants but <paramref name="Absent"/> are expected to upload. Sign them as B of the first
+    /// attempt as soon as you can unmask them all.
+    /// </summary>
+    public sealed record PartiesExpected(Round Round, ImmutableArray<NodeId> Absent) : ServerMessage
+    {
+        /// <summary>The most absent parties. Each costs a message to every leader.</summary>
+        public const int MaxAbsent = 64;
+    }
+
     /// <summary>To a leader: B. Check it, sign the digest, exchange it.</summary>
     public sealed record IntersectionProposed(Round Round, Attempt Attempt, PartySet Intersection) : ServerMessage;
 

@@ -11,6 +11,14 @@ internal sealed class EarlyMessages
     private readonly List<NodeInput> _kept = [];
     private readonly Dictionary<NodeId, int> _counts = [];
 
+    /// <summary>The round of a message that can overtake that round's request; null for other inputs.</summary>
+    public static Round? RoundOf(NodeInput input) => input switch
+    {
+        NodeInput.FromParty { Message: PeerMessage.Announcement m } => m.Round,
+        NodeInput.FromParty { Message: PeerMessage.DigestShare m } => m.Digest.Digest.Round,
+        _ => null,
+    };
+
     public void Keep(NodeInput input)
     {
         var sender = SenderOf(input);

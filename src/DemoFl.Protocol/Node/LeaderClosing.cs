@@ -15,6 +15,8 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
     private PartySet? _uploaded;
     private PartySet? _intersection;
     private RoundDigest? _signed;
+    private ExpectedParties? _expected;
+    private bool _signedEarly;
     private bool _byLeaders;
     private bool _reported;
 
@@ -31,6 +33,12 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
     {
         switch (message)
         {
+            case ServerMessage.PartiesExpected m when m.Round == spec.Round && _attempt == default:
+                _expected = new ExpectedParties(spec.Participants.Except(m.Absent), holdings);
+                break;
+            case ServerMessage.HoldingsAsked m when m.Round == spec.Round && m.Attempt == _attempt && _signedEarly && !HasReleased:
+                effects.Add(new NodeEffect.Tell(new NodeMessage.HoldingsReported(spec.Round, _attempt, HeldOf(m.Uploaded))));
+                break;
             case ServerMessage.HoldingsAsked m when m.Round == spec.Round:
                 OnHoldingsAsked(m, effects);
                 break;
@@ -40,6 +48,23 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
             case ServerMessage.ReleaseAsked m when m.Round == spec.Round:
                 OnReleaseAsked(m.Attempt, effects);
                 break;
+        }
+    }
+
+    /// <summary>Signs the expected parties as the first attempt once all are held, by the same rules as a proposed B.</summary>
+    public void SignEarlyWhenComplete(List<NodeEffect> effects)
+    {
+        if (_expected?.TryComplete() is not { } expected)
+        {
+            return;
+        }
+
+        // Too few is no reason to refuse: the coordinator aborts the round when the uploads end.
+        _expected = null;
+        if (expected.Count >= spec.KMin)
+        {
+            (_uploaded, _attempt, _signedEarly) = (expected, Attempt.First, true);
+            OnProposed(_attempt, expected, effects);
         }
     }
 
@@ -78,6 +103,7 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
         _digests.Void(_attempt);
         _shares.Void(_attempt);
         (_uploaded, _intersection, _signed, _reported) = (null, null, null, false);
+        (_expected, _signedEarly) = (null, false);
     }
 
     /// <summary>A slot has a new holder; the next attempt is among these.</summary>
@@ -96,7 +122,7 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
 
         Void();
         (_uploaded, _attempt, _byLeaders) = (asked.Uploaded, asked.Attempt, asked.ByLeaders);
-        ImmutableArray<NodeId> held = [.. asked.Uploaded.Contributions.Where(holdings.Holds).Select(c => c.Party)];
+        var held = HeldOf(asked.Uploaded);
         if (!asked.ByLeaders)
         {
             effects.Add(new NodeEffect.Tell(new NodeMessage.HoldingsReported(spec.Round, asked.Attempt, held)));
@@ -108,6 +134,8 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
         SendToLeaders(own, effects);
         IntersectWhenComplete(effects);
     }
+
+    private ImmutableArray<NodeId> HeldOf(PartySet uploaded) => [.. uploaded.Contributions.Where(holdings.Holds).Select(c => c.Party)];
 
     /// <summary>SOFL: B = B_0 and all B_j, found by every leader for itself.</summary>
     private void IntersectWhenComplete(List<NodeEffect> effects)
@@ -164,8 +192,13 @@ internal sealed class LeaderClosing(RoundOrder spec, LeaderSet leaders, Slot slo
         effects.Add(new NodeEffect.Tell(new NodeMessage.DigestsReported(spec.Round, _attempt, digests)));
         if (digests.FirstOrDefault(d => d.Digest != _signed) is { } different)
         {
-            effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, $"the digest of slot {different.Slot} differs from this leader's")));
+            // Early digests differ whenever a party drops out between two of its announcements.
             _intersection = null;
+            if (!_signedEarly)
+            {
+                string reason = $"the digest of slot {different.Slot} differs from this leader's";
+                effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, reason)));
+            }
         }
     }
 

@@ -9,8 +9,8 @@ namespace DemoFl.Protocol;
 internal sealed class LeaderExchange<T>
     where T : class
 {
-    /// <summary>A round has one attempt, and one more for each replacement; the next may be under way already.</summary>
-    private const int AttemptsAhead = 1 + LeaderCare.MaxReplacements;
+    /// <summary>A round has an early attempt, a full one, and one more for each replacement; the next may be under way already.</summary>
+    private const int AttemptsAhead = 2 + LeaderCare.MaxReplacements;
 
     private readonly Dictionary<(NodeId, Attempt), T> _messages = [];
 

@@ -70,6 +70,9 @@ internal sealed class LeaderRound
         }
     }
 
+    /// <inheritdoc cref="LeaderClosing.SignEarlyWhenComplete"/>
+    public void SignEarlyWhenComplete(List<NodeEffect> effects) => _closing.SignEarlyWhenComplete(effects);
+
     /// <summary>Whether this is an announcement under the set that this leader has agreed to and is not told of yet; a party may be, and says it once.</summary>
     public bool Awaits(NodeInput input) =>
         input is NodeInput.FromParty { Message: PeerMessage.Announcement m } && m.Round == _spec.Round && m.Leaders == _agreed?.Leaders;

@@ -69,6 +69,10 @@ internal sealed class MaskHoldings(RoundOrder spec, LeaderSet leaders, Slot slot
         && (held.AnnouncedUnder == _leaders.Digest || HasAffirmed(contribution.Party))
         && (!KeepsVectorOf(held.Nonce) || _vectorsHeld.Contains(contribution.Party));
 
+    /// <summary>A party's contribution, if it is in B_j; null otherwise.</summary>
+    public Contribution? ContributionOf(NodeId party) =>
+        _held.TryGetValue(party, out var held) && new Contribution(party, held.Nonce.Hash) is var own && Holds(own) ? own : null;
+
     public Nonce NonceOf(NodeId party) => _held[party].Nonce;
 
     private bool HasAffirmed(NodeId party) =>

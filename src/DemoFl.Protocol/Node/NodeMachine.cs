@@ -48,7 +48,7 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
             case NodeInput.Tick when _election.Deadline <= now:
                 _election.Tick(now, effects);
                 break;
-            case NodeInput.FromParty { Message: PeerMessage.Announcement m } when IsUnused(m.Round):
+            case NodeInput.FromParty when EarlyMessages.RoundOf(input) is { } round && IsUnused(round):
                 _early.Keep(input);
                 break;
 
@@ -223,7 +223,7 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
     /// <summary>What came too early for this node's slot or round; what is for a later one goes on waiting.</summary>
     private void ReplayEarly(List<NodeEffect> effects)
     {
-        foreach (var input in _early.Take(i => i is not NodeInput.FromParty { Message: PeerMessage.Announcement m } || m.Round <= _lastRound))
+        foreach (var input in _early.Take(i => EarlyMessages.RoundOf(i) is not { } round || round <= _lastRound))
         {
             _keys?.Step(input, effects);
             _round?.Lead(input, effects);

@@ -49,6 +49,12 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
 
         _party?.Step(input, now, effects);
         _leader?.Step(input, effects);
+
+        // A digest would share its channel with this node's vector, on another stream, and a message that is overtaken is rejected.
+        if (_party is not { OwesVectorToLeader: true })
+        {
+            _leader?.SignEarlyWhenComplete(effects);
+        }
     }
 
     /// <summary>

@@ -29,6 +29,9 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
     /// <summary>When the party loses patience with a holder.</summary>
     public TimeSpan? Deadline { get; private set; }
 
+    /// <summary>Rotating: whether the vector has yet to reach the leader that keeps it.</summary>
+    public bool OwesVectorToLeader => spec.Delivery.ToLeaders && !_delivered && !_over;
+
     public void Open(List<NodeEffect> effects)
     {
         effects.Add(new NodeEffect.Report(new NodeEvent.RoundJoined(spec.Round)));

@@ -61,7 +61,7 @@ internal sealed class CoordinatorService(
         await loop.PostAsync(new CoordinatorInput.NodeArrived(
             session.Node, session.Credentials.Name, session.Incarnation, session.CanLead, session.Number)
         {
-            IsLegacy = session.IsLegacy, IsSgdOnly = session.IsSgdOnly,
+            IsLegacy = session.IsLegacy, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly,
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));
         var writing = Answer.SendingAsync(context, () => WriteAsync(session, kept, ended.Token));
@@ -95,10 +95,15 @@ internal sealed class CoordinatorService(
         Answer.ReadingAsync(context, () => heartbeats.RunAsync(CallOrigin.SessionOf(context, sessions), requestStream, responseStream, context));
 
     public override Task FetchModel(ModelRequest request, IServerStreamWriter<VectorFrame> responseStream, ServerCallContext context) =>
-        Answer.SendingAsync(context, () =>
+        Answer.SendingAsync(context, async () =>
         {
-            CallOrigin.SessionOf(context, sessions);
-            return transfer.SendModelAsync(new Round(request.Round), request.Known.IsEmpty ? null : Field.Hash(request.Known, "known"), responseStream, context.CancellationToken);
+            var (session, named) = (CallOrigin.SessionOf(context, sessions), new Round(request.Round));
+            Hash256? known = request.Known.IsEmpty ? null : Field.Hash(request.Known, "known");
+            var wanted = request.Next ? await session.Selection.NextAsync(named, TimeProvider.System, context.CancellationToken) : named;
+            if (wanted is { } round)
+            {
+                await transfer.SendModelAsync(round, known, responseStream, context.CancellationToken);
+            }
         });
 
     public override Task FetchParties(PartiesRequest request, IServerStreamWriter<PartyChanges> responseStream, ServerCallContext context) =>

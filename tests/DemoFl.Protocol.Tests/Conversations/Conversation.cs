@@ -14,6 +14,7 @@ internal sealed class Conversation
     private readonly List<Speaker> _nodes = [];
     private readonly List<string> _lines = [];
     private readonly List<CoordinatorEffect> _effects = [];
+    private string? _older;
     private CoordinatorRules _rules = null!;
     private CoordinatorMachine _server = null!;
 
@@ -87,6 +88,7 @@ internal sealed class Conversation
         var given = settings.Select(s => s.Split('=')).ToDictionary(s => s[0], s => s[^1], StringComparer.Ordinal);
         int Number(string key, int otherwise) =>
             given.TryGetValue(key, out string? value) ? int.Parse(value, CultureInfo.InvariantCulture) : otherwise;
+        _older = given.GetValueOrDefault("older");
         var care = new LeaderCare(
             TimeSpan.FromMilliseconds(500),
             Tenure: Number("tenure", 10),
@@ -108,7 +110,7 @@ internal sealed class Conversation
     {
         var node = new Speaker(this, name);
         _nodes.Add(node);
-        Hear(new CoordinatorInput.NodeArrived(node.Id, name, node.Incarnation, CanLead: true));
+        Hear(new CoordinatorInput.NodeArrived(node.Id, name, node.Incarnation, CanLead: true) { SignsEarly = name != _older });
     }
 
     private Speaker NodeOf(string name) => _nodes.Single(n => n.Name == name);

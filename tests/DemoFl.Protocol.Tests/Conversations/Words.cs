@@ -24,6 +24,7 @@ internal static class Words
             string text => text,
             true => name,
             int parties when name == "Parties" => $"{parties} parties",
+            ImmutableArray<NodeId> { IsEmpty: true } => null,
             ImmutableArray<NodeId> nodes => $"{name.ToLowerInvariant()} {Names(nodes, world)}",
             PartySet set => $"{name.ToLowerInvariant()} {Names(set.Contributions.Select(c => c.Party), world)}",
             LeaderSet leaders => $"term {leaders.Term}: {string.Join(' ', leaders.Seats.Select(s => world.NameOf(s.Holder)))}",

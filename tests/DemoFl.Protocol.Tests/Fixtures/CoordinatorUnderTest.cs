@@ -10,6 +10,9 @@ internal sealed class CoordinatorUnderTest(CoordinatorRules rules, Standing? sta
     public CoordinatorMachine Machine { get; } = new(
         rules, (standing ?? new Standing(default, default, 0, Some.Hash("model"), 0.5)).Under(rules), entropy);
 
+    /// <summary>Which nodes sign early; by default none, so that every round takes a full attempt.</summary>
+    public Func<int, bool> SignsEarly { get; init; } = _ => false;
+
     public TimeSpan Now { get; private set; }
 
     public RoundSpec Spec { get; private set; } = null!;
@@ -45,7 +48,10 @@ internal sealed class CoordinatorUnderTest(CoordinatorRules rules, Standing? sta
     public List<CoordinatorEffect> Tick() => Step(new CoordinatorInput.Tick());
 
     public List<CoordinatorEffect> Arrive(int node, int? incarnation = null, bool canLead = true) =>
-        Step(new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node:00}", Some.Incarnation(incarnation ?? node), canLead));
+        Step(new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node:00}", Some.Incarnation(incarnation ?? node), canLead)
+        {
+            SignsEarly = SignsEarly(node),
+        });
 
     public List<CoordinatorEffect> ArriveAll(int count) => [.. Enumerable.Range(0, count).SelectMany(i => Arrive(i))];
 

@@ -36,6 +36,17 @@ public sealed class VectorTransferTests : FolderTests, IAsyncLifetime
     }
 
     [Fact]
+    public async Task FetchModel_OfTheNextRound_AnswersWhenThatOpens()
+    {
+        using var call = _alice.Coordinator.FetchModel(new ModelRequest { Round = 1, Next = true }, _alice.Call);
+        await _alice.SayAsync(new NodeMessage.Declined(new Round(1), "no"));
+        await _bob.SayAsync(new NodeMessage.Declined(new Round(1), "no"));
+
+        Assert.True(await call.ResponseStream.MoveNext());
+        Assert.Equal(2UL, call.ResponseStream.Current.Header.Key.Round);
+    }
+
+    [Fact]
     public async Task SubmitVector_OnTwoStreamsAtOnce_RefusesTheSecond()
     {
         using var first = _alice.Coordinator.SubmitVector(_alice.Call);

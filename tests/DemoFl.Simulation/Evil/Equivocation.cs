@@ -15,6 +15,8 @@ internal sealed class Equivocation(EvilServer server, Federation federation)
         ServerMessage.LeadersAnnounced m => Leaders(to, m),
         ServerMessage.OffersPublished m => Offers(to, m),
         ServerMessage.RoundOpened m => m with { Spec = Spec(m.Spec) },
+        ServerMessage.PartiesExpected m when server.Strikes(Tampering.EquivocatesOnIntersection, Odds) =>
+            m with { Absent = m.Absent.Add(_randomness.Pick(federation.Population.Residents).Id) },
         ServerMessage.HoldingsAsked m => m with { Uploaded = Uploads(m.Uploaded) },
         ServerMessage.IntersectionProposed m => m with { Intersection = Intersection(m.Intersection) },
         _ => message,

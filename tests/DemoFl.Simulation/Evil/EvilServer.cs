@@ -77,6 +77,11 @@ internal sealed class EvilServer
             Say(to, Accomplices.IsOne(to) ? message : _equivocation.Alter(to, message));
         }
 
+        if (message is ServerMessage.PartiesExpected { Absent.IsEmpty: true } expected)
+        {
+            _closings.OnExpected(to, expected);
+        }
+
         if (Strikes(Tampering.Replays, 10))
         {
             var old = _randomness.Pick(_said);

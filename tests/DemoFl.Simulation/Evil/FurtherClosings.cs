@@ -10,6 +10,22 @@ internal sealed class FurtherClosings(EvilServer server, Federation federation)
 
     public void OnRound(RoundOrder spec) => Maybe(spec.Round, TimeSpan.FromMilliseconds(1500));
 
+    /// <summary>Tells a leader to expect fewer parties, before or after it signs, and asks for the sum whatever was uploaded.</summary>
+    public void OnExpected(NodeId leader, ServerMessage.PartiesExpected expected)
+    {
+        if (!server.Strikes(Tampering.AsksAgain, 1))
+        {
+            return;
+        }
+
+        // The same draw for all leaders of a round, so that they can agree.
+        var alike = Randomness.For(federation.Scenario.Seed, $"absent in round {expected.Round}");
+        var fewer = expected with { Absent = [.. federation.Population.Residents.Where(_ => alike.OneIn(3)).Select(r => r.Id)] };
+        var (delay, release) = (alike.UpTo(4 * Pace), new ServerMessage.ReleaseAsked(expected.Round, Attempt.First));
+        federation.Events.After(delay, () => server.Say(leader, fewer));
+        federation.Events.After(delay + alike.UpTo(4 * Pace), () => server.Say(leader, release));
+    }
+
     public void OnStage(Round round) => Maybe(round, TimeSpan.FromMilliseconds(60));
 
     /// <summary>Asks these leaders for another attempt at a round: B_j, B, release. To each its own B, if the plan has it so.</summary>

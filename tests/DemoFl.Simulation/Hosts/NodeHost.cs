@@ -53,6 +53,8 @@ internal sealed class NodeHost
     /// <summary>Whether the session stands for a release that knows neither round details nor round 0.</summary>
     public bool IsLegacy { get; }
 
+    public bool SignsEarly => !IsLegacy && !_federation.Scenario.OlderNodes.Contains(Resident.Index);
+
     public bool IsAlive { get; private set; } = true;
 
     public LeaderSet? Leaders => _machine.Leaders;
@@ -113,6 +115,9 @@ internal sealed class NodeHost
         {
             case ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } spec } when IsLegacy:
                 Promise.Require(_federation.Evil is not null, $"L4: the legacy node {Resident.Name} cannot verify round {spec.Round}");
+                break;
+            case ServerMessage.PartiesExpected when !SignsEarly:
+                Promise.Require(_federation.Evil is not null, $"L4: the older node {Resident.Name} is asked to sign early");
                 break;
             case ServerMessage.LeadersAnnounced { NextRound.Value: 0 } announced when IsLegacy:
                 Step(new NodeInput.FromServer(announced with { NextRound = new Round(1) }));

@@ -14,11 +14,17 @@ internal sealed class LeaderPromises(Federation federation, PartyWords words)
     private readonly Dictionary<(Round Round, NodeId Leader), Attempt> _voided = [];
     private readonly Dictionary<(NodeId Leader, Incarnation Process, Round Round, Attempt Attempt), PartySet> _uploaded = [];
     private readonly Dictionary<(NodeHost Leader, Round Round, NodeId Party), Nonce> _announced = [];
+    private readonly Dictionary<(NodeHost Leader, Round Round), ImmutableArray<NodeId>> _absent = [];
+    private readonly Dictionary<(Round Round, NodeId Leader), ImmutableArray<NodeId>> _signedEarlyWithout = [];
 
     public void AfterStep(NodeHost node, NodeInput input, IReadOnlyList<NodeEffect> effects)
     {
         switch (input)
         {
+            case NodeInput.FromServer { Message: ServerMessage.PartiesExpected m }:
+                _absent[(node, m.Round)] = m.Absent;
+                break;
+
             // A leader that has agreed to a replacement hears of no attempt, and may be told of the same one again.
             case NodeInput.FromServer { Message: ServerMessage.HoldingsAsked m } when effects.Any(e => Answers(e, m)):
                 _uploaded.TryAdd((node.Resident.Id, node.Incarnation, m.Round, m.Attempt), m.Uploaded);
@@ -107,10 +113,26 @@ internal sealed class LeaderPromises(Federation federation, PartyWords words)
             signed.TrueForAll(d => d.Attempt.Number < digest.Attempt.Number),
             $"P5: {node.Resident.Name} signs attempt {digest.Attempt} of round {digest.Round} twice, or late");
         signed.Add(digest);
+        if (!_uploaded.ContainsKey((node.Resident.Id, node.Incarnation, digest.Round, digest.Attempt)))
+        {
+            Promise.Require(
+                _absent.TryGetValue((node, digest.Round), out var absent) && digest.Attempt == Attempt.First,
+                $"P6: {node.Resident.Name} signs attempt {digest.Attempt} of round {digest.Round} unasked");
+            _signedEarlyWithout[key] = absent;
+        }
     }
 
     private void RequireUploaded(NodeHost leader, NodeEffect.ReleaseSum release)
     {
+        if (release.Attempt == Attempt.First && _signedEarlyWithout.TryGetValue((release.Spec.Round, leader.Resident.Id), out var absent))
+        {
+            Promise.Require(
+                release.Parties.Select(p => p.Party).ToHashSet().SetEquals(release.Spec.Participants.Except(absent)),
+                $"P6: {leader.Resident.Name} released a sum of other parties than were expected");
+            federation.Tally.Count(federation.Evil is null ? "early sums released" : "early sums released to an evil server");
+            return;
+        }
+
         if (!_uploaded.TryGetValue((leader.Resident.Id, leader.Incarnation, release.Spec.Round, release.Attempt), out var uploaded))
         {
             throw new InvariantException($"P6: {leader.Resident.Name} released without having been told whose vectors are complete");

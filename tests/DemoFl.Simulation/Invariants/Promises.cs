@@ -27,7 +27,7 @@ internal sealed class Promises
         _parties = new PartyPromises(federation, words);
         _shares = new SharePromises(federation);
         _leaders = new LeaderPromises(federation, words);
-        _sums = new SumPromises(federation.Scenario, words);
+        _sums = new SumPromises(federation.Scenario, words, federation.Tally);
         _times = new TimePromises(federation);
         _averaging = new AveragingPromises(federation.Tally);
         _views = federation.Scenario.Evil is null ? null : new RoundViews(federation);
@@ -57,6 +57,7 @@ internal sealed class Promises
         {
             _terms.AfterStep(machine);
             _votes.AfterStep(input, effects);
+            _sums.AfterStep(input);
             _stale.AfterStep(machine, input, effects);
         }
     }

@@ -39,6 +39,7 @@ internal sealed class StalePromises
             ServerMessage.Paused s => s.Round,
             ServerMessage.SlotOffered s => s.Round,
             ServerMessage.ReplacementAsked s => s.Round,
+            ServerMessage.PartiesExpected s => s.Round,
             ServerMessage.HoldingsAsked s => s.Round,
             ServerMessage.IntersectionProposed s => s.Round,
             ServerMessage.ReleaseAsked s => s.Round,

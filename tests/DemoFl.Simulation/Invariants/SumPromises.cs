@@ -5,11 +5,13 @@ namespace DemoFl.Simulation;
 /// <summary>
 /// What an honest coordinator closes over and commits: within everybody's B_j, and to the last bit the sum of its parties' updates (P5, P6, C2 to C4).
 /// </summary>
-internal sealed class SumPromises(Scenario scenario, PartyWords words)
+internal sealed class SumPromises(Scenario scenario, PartyWords words, Tally tally)
 {
     private readonly Dictionary<(Round Round, Attempt Attempt), PartySet> _uploaded = [];
     private readonly Dictionary<(Round Round, Attempt Attempt, NodeId Leader), HashSet<NodeId>> _holdings = [];
     private readonly Dictionary<(Round Round, NodeId Leader), ImmutableArray<(NodeId Party, Nonce Nonce)>> _released = [];
+    private readonly HashSet<(Round Round, Contribution Vector)> _complete = [];
+    private readonly HashSet<Round> _early = [];
     private int _commits;
     private Hash256 _model;
 
@@ -23,10 +25,26 @@ internal sealed class SumPromises(Scenario scenario, PartyWords words)
         }
     }
 
+    public void AfterStep(CoordinatorInput input)
+    {
+        switch (input)
+        {
+            case CoordinatorInput.VectorReceived m:
+                _complete.Add((m.Round, new Contribution(m.Party, m.NonceHash)));
+                break;
+            case CoordinatorInput.NodeSaid { Message: NodeMessage.VectorDelivered m } said:
+                _complete.Add((m.Round, new Contribution(said.Node, m.NonceHash)));
+                break;
+        }
+    }
+
     public void On(CoordinatorEffect effect)
     {
         switch (effect)
         {
+            case CoordinatorEffect.Send { Message: ServerMessage.PartiesExpected m }:
+                _early.Add(m.Round);
+                break;
             case CoordinatorEffect.Send { Message: ServerMessage.HoldingsAsked m }:
                 _uploaded[(m.Round, m.Attempt)] = m.Uploaded;
                 break;
@@ -84,6 +102,15 @@ internal sealed class SumPromises(Scenario scenario, PartyWords words)
         if (closing.Spec.Layout == Layout.Plain)
         {
             return;
+        }
+
+        if (_early.Contains(round))
+        {
+            // An early attempt can close without B_0 ever being sent.
+            _uploaded.TryAdd((round, Attempt.First), new PartySet(b.Contributions.Where(c => _complete.Contains((round, c)))));
+            tally.Count(closing.Attempt != Attempt.First ? $"closings in attempt {closing.Attempt} after an early one"
+                : b.Count < closing.Spec.Participants.Length ? "early closings with absent parties"
+                : "early closings of all parties");
         }
 
         RequireWithin(b, round, closing.Attempt);

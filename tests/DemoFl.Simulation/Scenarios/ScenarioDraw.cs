@@ -47,7 +47,10 @@ internal static class ScenarioDraw
 
         bool chain = Randomness.For(seed, "chain").OneIn(4);
         rules = chain ? rules with { Standardize = false } : rules;
-        var scenario = new Scenario(seed, nodes, perProcess, late, rules, habits, swarm, plan) { IsChain = chain };
+        var scenario = new Scenario(seed, nodes, perProcess, late, rules, habits, swarm, plan)
+        {
+            IsChain = chain, OlderNodes = OlderNodes(Randomness.For(seed, "older nodes"), nodes),
+        };
 
         // A run that may succeed must not give up while things still go wrong.
         return scenario.MustSucceed(0) ? scenario with { Rules = rules with { MaxConsecutiveAborts = 1000 } } : scenario;
@@ -65,6 +68,13 @@ internal static class ScenarioDraw
         Care = new LeaderCare(
             Heartbeat: TimeSpan.FromMilliseconds(draw.OneIn(2) ? 500 : 200), MissedBeats: draw.Between(2, 4),
             OnLoss: draw.OneIn(5) ? LossPolicy.Abort : LossPolicy.Reseal, Tenure: draw.OneIn(3) ? 0 : draw.Between(1, 4), LeadersIntersect: draw.OneIn(3)),
+    };
+
+    private static ImmutableArray<int> OlderNodes(SplitMix64 draw, int nodes) => draw.Below(4) switch
+    {
+        0 => [.. Enumerable.Range(0, nodes)],
+        1 => [.. Enumerable.Range(0, nodes).Where(_ => draw.OneIn(3))],
+        _ => [],
     };
 
     private static Layout Kind(SplitMix64 draw) => draw.Below(10) switch

@@ -3,6 +3,8 @@ namespace DemoFl.Chaos.Scenarios.Matrix;
 /// <summary>A federation whose links can be made slow, and the ways to hold its phases open.</summary>
 internal sealed class MatrixBench : IAsyncDisposable
 {
+    public const int Dimension = 16_384;
+
     private readonly FaultyLinks _links;
 
     private MatrixBench(ProcessFederation federation, FaultyLinks links, TimeSpan patience)
@@ -25,7 +27,7 @@ internal sealed class MatrixBench : IAsyncDisposable
         var links = new FaultyLinks();
         var plan = new FederationPlan
         {
-            Dimension = 16_384, RouteOf = links.RouteOf,
+            Dimension = Dimension, RouteOf = links.RouteOf,
 
             // A process that stands still to hold a phase open is not lost by that.
             Job = new Dictionary<string, string> { ["missed-beats"] = "8", ["election-window"] = "500ms", ["tenure"] = $"{tenure}" },

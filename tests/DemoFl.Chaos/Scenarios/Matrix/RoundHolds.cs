@@ -69,10 +69,14 @@ internal sealed class RoundHolds(ProcessFederation federation, FaultyLinks links
         ulong round = await federation.HoldTrainingAsync(cancellation);
         string slow = federation.Leaders[^1];
         int from = federation.Events.Now;
-        var slowing = federation.Events.OnceAsync(
-            e => e.Round == round && e.Reached("Intersecting"), _ => links[slow].Up.BytesPerSecond = SlowBytesPerSecond, $"round {round} closes", cancellation);
+
+        // The release follows the last upload at once, so the link is slowed before that, when the leader's own vector has passed.
+        var up = links[slow].Up;
+        long withVector = up.PassedBytes + (sizeof(int) * MatrixBench.Dimension);
+        federation.Trainer.Release([slow]);
+        await up.UntilPassedAsync(withVector, cancellation).WaitAsync(patience, cancellation);
+        up.BytesPerSecond = SlowBytesPerSecond;
         federation.Trainer.Release();
-        await slowing;
         await ReachedAsync(from, round, "Releasing", cancellation);
         await SentAsync(round, "sum", federation.Leaders, cancellation);
         return new HeldPhase(role == Role.Leader && slowOne ? [slow] : VictimsOf(role), () => Heal(slow));

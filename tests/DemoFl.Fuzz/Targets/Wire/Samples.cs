@@ -71,6 +71,7 @@ internal static class Samples
         new ServerMessage.RunFinished(true, "all rounds are committed"),
         new ServerMessage.RunSuspended("stopped on request"),
         new ServerMessage.ElectionOpened(new Term(6), TimeSpan.FromMilliseconds(100), Leaders, ByVotes: true),
+        new ServerMessage.PartiesExpected(Round, [Node(1)]),
     ];
 
     public static RoundTotals Totals => new(500, 3, 12.5, 400, 500);

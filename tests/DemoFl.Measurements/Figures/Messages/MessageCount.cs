@@ -47,7 +47,13 @@ internal sealed record MessageCount(Layout Layout, int Nodes, int Leaders, int R
             // One leader set for the whole run, as the papers' formula has it.
             Care = LeaderCare.Default with { Tenure = 0 },
         };
-        return new Scenario(seed, nodes, NodesPerProcess: 1, LateJoiners: 0, rules, [.. Enumerable.Repeat(Habit.Diligent, nodes)], Swarm.None);
+
+        // Without the early attempt, which the papers lack: every round exchanges B_j and B.
+        return new Scenario(
+            seed, nodes, NodesPerProcess: 1, LateJoiners: 0, rules, [.. Enumerable.Repeat(Habit.Diligent, nodes)], Swarm.None)
+        {
+            OlderNodes = [.. Enumerable.Range(0, nodes)],
+        };
     }
 
     private long Sum(Func<MessageKind, bool> counts) => Counts.Where(c => counts(c.Key)).Sum(c => c.Value);
