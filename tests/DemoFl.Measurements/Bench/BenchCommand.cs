@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Measurements.Bench.Keys;
+using DemoFl.Measurements.Bench.Latency;
 using DemoFl.Measurements.Bench.Learner;
 using DemoFl.Measurements.Bench.Ledgers;
 using DemoFl.Measurements.Bench.Market;
@@ -28,6 +29,9 @@ internal static class BenchCommand
         new LearnerSuite(),
         new RoundSuite(),
         new SmallRoundSuite(),
+        new LatencySuite(),
+        new TreeLatencySuite(),
+        new BaselineRoundSuite(),
         new ScaleSuite(),
         new HeartbeatSuite(),
         new IdleSuite(),
