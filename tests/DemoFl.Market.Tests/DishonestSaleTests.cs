@@ -6,7 +6,7 @@ namespace DemoFl.Market.Tests;
 /// <summary>A buyer or a server that deviates from the protocol on its own.</summary>
 public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey>
 {
-    private static readonly ModelColumns Columns = DiabetesOwners.Columns();
+    private static readonly ModelColumns Columns = DiabetesOwners.Columns("bmi");
     private static readonly PreparedRows[] Rows = [.. DiabetesOwners.Deal(Columns, owners: 3, seed: 1).Select(r => r.Sample(22, seed: 1))];
 
     [Fact]
@@ -14,7 +14,7 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
     {
         using TriedSale old = await OpenAsync(isLegacy: true),
             sale = await OpenAsync();
-        var probe = new SealedModel(0, [1, 1 + (made.Key.Public.N << 200), .. Enumerable.Repeat(BigInteger.One, 9)]);
+        var probe = new SealedModel(0, [1, 1 + (made.Key.Public.N << 200)]);
         var leaked = (ErrorsAnswer)await AskValidatorAsync(old, new ErrorsQuestion("a", probe));
         Assert.Equal(Rows[^1].Rows[0][1], Math.ScaleB((double)made.Key.Open(leaked.Values[0]), -200 - RegressionOrder.RowBits), 1e-6);
 
@@ -82,6 +82,9 @@ public sealed class DishonestSaleTests(MarketKey made) : IClassFixture<MarketKey
             (ErrorsAnswer)await AskValidatorAsync(sale, question)
         );
         Assert.IsType<RefusalAnswer>(sale.Buyer.Answer(new OpenQuestion("a", 1, 2, [errors])));
+        BigInteger[] unmasked = [sale.Sale.Key.Encrypt(BigInteger.One << 200)];
+        string signature = sale.KeyOf(sale.Sale.Terms.Validators[0]).Sign(SignedNumbers.OfErrors(sale.Sale, "a", 0, 2, unmasked));
+        Assert.IsType<RefusalAnswer>(sale.Buyer.Answer(new OpenQuestion("a", 0, 2, [new(unmasked, signature)])));
         var opened = Assert.IsType<OpenAnswer>(sale.Buyer.Answer(new OpenQuestion("a", 0, 2, [errors]))).Errors[0].Numbers;
         BigInteger[] honest = [.. opened.Select(d => sale.Sale.Key.Encrypt(d >> RegressionValidator.Dropped(sale.Sale.Order, 2)))];
 

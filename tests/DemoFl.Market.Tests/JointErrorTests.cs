@@ -32,6 +32,23 @@ public sealed class JointErrorTests(MarketKey made) : IClassFixture<MarketKey>
     }
 
     [Fact]
+    public async Task Sale_UnequalValidatorsWithCollinearColumns_PublishesTheErrorOfAllRows()
+    {
+        PreparedRows RowsOf(int count, int seed)
+        {
+            var (rows, labels) = Table(seed, count);
+            rows = [.. rows.Select(r => new[] { 1, r[1], seed % 2 * (1 - r[1]) })];
+            return new(rows, [.. labels.Select(y => y / (1 + (seed * seed)))], 0);
+        }
+
+        PreparedRows[] owners = [.. new[] { 20, 20, 20, 100, 700 }.Select(RowsOf)];
+        using var sale = await TriedSale.OpenAsync(_key, DiabetesOwners.Request(DiabetesOwners.Columns("age", "bmi"), steps: 1), owners);
+        var (found, weights) = (await sale.RunAsync(), sale.Weights());
+        var residuals = owners[3..].SelectMany(o => o.Rows.Zip(o.Labels, (row, y) => row.Zip(weights, (x, w) => x * w).Sum() - y));
+        Assert.Equal(Sale.Whole(JointError.Rounded(residuals.Average(e => e * e))), found.Last);
+    }
+
+    [Fact]
     public void Ask_Twice_ShowsTheBuyerNothingOfAnError()
     {
         var (rows, labels) = Table(1, 12);

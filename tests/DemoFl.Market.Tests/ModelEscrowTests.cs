@@ -50,7 +50,7 @@ public sealed class ModelEscrowTests(MarketKey made) : IClassFixture<MarketKey>,
             Assert.Equal(sale.UsuallyOff(found.Last) > sale.Request.LargestError ? Stage.Withheld : Stage.Paid, stage);
             Assert.All(order.Owners.Zip(earned), owner =>
             {
-                Assert.True(stage != Stage.Paid || owner.Second >= sale.Consents[owner.First].LeastPay, $"Case {i}: below the least pay.");
+                Assert.True(owner.Second >= sale.Consents[owner.First].LeastPay, $"Case {i}: below the least pay.");
                 Assert.True(owner.Second >= sale.Request.MinimumReward, $"Case {i}: below the minimum reward.");
             });
             Assert.Equal(order.Money, earned.Aggregate(BigInteger.Add));

@@ -21,7 +21,8 @@ public sealed class ModulusTests
             BigInteger a = RandomNumber.Below(Odd),
                 b = RandomNumber.Below(Odd);
             Assert.Equal(a * b % Odd, modulus.Leave(modulus.Multiply(modulus.Enter(a), modulus.Enter(b))));
-            Assert.Equal(BigInteger.ModPow(a, b, Odd), modulus.Power(a, b));
+            BigInteger exponent = i < 3 ? b : RandomNumber.OfBits(3 * i);
+            Assert.Equal(BigInteger.ModPow(a, exponent, Odd), modulus.Power(a, exponent));
             if (BigInteger.GreatestCommonDivisor(a, Odd).IsOne)
             {
                 Assert.Equal(BigInteger.One, modulus.Invert(a) * a % Odd);

@@ -41,9 +41,10 @@ public sealed class RegressionTests(MarketKey made) : IClassFixture<MarketKey>
     {
         // The buyer decrypts full integers. If their low bits carried information, two runs would agree in them.
         var tables = Enumerable.Range(0, Owners).Select(Table).ToArray();
-        Train(tables, out var first);
-        Train(tables, out var second);
-        int random = RegressionOrder.BitsAfter(Order.Steps) - RegressionOrder.KnownBits;
+        var order = Order with { Steps = 8 };
+        Train(tables, order, out var first);
+        Train(tables, order, out var second);
+        int random = RegressionOrder.BitsAfter(order.Steps) - RegressionOrder.KnownBits;
         Assert.All(first.Weights.Zip(second.Weights), pair =>
         {
             BigInteger difference = _key.Open(pair.First) - _key.Open(pair.Second);

@@ -6,7 +6,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
 {
     private const int Steps = 12;
 
-    private static readonly ModelColumns Columns = DiabetesOwners.Columns();
+    private static readonly ModelColumns Columns = DiabetesOwners.Columns("bmi", "ltg");
 
     [Fact]
     public async Task Run_OneOwnersLabelsInDisorder_EarnsLeastAndNoMoneyIsLost()
@@ -29,7 +29,7 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Run_ByTheRuleOf2019_PaysForDisorder()
     {
-        using var sale = await OpenAsync(Scrambled(1), request => request with { IsLegacy = true });
+        using var sale = await OpenAsync([.. Scrambled(1)[..^1], Scrambled(1)[^1].Sample(30, seed: 1)], r => r with { IsLegacy = true });
         await sale.RunAsync();
         double[] pay = await sale.PayAsync();
         Assert.True(pay[1] * 2 > pay[0], string.Join(", ", pay));
@@ -39,8 +39,9 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     [Fact]
     public async Task Run_TellsTheErrorOfTheModelThatItSells()
     {
-        PreparedRows[] rows = [.. Scrambled(null).Select(r => r.Sample(40, seed: 1))];
-        using var sale = await OpenAsync(rows, request => request with { Steps = 2, Checks = 2 });
+        var all = DiabetesOwners.Columns();
+        PreparedRows[] rows = [.. DiabetesOwners.Deal(all, owners: 4, seed: 1).Select(r => r.Sample(40, seed: 1))];
+        using var sale = await OpenAsync(rows, _ => DiabetesOwners.Request(all, steps: 2) with { Checks = 2 });
         var found = await sale.RunAsync();
 
         // Momentum overshoots, so the last checkpoint is not the best.

@@ -14,18 +14,36 @@ public sealed class FairSaleTests
     public async Task Sale_WithLeastPayAndAThreshold_PaysTheFloorOrWithholdsTheModel()
     {
         await using var market = await OpenAsync(3, new OwnerRules { LeastPay = 3 * MarketSettings.Unit / 2 });
-        foreach (var (threshold, stage, earned) in new[] { (0.001, SaleStage.Ended, 0.25), (50, SaleStage.Paid, 1.5) })
+        string risky = await market.OrderAsync(2, 3, r => r with { LargestError = 50 });
+        var declined = await Assert.ThrowsAsync<InvalidDataException>(() => market.AgreeAsync(risky));
+        Assert.StartsWith("If the model misses its quality threshold, it pays less", declined.Message, StringComparison.Ordinal);
+        foreach (var (threshold, stage, minimum) in new[] { (0.001, SaleStage.Ended, 1.5), ((double?)null, SaleStage.Paid, 0.25) })
         {
-            string sale = await market.OrderAsync(2, 3, r => r with { LargestError = threshold });
+            string sale = await market.OrderAsync(2, 3, r => r with { LargestError = threshold, MinimumPart = (int)(6_000 * minimum) });
             await market.AgreeAsync(sale);
             var terms = (await new ViewOfMember(market.Owners.First()).ReadAsync(0, default)).Requests.Single(r => r.Id == sale).Terms;
-            Assert.Equal((threshold, 1.5, 0.25, null), (terms.LargestError, terms.Guaranteed, terms.Minimum, terms.Warning));
+            Assert.Equal((threshold, 1.5, minimum, null), (terms.LargestError, terms.Guaranteed, terms.Minimum, terms.Warning));
             Assert.Equal(stage, (await market.EndOfAsync(sale)).Stage);
-            Assert.All((await market.Buyer.PayAsync(sale, default)).Take(3), pay => Assert.Equal(earned, pay.Earned));
+            Assert.All((await market.Buyer.PayAsync(sale, default)).Take(3), pay => Assert.Equal(1.5, pay.Earned));
             var order = (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.Single(o => o.Id == sale);
             Assert.Equal(stage == SaleStage.Paid ? 5.0 : null, order.Status.PaidSoFar);
             var refusal = await Record.ExceptionAsync(() => market.Buyer.Links.Client.ModelAsync(sale, default));
             Assert.Equal(stage == SaleStage.Ended, refusal is InvalidDataException);
+        }
+    }
+
+    [Fact]
+    public async Task Request_WithoutAKeyProof_IsRejectedByServerAndOwner()
+    {
+        await using var market = await OpenAsync(3);
+        var (sale, owner) = (await market.OrderAsync(2, 3), market.Owners.First());
+        await market.Until(owner, m => m.Requests.ContainsKey(sale));
+        var unproven = owner.Known(sale) with { Request = owner.Requests[sale] with { KeyProof = null } };
+        var signed = SignedText.Of(unproven.Request, MarketJson.Default.ModelRequest, market.Buyer.Links.Key);
+        foreach (var call in new[] { market.Buyer.Links.Client.AskAsync(signed, default), owner.Owner.AgreeAsync(unproven, default) })
+        {
+            var refusal = await Assert.ThrowsAsync<InvalidDataException>(() => call);
+            Assert.Contains("not proved well formed", refusal.Message, StringComparison.Ordinal);
         }
     }
 

@@ -48,11 +48,15 @@ public sealed class PagesTests(Chromium chromium)
         // The buyer orders a model.
         await buyer.Page.GetByRole(AriaRole.Link, new() { Name = "Buy a model" }).ClickAsync();
         await buyer.Page.GetByLabel("Target: the column to predict").SelectOptionAsync("progression");
+        await buyer.Page.Locator("#feature-count").ClickAsync();
+        await buyer.Page.Locator("#no-features").ClickAsync();
+        await buyer.Page.Locator("#buy-columns").GetByLabel("bmi").CheckAsync();
         await SaysAsync(buyer.Page.Locator("#buy-count"), "3 owners can take part");
         await buyer.Page.GetByLabel("A name for the model").FillAsync("How it goes on <b>quickly</b>");
         await buyer.Page.GetByLabel("What is it for?").FillAsync("Research on early treatment");
         await buyer.Page.Locator("#buy-form").GetByText("More", new() { Exact = true }).ClickAsync();
-        await buyer.Page.GetByLabel("Steps to train").FillAsync("24");
+        await buyer.Page.GetByLabel("Steps to train").FillAsync("3");
+        await buyer.Page.GetByLabel("Minimum reward").FillAsync("30");
         await buyer.Page.GetByLabel("Only a trial").CheckAsync();
         await ShootAsync(buyer, "buy");
         await buyer.Page.GetByRole(AriaRole.Button, new() { Name = "Order the model" }).ClickAsync();
@@ -63,11 +67,13 @@ public sealed class PagesTests(Chromium chromium)
         // The owner reviews the request and agrees.
         await owner.Page.GetByRole(AriaRole.Link, new() { Name = "Requests" }).ClickAsync();
         await SaysAsync(owner.Page.Locator("#request-list"), "Research on early treatment");
-        await SaysAsync(owner.Page.Locator("#request-list"), "At least 0.25 units if the model is sold");
+        await SaysAsync(owner.Page.Locator("#request-list"), "At least 0.5 units, plus a bonus");
         await ShootAsync(owner, "request");
         await owner.Page.GetByRole(AriaRole.Button, new() { Name = "Take part" }).ClickAsync();
         await SaysAsync(owner.Page.Locator("#request-list"), "You agreed");
         string sale = newcomer.Requests.Keys.Single();
+        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        market.MaySettle = seen.Task;
         foreach (var other in market.Owners.Where(o => o != newcomer))
         {
             await market.Until(other, m => m.Requests.ContainsKey(sale));
@@ -75,8 +81,9 @@ public sealed class PagesTests(Chromium chromium)
         }
 
         await SaysAsync(buyer.Page.Locator("#model-detail"), "In training");
-        await SaysAsync(buyer.Page.Locator("#paid"), "units paid");
+        await SaysAsync(buyer.Page.Locator("#paid"), "units paid so far");
         await ShootAsync(buyer, "training");
+        seen.SetResult();
         await market.Until(market.Buyer, m => m.ModelOf(sale) is not null);
         await SaysAsync(buyer.Page.Locator("#model-detail"), "Yours");
         await buyer.Page.Locator("#questions").GetByLabel("bmi").FillAsync("30");

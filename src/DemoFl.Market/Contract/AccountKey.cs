@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using DemoFl.Storage;
+using NBitcoin.Secp256k1;
 using Nethereum.Model;
 using Nethereum.Signer;
 
@@ -12,10 +13,15 @@ public sealed class AccountKey
         MostBytes = 200;
 
     private readonly EthECKey _key;
+    private readonly ECPrivKey _signer;
+
+    // Makes Nethereum recover signers with its port of libsecp256k1, which is several times faster than its default.
+    static AccountKey() => EthECKey.SignRecoverable = true;
 
     private AccountKey(byte[] secret)
     {
         _key = new EthECKey(secret, isPrivate: true);
+        _signer = ECPrivKey.Create(secret);
         Account = new Account(_key.GetPublicAddress());
     }
 
@@ -52,7 +58,11 @@ public sealed class AccountKey
     }
 
     /// <summary>Signs a personal message (EIP-191), which can never be replayed as a transaction.</summary>
-    public string Sign(string text) => new EthereumMessageSigner().EncodeUTF8AndSign(text, _key);
+    public string Sign(string text)
+    {
+        var (r, s, parity) = SignHash(HashOf(text));
+        return $"0x{Convert.ToHexStringLower([.. r, .. s, (byte)(27 + parity)])}";
+    }
 
     /// <summary>Whether an account signed this text.</summary>
     public static bool IsSignedBy(Account account, string text, string signature)
@@ -71,7 +81,26 @@ public sealed class AccountKey
     /// <summary>The account.</summary>
     public override string ToString() => Account.Address;
 
-    internal byte[] Sign(Transaction1559 call) => Convert.FromHexString(HexOf(new Transaction1559Signer().SignTransaction(_key, call)));
+    /// <summary>The hashed ECDH secret shared with a document's signer, whose public key is recovered from the signature.</summary>
+    internal byte[] SecretWith(SignedText document)
+    {
+        var signer = EthECKey.RecoverFromSignature(MessageSigner.ExtractEcdsaSignature(document.Signature), HashOf(document.Text));
+        return System.Security.Cryptography.SHA256.HashData(_key.CalculateCommonSecret(signer));
+    }
 
-    private static string HexOf(string text) => text.StartsWith("0x", StringComparison.Ordinal) ? text[2..] : text;
+    internal byte[] Sign(Transaction1559 call)
+    {
+        var (r, s, parity) = SignHash(call.RawHash);
+        call.SetSignature(new Signature { R = [.. r.AsSpan().TrimStart((byte)0)], S = [.. s.AsSpan().TrimStart((byte)0)], V = [parity] });
+        return call.GetRLPEncoded();
+    }
+
+    private static byte[] HashOf(string text) => new EthereumMessageSigner().HashPrefixedMessage(System.Text.Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Calls the port directly, because Nethereum's wrapper fails for a key that starts with a zero byte.</summary>
+    private (byte[] R, byte[] S, byte Parity) SignHash(byte[] hash)
+    {
+        var (r, s, parity) = _signer.TrySignRecoverable(hash, out var signature) ? signature! : throw new CryptographicException();
+        return (r.ToBytes(), s.ToBytes(), (byte)parity);
+    }
 }

@@ -13,8 +13,23 @@ public sealed record Opening(IReadOnlyList<BigInteger> Numbers, BigInteger Proof
 {
     private const int FactorBytes = 16;
 
+    /// <summary>The proofs of further independent combinations; null if one suffices.</summary>
+    public IReadOnlyList<BigInteger>? MoreProofs { get; init; }
+
+    /// <summary>
+    /// Combinations needed for a soundness error of 2^-128 with plaintexts below 2^bits, even if n has small factors. A plaintext that
+    /// is wrong by Δ passes one with probability gcd(Δ, n) / n, which both the range and the smallest factor bound.
+    /// </summary>
+    internal static int RoundsFor(PaillierPublicKey key, int bits) =>
+        (int)Math.Ceiling(8.0 * FactorBytes / Math.Max(ModulusProof.FactorBits, key.N.GetBitLength() - bits - 2));
+
     /// <summary>Derives the coefficients from the key, ciphertexts and plaintexts (Fiat-Shamir).</summary>
-    internal static BigInteger[] Factors(PaillierPublicKey key, IReadOnlyList<BigInteger> sealedNumbers, IReadOnlyList<BigInteger> numbers)
+    internal static BigInteger[] Factors(
+        PaillierPublicKey key,
+        IReadOnlyList<BigInteger> sealedNumbers,
+        IReadOnlyList<BigInteger> numbers,
+        int round
+    )
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         Span<byte> length = stackalloc byte[sizeof(int)];
@@ -30,7 +45,7 @@ public sealed record Opening(IReadOnlyList<BigInteger> Numbers, BigInteger Proof
         return
         [
             .. Enumerable
-                .Range(0, numbers.Count)
+                .Range(round * numbers.Count, numbers.Count)
                 .Select(i => new BigInteger(HMACSHA256.HashData(seed, BitConverter.GetBytes(i)).AsSpan(0, FactorBytes), isUnsigned: true)),
         ];
     }

@@ -98,10 +98,19 @@ public sealed class PaillierKey
     public Opening Open(IReadOnlyList<BigInteger> sealedNumbers)
     {
         ArgumentNullException.ThrowIfNull(sealedNumbers);
-        BigInteger[] numbers = [.. sealedNumbers.AsParallel().AsOrdered().Select(Open)];
-        BigInteger together = Public.Together(sealedNumbers, Opening.Factors(Public, sealedNumbers, numbers));
-        return new Opening(numbers, Join(_p.RandomnessOf(together), _q.RandomnessOf(together)));
+        return Prove(sealedNumbers, [.. sealedNumbers.AsParallel().AsOrdered().Select(Open)]);
     }
+
+    /// <summary>Proves that ciphertexts hold these plaintexts.</summary>
+    internal Opening Prove(IReadOnlyList<BigInteger> sealedNumbers, BigInteger[] numbers, int rounds = 1)
+    {
+        var combinations = Enumerable.Range(0, rounds).Select(round => Opening.Factors(Public, sealedNumbers, numbers, round));
+        BigInteger[] proofs = [.. combinations.Select(factors => RootOf(Public.Together(sealedNumbers, factors)))];
+        return new Opening(numbers, proofs[0]) { MoreProofs = rounds > 1 ? proofs[1..] : null };
+    }
+
+    /// <summary>The <see cref="ModulusProof"/> of this key.</summary>
+    internal BigInteger[] ProveModulus() => [.. ModulusProof.ChallengesOf(Public.N).Select(RootOf)];
 
     /// <summary>Batch test of plaintexts by one decryption of a secret random combination. It errs with probability 2^-64.</summary>
     internal bool Encrypts(IReadOnlyList<BigInteger> sealedNumbers, IReadOnlyList<BigInteger> numbers)
@@ -115,6 +124,9 @@ public sealed class PaillierKey
         BigInteger expected = factors.Zip(numbers, BigInteger.Multiply).Aggregate(BigInteger.Zero, BigInteger.Add);
         return ((Open(Public.Together(sealedNumbers, factors)) - expected) % Public.N).IsZero;
     }
+
+    /// <summary>The n-th root modulo n; for a ciphertext, its randomness.</summary>
+    private BigInteger RootOf(BigInteger number) => Join(_p.RandomnessOf(number), _q.RandomnessOf(number));
 
     /// <summary>Combines residues mod p and mod q by the Chinese remainder theorem (CRT).</summary>
     private BigInteger Join(BigInteger byP, BigInteger byQ)

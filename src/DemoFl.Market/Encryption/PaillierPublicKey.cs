@@ -39,24 +39,47 @@ public sealed class PaillierPublicKey
     /// <summary>Adds ciphertexts homomorphically.</summary>
     public BigInteger Add(IEnumerable<BigInteger> sealedNumbers) => sealedNumbers.Aggregate((a, b) => a * b % Square.Value);
 
-    /// <summary>Verifies a decryption proof. Not even the private key's owner can prove other plaintexts.</summary>
+    /// <summary>Verifies a decryption proof. With a well-formed key, not even its owner can prove other plaintexts.</summary>
     public bool Holds(IReadOnlyList<BigInteger> sealedNumbers, Opening opening)
     {
         ArgumentNullException.ThrowIfNull(sealedNumbers);
         ArgumentNullException.ThrowIfNull(opening);
-        if (opening.Numbers.Count != sealedNumbers.Count || !sealedNumbers.All(IsSealed))
-        {
-            return false;
-        }
+        return opening.Numbers.Count == sealedNumbers.Count
+            && sealedNumbers.All(IsSealed)
+            && opening.Numbers.All(number => BigInteger.Abs(number) * 2 < N)
+            && (opening.MoreProofs ?? []).Prepend(opening.Proof).Index().All(proof => IsRandomness(proof.Item, proof.Index));
 
-        BigInteger[] factors = Opening.Factors(this, sealedNumbers, opening.Numbers);
-        BigInteger sum = factors.Zip(opening.Numbers).Aggregate(BigInteger.Zero, (total, pair) => total + (pair.First * pair.Second)) % N;
-        BigInteger expected = ((sum * N) + 1 + Square.Value) * Square.Power(opening.Proof, N) % Square.Value;
-        return Together(sealedNumbers, factors) == expected;
+        bool IsRandomness(BigInteger proof, int round)
+        {
+            BigInteger[] factors = Opening.Factors(this, sealedNumbers, opening.Numbers, round);
+            BigInteger sum = factors.Zip(opening.Numbers, BigInteger.Multiply).Aggregate(BigInteger.Zero, BigInteger.Add);
+            return proof.Sign > 0
+                && proof < N
+                && BigInteger.GreatestCommonDivisor(proof, N).IsOne
+                && Together(sealedNumbers, factors) == AddPlain(Square.Power(proof, N), sum);
+        }
     }
 
     /// <summary>Whether a value is in this key's ciphertext range.</summary>
     public bool IsSealed(BigInteger number) => number.Sign > 0 && number < Square.Value;
+
+    /// <summary>Verifies a proof for plaintexts below 2^bits. Sound for any key with a <see cref="ModulusProof"/>.</summary>
+    internal bool Holds(IReadOnlyList<BigInteger> sealedNumbers, Opening opening, int bits) =>
+        opening.Numbers.All(number => number.GetBitLength() <= bits)
+        && 1 + (opening.MoreProofs?.Count ?? 0) == Opening.RoundsFor(this, bits)
+        && Holds(sealedNumbers, opening);
+
+    /// <summary>Adds a known integer to a ciphertext's plaintext, modulo n.</summary>
+    internal BigInteger AddPlain(BigInteger sealedNumber, BigInteger number) => Add([sealedNumber, (((number % N) + N) * N) + 1]);
+
+    /// <summary>
+    /// Multiplies by r^n for a uniform r, so that the ciphertext depends on its plaintext alone, even for the owner of a crafted key.
+    /// <see cref="Encrypt"/> is over ten times faster, but its fixed base covers only a subgroup.
+    /// </summary>
+    internal BigInteger Rerandomise(BigInteger sealedNumber) => Add([sealedNumber, Square.Power(RandomNumber.Below(N), N)]);
+
+    internal BigInteger[] Rerandomise(IEnumerable<BigInteger> sealedNumbers) =>
+        [.. sealedNumbers.AsParallel().AsOrdered().Select(Rerandomise)];
 
     /// <summary>Homomorphic linear combination of ciphertexts.</summary>
     internal BigInteger Together(IReadOnlyList<BigInteger> sealedNumbers, BigInteger[] factors) =>

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace DemoFl.Market;
 
-/// <summary>Large integers from the system's secure random generator.</summary>
+/// <summary>Large integers from the system's secure random generator, or derived from a key.</summary>
 internal static class RandomNumber
 {
     /// <summary>A uniform integer in [1, limit), with bias below 2^-128.</summary>
@@ -14,5 +14,13 @@ internal static class RandomNumber
     {
         byte[] bytes = RandomNumberGenerator.GetBytes((bits + 7) / 8);
         return new BigInteger(bytes, isUnsigned: true) >> ((bytes.Length * 8) - bits);
+    }
+
+    /// <summary>Pseudorandom integers in [0, limit), with bias below 2^-128, by the counter-mode KDF of NIST SP 800-108.</summary>
+    public static IEnumerable<BigInteger> Derive(byte[] key, string label, BigInteger limit, int count)
+    {
+        int length = limit.GetByteCount(isUnsigned: true) + 16;
+        byte[] bytes = SP800108HmacCounterKdf.DeriveBytes(key, HashAlgorithmName.SHA512, label, context: "", count * length);
+        return bytes.Chunk(length).Select(chunk => new BigInteger(chunk, isUnsigned: true) % limit);
     }
 }

@@ -82,6 +82,9 @@ public sealed record ModelRequest
     /// <summary>The buyer's Paillier modulus, under which the model is encrypted.</summary>
     public required BigInteger Key { get; init; }
 
+    /// <summary>Proof that <see cref="Key"/> is a valid Paillier modulus. Required with <see cref="Escrow"/>.</summary>
+    public IReadOnlyList<BigInteger>? KeyProof { get; init; }
+
     /// <summary>Uses DeltaML's 2019 payout rule, based on the error of each owner's individual model.</summary>
     public bool IsLegacy { get; init; }
 
@@ -94,13 +97,26 @@ public sealed record ModelRequest
     /// <summary>Whether the sale uses the second contract, the verifiable draw and attested models.</summary>
     internal bool HasGuarantees => Escrow is not null;
 
-    /// <summary>The highest least pay that the price covers for all owners at once, whatever their roles.</summary>
-    internal BigInteger LargestGuarantee => BigInteger.Min(PayOfTrainer, PartOf(Whole - AggregatorPart) / Owners);
+    /// <summary>The highest least pay that holds in every completed sale. A missed threshold pays only the minimum reward.</summary>
+    internal BigInteger LargestGuarantee => LargestError is null ? AffordablePay : MinimumReward;
+
+    /// <summary>The highest pay that the price covers for all owners at once, whatever their roles.</summary>
+    internal BigInteger AffordablePay => BigInteger.Min(PayOfTrainer, PartOf(Whole - AggregatorPart) / Owners);
 
     /// <summary>Every owner's pay for a completed training, even if the model is withheld.</summary>
-    internal BigInteger MinimumReward => BigInteger.Min(PartOf(MinimumPart) / Owners, LargestGuarantee);
+    internal BigInteger MinimumReward => BigInteger.Min(PartOf(MinimumPart) / Owners, AffordablePay);
 
     internal BigInteger PartOf(int basisPoints) => Money * basisPoints / Whole;
+
+    /// <summary>Verifies the key's proof. It is too slow for <see cref="Check"/>, which members run on every listed sale.</summary>
+    /// <exception cref="InvalidDataException">The proof is missing or invalid.</exception>
+    internal void CheckKeyProof()
+    {
+        if (HasGuarantees && !ModulusProof.Holds(Key, KeyProof))
+        {
+            throw new InvalidDataException("The buyer's Paillier key is not proved well formed. The buyer must order with a new key.");
+        }
+    }
 
     /// <summary>The columns.</summary>
     /// <exception cref="InvalidDataException">The columns are unsuitable for a model.</exception>

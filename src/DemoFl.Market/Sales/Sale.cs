@@ -119,6 +119,9 @@ public sealed class Sale
     internal ErrorAt BestOf(IEnumerable<ErrorAt> errors) =>
         Request.HasGuarantees ? errors.Where(e => e.Steps > 0).MinBy(e => (e.Error, -e.Steps)) : errors.Last();
 
+    /// <summary>The published error for a sum of squared residuals. <see cref="TriangularRows"/> already sum to the mean.</summary>
+    internal long ErrorOf(BigInteger squares, int residuals) => JointError.Of(squares, Request.HasGuarantees ? 1 : residuals, Order);
+
     /// <summary>The trainers whose rows a model learns from.</summary>
     internal IEnumerable<Account> TrainersOf(int model) => Terms.Trainers.Where((_, i) => ShareOf(i, model) > 0);
 

@@ -66,7 +66,17 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
             Keep(_memory with { Looks = _memory.Looks + 1 });
         }
 
-        Opening[] openings = [.. question.Errors.Select(e => secret.Open(e.Values))];
+        int bits = RegressionValidator.MaskedBits(sale.Order, question.Steps),
+            rounds = sale.Request.HasGuarantees ? Opening.RoundsFor(sale.Key, bits) : 1;
+        Opening[] openings =
+        [
+            .. question.Errors.Select(e => secret.Prove(e.Values, [.. e.Values.AsParallel().AsOrdered().Select(secret.Open)], rounds)),
+        ];
+        if (openings.SelectMany(o => o.Numbers).Any(number => number.GetBitLength() > bits))
+        {
+            return new RefusalAnswer("A residual exceeds its mask, so an owner sent an invalid update or residual.");
+        }
+
         int dropped = RegressionValidator.Dropped(sale.Order, question.Steps);
         lock (_gate)
         {
@@ -102,7 +112,7 @@ public sealed class SaleBuyer(Sale sale, AccountKey key, PaillierKey secret, Buy
             _evaluations.Remove(question.Check);
             var opening = secret.Open([sale.Key.Add(question.Missing.Select(m => m.Missing))]);
             BigInteger[] masked = [.. evaluation.Masked.SelectMany(m => m)];
-            long error = JointError.Of(JointError.Squares(masked, dropped: 0) + opening.Numbers[0], masked.Length, sale.Order);
+            long error = sale.ErrorOf(JointError.Squares(masked, dropped: 0) + opening.Numbers[0], masked.Length);
             Keep(_memory with { Errors = new Dictionary<string, long>(_memory.Errors) { [evaluation.Model] = error } });
             return new SumAnswer(opening);
         }

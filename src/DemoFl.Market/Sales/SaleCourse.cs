@@ -19,6 +19,12 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     private const int CheckBytes = 8,
         MaxConcurrentEvaluations = 8;
 
+    /// <summary>Upper bound on the length of the summed correction terms. Each of their products has at most 162 bits.</summary>
+    private const int CorrectionBits = 192;
+
+    /// <summary>The smallest baseline error that has three significant digits in the contract's units.</summary>
+    private const long LeastBaseline = 100;
+
     private readonly ModelLineage _lineage = new(sale);
 
     /// <summary>The latest checkpoint.</summary>
@@ -93,6 +99,14 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
     {
         var (index, model) = Progress is { Steps: 0, Means: { } means } ? (ModelLineage.Means, means) : (0, Progress.Models[0]);
         var error = new ErrorAt(Progress.Steps, await ErrorOfAsync(index, model, stop));
+        if (index == ModelLineage.Means && error.Error < LeastBaseline)
+        {
+            string target = sale.Columns.Schema.Fields[sale.Columns.Schema.Target!.Value].Name;
+            throw new SaleFailedException(
+                $"'{target}' is nearly constant on this order's scale, so no improvement can be measured. Order with another target."
+            );
+        }
+
         await told(error);
         ErrorAt[] errors = [.. Progress.Errors, error];
         bool isBest = sale.Request.HasGuarantees && error.Steps > 0 && sale.BestOf(errors) == error;
@@ -163,7 +177,8 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
             return null;
         }
 
-        if (opened.Errors.Count != masked.Length || !masked.Zip(opened.Errors).All(pair => sale.Key.Holds(pair.First!.Values, pair.Second)))
+        int bits = RegressionValidator.MaskedBits(sale.Order, evaluated.Steps);
+        if (opened.Errors.Count != masked.Length || !masked.Zip(opened.Errors).All(pair => Holds(pair.First!.Values, pair.Second, bits)))
         {
             throw new SaleFailedException("The buyer's decryption proof is invalid.");
         }
@@ -184,14 +199,17 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
             return null;
         }
 
-        if (!sale.Key.Holds([sale.Key.Add(missing.Select(m => m!.Missing))], sum.Sum))
+        if (!Holds([sale.Key.Add(missing.Select(m => m!.Missing))], sum.Sum, CorrectionBits))
         {
             throw new SaleFailedException("The buyer's decryption proof is invalid.");
         }
 
         BigInteger squares = opened.Errors.Aggregate(sum.Sum.Numbers[0], (total, o) => total + JointError.Squares(o.Numbers, dropped));
-        return JointError.Of(squares, opened.Errors.Sum(o => o.Numbers.Count), sale.Order);
+        return sale.ErrorOf(squares, opened.Errors.Sum(o => o.Numbers.Count));
     }
+
+    private bool Holds(IReadOnlyList<BigInteger> ciphertexts, Opening opening, int bits) =>
+        sale.Request.HasGuarantees ? sale.Key.Holds(ciphertexts, opening, bits) : sale.Key.Holds(ciphertexts, opening);
 
     /// <summary>Sends a request; null if the participant has restarted since the evaluation began.</summary>
     private async Task<T?> AskAsync<T>(Account who, SaleQuestion question, CancellationToken stop)

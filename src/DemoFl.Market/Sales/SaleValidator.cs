@@ -3,7 +3,7 @@ namespace DemoFl.Market;
 /// <summary>Validator side of a sale: evaluates encrypted models on this owner's rows.</summary>
 public sealed class SaleValidator
 {
-    /// <summary>Maximum number of validation rows. Each costs the buyer a decryption of a few milliseconds.</summary>
+    /// <summary>Maximum number of validation rows under release 2's rules, where each costs the buyer a decryption.</summary>
     public const int MostRows = 500;
 
     private const int MaxEvaluations = 256;
@@ -21,8 +21,18 @@ public sealed class SaleValidator
     {
         ArgumentNullException.ThrowIfNull(sale);
         ArgumentNullException.ThrowIfNull(rows);
-        var some = rows.Sample(MostRows, seed: 1);
-        (_sale, _key, _validator) = (sale, key, new RegressionValidator(sale.Key, sale.Order, some.Rows, some.Labels));
+        ArgumentNullException.ThrowIfNull(key);
+        (_sale, _key) = (sale, key);
+        if (sale.Request.HasGuarantees)
+        {
+            double share = sale.Consents[key.Account].Rows / sale.Terms.Validators.Sum(v => (double)sale.Consents[v].Rows);
+            _validator = new RegressionValidator(sale.Key, sale.Order, TriangularRows.Of(rows, share));
+        }
+        else
+        {
+            var some = rows.Sample(MostRows, seed: 1);
+            _validator = new RegressionValidator(sale.Key, sale.Order, some.Rows, some.Labels);
+        }
     }
 
     /// <summary>Computes the model's residuals, masked, encrypted and signed.</summary>
@@ -43,7 +53,8 @@ public sealed class SaleValidator
         }
 
         var errors = _validator.Ask(model);
-        string signature = _key.Sign(SignedNumbers.OfErrors(_sale, question.Check, index, model.Steps, errors.Values));
+        var values = _sale.Request.HasGuarantees ? _sale.Key.Rerandomise(errors.Values) : errors.Values;
+        string signature = _key.Sign(SignedNumbers.OfErrors(_sale, question.Check, index, model.Steps, values));
         lock (_evaluations)
         {
             if (_evaluations.Count == MaxEvaluations)
@@ -55,7 +66,7 @@ public sealed class SaleValidator
             _evaluations[(question.Check, signature)] = errors;
         }
 
-        return new ErrorsAnswer(errors.Values, signature);
+        return new ErrorsAnswer(values, signature);
     }
 
     /// <summary>Computes the correction term that unmasks the sum of squares.</summary>
@@ -73,7 +84,7 @@ public sealed class SaleValidator
             return new ForgottenAnswer();
         }
 
-        var missing = errors.Complete(question.Opened);
+        var missing = _sale.Key.Rerandomise(errors.Complete(question.Opened));
         return new CompleteAnswer(missing, _key.Sign(SignedNumbers.OfCorrection(_sale, question, missing)));
     }
 

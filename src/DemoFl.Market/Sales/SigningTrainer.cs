@@ -1,6 +1,6 @@
 namespace DemoFl.Market;
 
-/// <summary>A trainer that also signs its updates, contributes to the means and witnesses steps (<see cref="ModelLineage"/>).</summary>
+/// <summary>A trainer that also masks and signs its updates, contributes to the means and witnesses steps.</summary>
 internal sealed class SigningTrainer(Sale sale, AccountKey key, PreparedRows rows)
 {
     /// <summary>Decimals of a standardised feature's mean, which is enough to impute blank inputs.</summary>
@@ -8,6 +8,7 @@ internal sealed class SigningTrainer(Sale sale, AccountKey key, PreparedRows row
 
     private readonly SaleTrainer _trainer = new(sale, key.Account, rows);
     private readonly ModelLineage _lineage = new(sale);
+    private readonly UpdateMasks _masks = new(sale, key);
 
     public TrainAnswer Answer(TrainQuestion question)
     {
@@ -19,10 +20,21 @@ internal sealed class SigningTrainer(Sale sale, AccountKey key, PreparedRows row
         var updates = question.Models.GetValueOrDefault(ModelLineage.Means) is { Steps: 0 }
             ? new Dictionary<int, SealedModel> { [ModelLineage.Means] = ShareOfMeans() }
             : _trainer.Answer(question).Models;
-        return new TrainAnswer(updates.ToDictionary(u => u.Key, u => _lineage.SignUpdate(key, u.Key, question.Models[u.Key], u.Value)));
+        return new TrainAnswer(updates.ToDictionary(u => u.Key, u => Protect(u.Key, question.Models[u.Key], u.Value)));
     }
 
     public SaleAnswer Answer(AttestQuestion question) => _lineage.Attest(key, question);
+
+    private SealedModel Protect(int model, SealedModel input, SealedModel update)
+    {
+        // Any checkpoint of the joint model may be delivered to the buyer, who can read its randomness.
+        if (model == 0 && sale.IsCheckpoint(update.Steps))
+        {
+            update = update with { Weights = sale.Key.Rerandomise(update.Weights) };
+        }
+
+        return _lineage.SignUpdate(key, model, input, _masks.Apply(model, input, update));
+    }
 
     private SealedModel ShareOfMeans()
     {

@@ -45,8 +45,12 @@ public sealed class RegressionValidator
         }
 
         (_key, _order, _labels) = (key, order, [.. labels]);
-        _factors = [.. rows.Select(r => r.Select(x => WeightSums.Factor(x, RegressionOrder.RowBits)).ToArray())];
+        _factors = FactorsOf(rows);
     }
+
+    /// <summary>A validator of <see cref="TriangularRows"/>, whose entries are no larger than those of the original rows.</summary>
+    internal RegressionValidator(PaillierPublicKey key, RegressionOrder order, PreparedRows triangular) =>
+        (_key, _order, _labels, _factors) = (key, order, [.. triangular.Labels], FactorsOf(triangular.Rows));
 
     /// <summary>Number of rows.</summary>
     public int Count => _labels.Length;
@@ -79,4 +83,11 @@ public sealed class RegressionValidator
 
     /// <summary>Fractional bits kept in a residual: 30 for labels of magnitude 1.</summary>
     internal static int KeptBits(RegressionOrder order) => 40 - order.ErrorBits;
+
+    /// <summary>Upper bound on the length of a masked residual.</summary>
+    internal static int MaskedBits(RegressionOrder order, int steps) =>
+        RegressionOrder.BitsAfter(steps) + RegressionOrder.RowBits + order.ErrorBits + RegressionOrder.MaskBits + 1;
+
+    private static uint[][] FactorsOf(IReadOnlyList<double[]> rows) =>
+        [.. rows.Select(r => r.Select(x => WeightSums.Factor(x, RegressionOrder.RowBits)).ToArray())];
 }

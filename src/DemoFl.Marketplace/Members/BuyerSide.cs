@@ -50,7 +50,7 @@ internal sealed class BuyerSide
         }
 
         var key = await Task.Run(CreateKey, stop);
-        draft = draft with { Key = key.Public.N };
+        draft = draft with { Key = key.Public.N, KeyProof = key.ProveModulus() };
         draft.Check();
         var request = SignedText.Of(draft, MarketJson.Default.ModelRequest, _links.Key);
         var order = new OwnOrder(request.Id(), request, null, BuyerMemory.None, null);

@@ -7,7 +7,7 @@ namespace DemoFl.Marketplace;
 /// <summary>An owner's policy for a dataset, applied to every request.</summary>
 public sealed record OwnerRules
 {
-    /// <summary>The least pay for a model that is sold, in either role. Under release 2's rules it is not guaranteed.</summary>
+    /// <summary>The least pay for a completed training, in either role. Under release 2's rules it is not guaranteed.</summary>
     [JsonConverter(typeof(DecimalJson))]
     public BigInteger LeastPay { get; init; }
 
@@ -27,7 +27,9 @@ public sealed record OwnerRules
         return Buyers.Count > 0 && !Buyers.Contains(request.Buyer) ? "Your rules exclude this buyer."
             : Purposes.Count > 0 && !Purposes.Any(p => request.Purpose.Contains(p, StringComparison.OrdinalIgnoreCase))
                 ? "Your rules exclude this purpose."
-            : (request.HasGuarantees ? request.LargestGuarantee : request.PayOfTrainer) < LeastPay ? "It pays less than your rules ask for."
+            : (request.HasGuarantees ? request.AffordablePay : request.PayOfTrainer) < LeastPay ? "It pays less than your rules ask for."
+            : request.HasGuarantees && request.LargestGuarantee < LeastPay
+                ? "If the model misses its quality threshold, it pays less than your rules ask for. Lower your least pay to take part."
             : null;
     }
 }

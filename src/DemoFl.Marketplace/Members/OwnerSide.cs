@@ -118,6 +118,7 @@ internal sealed class OwnerSide
             throw new InvalidDataException(why ?? "You have agreed already.");
         }
 
+        sale.Request.CheckKeyProof();
         var rows = table!.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
         RowCheck.Require(sale.Columns, rows);
         if (!await _links.Wallet.CanPayAsync(0, ModelEscrow.OwnerGas, stop))

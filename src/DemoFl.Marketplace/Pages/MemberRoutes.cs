@@ -85,6 +85,7 @@ internal sealed class MemberRoutes(Member member)
                 Owners = wish.Owners,
                 Sample = wish.Sample,
                 LargestError = wish.LargestError,
+                MinimumPart = wish.MinimumPercent is { } percent ? (int)Math.Round(100 * percent) : draft.MinimumPart,
                 Steps = steps,
                 Checks = Math.Min(10, steps),
                 Deadline =

@@ -50,6 +50,7 @@ internal sealed record PasswordRequest(string Current, string Password);
 /// <param name="Sample">Fraction of rows to use; below 1 for a trial.</param>
 /// <param name="LargestError">Largest RMSE at which the model is sold; null for no limit.</param>
 /// <param name="Steps">Number of training steps; null for the default.</param>
+/// <param name="MinimumPercent">Share of the price that the owners split as their minimum reward; null for the default.</param>
 internal sealed record OrderRequest(
     string Title,
     string Purpose,
@@ -60,5 +61,6 @@ internal sealed record OrderRequest(
     double Hours = 24,
     double Sample = 1,
     double? LargestError = null,
-    int? Steps = null
+    int? Steps = null,
+    double? MinimumPercent = null
 );

@@ -57,6 +57,7 @@ internal sealed class MarketService : IAsyncDisposable
     public SaleFacts Ask(Account buyer, SignedText request)
     {
         var wanted = request.Read(MarketJson.Default.ModelRequest, r => r.Buyer);
+        wanted.CheckKeyProof();
         wanted.Check();
         _ = new PaillierPublicKey(wanted.Key);
         if (wanted.Buyer != buyer || wanted.Market != Facts.Contract || (wanted.HasGuarantees && wanted.Escrow != Facts.Escrow))

@@ -2,6 +2,8 @@
 'use strict';
 const fs = require('fs');
 const path = require('path');
+// Optimising the compiler's WebAssembly takes longer than one run gains.
+require('v8').setFlagsFromString('--liftoff-only');
 const solc = require('solc');
 
 const name = path.basename(process.argv[2]);

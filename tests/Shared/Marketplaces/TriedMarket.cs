@@ -19,13 +19,16 @@ internal sealed class TriedMarket : IAsyncDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly LogBook _logs = new(LogLevel.Warning);
-    private readonly HttpClient _web = new() { Timeout = TimeSpan.FromSeconds(60) };
+    private readonly HttpClient _web;
     private readonly Dictionary<string, Member> _members = [];
 
     private TimeProvider _clock = TimeProvider.System;
     private Func<MarketSettings, MarketSettings> _configure = settings => settings;
 
-    private TriedMarket() { }
+    private TriedMarket() => _web = new(new ConfirmationGate(this)) { Timeout = TimeSpan.FromSeconds(60) };
+
+    /// <summary>Sales stay in training until this task completes.</summary>
+    public Task MaySettle { get; set; } = Task.CompletedTask;
 
     public MarketServer Server { get; private set; } = null!;
 
@@ -175,5 +178,19 @@ internal sealed class TriedMarket : IAsyncDisposable
         _web.Dispose();
         _folder.Dispose();
         Assert.Empty(_logs.Errors);
+    }
+
+    private sealed class ConfirmationGate(TriedMarket market) : DelegatingHandler(new SocketsHttpHandler())
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            string body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
+            if (body.Contains("\"says\":\"confirmed\"", StringComparison.Ordinal))
+            {
+                await market.MaySettle.WaitAsync(cancellationToken);
+            }
+
+            return await base.SendAsync(request, cancellationToken);
+        }
     }
 }

@@ -24,13 +24,16 @@ internal static class DiabetesOwners
         };
 
     /// <summary>The model's columns, from the schema and the whole dataset's centres and scales.</summary>
-    public static ModelColumns Columns()
+    /// <param name="features">The features; none for all ten. A sale's cost grows with their square.</param>
+    public static ModelColumns Columns(params string[] features)
     {
         string path = Path.GetTempFileName();
         try
         {
             DiabetesTable.Write(path, _ => true);
             var schema = TableDescription.Of(path, DiabetesTable.Target);
+            var fields = schema.Fields.Where(f => features is [] || features.Contains(f.Name) || f.Name == DiabetesTable.Target);
+            schema = new TableSchema([.. fields], DiabetesTable.Target);
             return new ModelColumns(schema, ModelColumns.UsualIn(path, schema));
         }
         finally

@@ -158,6 +158,8 @@ internal sealed class TriedSale : ISaleParties, IDisposable
         return found;
     }
 
+    public AccountKey KeyOf(Account owner) => _owners[owner].Key;
+
     public IReadOnlyList<double> Weights() => Buyer.Open(Progress.Sold[0]);
 
     /// <summary>Each trainer's earnings, in millionths of the total.</summary>

@@ -91,6 +91,7 @@ export function listen() {
     try {
       const { id } = await call('POST', 'api/orders', {
         title: $('title').value, purpose: $('purpose').value, target: $('target').value, columns: ticked($('buy-columns')), money: Number($('price').value), owners: Number($('owners').value),
+        minimumPercent: $('minimum').value ? Number($('minimum').value) : null,
         hours: Number($('hours').value), steps: Number($('train-steps').value), sample: $('trial').checked ? 0.2 : 1, largestError: $('largest-error').value ? Number($('largest-error').value) : null,
       })
       form.reset()
