@@ -33,6 +33,7 @@ public sealed class EthereumSaleTests(ITestOutputHelper output)
         var buyer = market.Join("buyer", ethereum: node.Address);
         await market.Until(buyer, m => m.Problem is null);
         await node.GrantAsync(web, buyer.Account, 10 * MarketSettings.Unit);
+        Assert.True((await new Pages.ViewOfMember(buyer).ReadAsync(0, default)).Me.IsEther);
         bool isFull = Environment.GetEnvironmentVariable("DEMOFL_FULL_SALE") is not null;
         buyer.Buyer.CreateKey = isFull ? () => PaillierKey.Create() : buyer.Buyer.CreateKey;
         var draft = await buyer.DraftAsync("Diabetes", "research", DiabetesTable.Target, isFull ? null : ["bmi", "age"], default);

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using DemoFl.Market;
@@ -147,7 +148,9 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
                 : throw new InvalidDataException(ReasonIn(said) ?? $"{market} answers {(int)answer.StatusCode}. Is it a market's server?");
         }
         catch (Exception e)
-            when (e is HttpRequestException or IOException || (e is OperationCanceledException && !stop.IsCancellationRequested))
+            when (e is HttpRequestException or IOException or SocketException
+                || (e is OperationCanceledException && !stop.IsCancellationRequested)
+            )
         {
             throw new MarketAwayException($"{market} does not answer: {e.GetBaseException().Message}", e);
         }

@@ -21,7 +21,10 @@ internal sealed class ViewOfMember(Member member)
         KnownSale[] sales = [.. member.Sales.OrderByDescending(s => s.Request.Deadline)];
         return new StateView(
             version,
-            new MeView(member.Name, member.Account.Address, await MoneyAsync(stop), member.Market, member.Problem),
+            new MeView(member.Name, member.Account.Address, await MoneyAsync(stop), member.Market, member.Problem)
+            {
+                IsEther = member.Folder.ChainId is not null || member.Links.Client.Facts?.Ethereum is not null,
+            },
             [.. member.Tables.Select(t => Of(t, member))],
             [
                 .. (

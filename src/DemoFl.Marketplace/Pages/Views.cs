@@ -21,7 +21,11 @@ internal sealed record StateView(
 /// <param name="Money">Balance in currency units; null if the market is unreachable.</param>
 /// <param name="Market">The market's server.</param>
 /// <param name="Problem">The current connection error, or null.</param>
-internal sealed record MeView(string Name, string Account, double? Money, Uri Market, string? Problem);
+internal sealed record MeView(string Name, string Account, double? Money, Uri Market, string? Problem)
+{
+    /// <summary>Whether amounts are Ether instead of the market's own credits.</summary>
+    public bool IsEther { get; init; }
+}
 
 internal sealed record TableView(
     string Id,

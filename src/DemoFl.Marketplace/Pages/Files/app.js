@@ -9,7 +9,7 @@ import * as owner from './owner.js'
 import { drawFacts } from './parts.js'
 import * as predict from './predict.js'
 import * as session from './session.js'
-import { units } from './words.js'
+import { currency, setCurrency, units } from './words.js'
 
 const $ = id => document.getElementById(id)
 const PAGES = ['sign-up', 'sign-in', 'home', 'requests', 'tables', 'buy', 'models', 'model', 'profile']
@@ -44,6 +44,8 @@ function drawProfile({ me }) {
 }
 
 function drawHead({ me }) {
+  setCurrency(me.isEther)
+  set($('currency'), { text: currency })
   set($('money'), { hidden: me.money === null, text: me.money === null ? '' : units(me.money) })
   set($('problem'), { hidden: me.problem === null, text: me.problem ?? '' })
 }

@@ -58,6 +58,7 @@ export async function drawModel({ orders }, id) {
     set(worth, { text: w.worth === null ? '–' : `${Math.round(100 * w.worth)} %` })
     set(earned, { text: w.earned === null ? '–' : number(w.earned) })
   })
+  set($('no-contribution'), { hidden: !o.owners.some(w => w.worth === 0) })
   set($('result'), { hidden: !o.hasModel })
   set($('files'), { hidden: !o.hasModel })
   if (o.hasModel) await openModel(id)
@@ -80,12 +81,13 @@ function drawButtons(o) {
 
 function drawMoney(o) {
   const soFar = o.status.paidSoFar
+  const missed = o.status.best?.off > (o.terms.largestError ?? Infinity) ? ', without a model: it still misses your threshold' : ''
   const [paid, about] =
     o.back !== null ? [`${units(o.money - o.back)} paid`, `This includes the market’s fee. ${units(o.back)} came back to you.`]
     : o.stage === 'Ended' ? ['', 'Nothing was paid.']
     : o.stage === 'Asking' ? ['', `Nothing is paid yet; it may cost ${units(o.money)}.`]
     : soFar === null ? ['', `The contract holds ${units(o.money)}.`]
-    : [`${units(soFar)} paid so far`, `Your cost if training ended now. The contract holds ${units(o.money)} until the end.`]
+    : [`${units(soFar)} paid so far`, `Your cost if training ended now${missed}. The contract holds ${units(o.money)} until the end.`]
   set($('paid'), { text: paid })
   set($('spent'), { text: about })
 }

@@ -3,7 +3,7 @@
 import { html, keyed, set } from '../console/draw.js'
 import { call, onSubmit, tell } from './api.js'
 import { columnBoxes, drawNotes, offerText, option, ticked } from './parts.js'
-import { many } from './words.js'
+import { currency, many } from './words.js'
 
 const $ = id => document.getElementById(id)
 let draft = null
@@ -40,7 +40,8 @@ function rulesFields(rules) {
   const words = input => input.value.split(',').map(word => word.trim()).filter(Boolean)
   return {
     parts: [
-      field('Least pay for a completed training, in units', pay), field('Purposes: keywords, one of which must appear; empty for any', purposes),
+      field(`Least pay for a completed training, in ${currency}`, pay),
+      field('Purposes: keywords, one of which must appear; empty for any', purposes),
       field('Buyers, by their accounts; empty for any', buyers), html('label', { class: 'check' }, asks, 'Ask me each time, and not only at a buyer’s first order'),
     ],
     read: () => ({ leastPay: Number(pay.value), purposes: words(purposes), buyers: words(buyers), asksAlways: asks.checked }),
@@ -52,6 +53,7 @@ function listingOf({ rows, columns, json }) {
   return [
     html('p', { class: 'about', text: `Your name and account, the display name, “about ${many(rows, 'row')}”, and these columns:` }),
     html('ul', { class: 'notes listing' }, ...columns.map(columnOf)),
+    html('p', { class: 'about', text: 'Bounds come from the schema. Inferred ones are deliberately wider than your values.' }),
     html('details', {}, html('summary', { text: 'As JSON' }), html('pre', { text: json })),
   ]
 }

@@ -8,6 +8,7 @@ import { many } from './words.js'
 const $ = id => document.getElementById(id)
 const NAMES_SHOWN = 8
 const OWNERS_PROPOSED = 10
+const some = names => names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? ', …' : '')
 let offers = null
 let turn = null
 
@@ -30,7 +31,6 @@ export async function drawOffers() {
 
 function makeCollection({ datasets, columns }) {
   const rows = datasets.reduce((sum, d) => sum + d.rows, 0)
-  const some = names => names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? ', …' : '')
   return html('label', { class: 'check' }, html('input', { type: 'radio', name: 'collection', value: JSON.stringify(columns) }),
     html('span', {},
       html('b', { text: `${many(datasets.length, 'owner')}, about ${many(rows, 'row')}, ${many(columns.length, 'common column')}` }),
@@ -72,7 +72,9 @@ async function check() {
   if (found.refusal) return say(found.refusal.message)
   if (!isTyped) $('owners').value = Math.min(found.owners.length, wanted)
   const small = found.tooSmall.map(d => ` ${d.owner} cannot: it has about ${d.rows} rows, and these features need ${found.rowsNeeded}.`)
-  say(`${many(found.owners.length, 'owner')} can take part.${small.join('')}`, found.warning)
+  const waits = isTyped && wanted > found.owners.length ? ` An order for ${wanted} waits until more join, or until you start it.` : ''
+  const able = `${many(found.owners.length, 'owner')} can take part: ${some(found.owners.map(d => d.owner))}.`
+  say(`${able} The order is open to every owner with these columns.${small.join('')}${waits}`, found.warning)
 }
 
 export function listen() {

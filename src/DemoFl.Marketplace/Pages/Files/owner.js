@@ -28,6 +28,7 @@ function makeRequest(request) {
 /** Every term to which an owner consents. */
 function termsOf({ terms: t, ...r }) {
   const isGuaranteed = t.guaranteed !== null
+  const rows = r.sample < 1 ? `${Math.round(100 * r.sample)} % of your rows, but at least two per weight` : 'all your complete rows'
   const ifSold = isGuaranteed && t.largestError !== null ? ' if the model is sold' : ''
   const threshold = t.largestError === null ? 'None' : `RMSE at most ${t.largestError}. If the model misses it, ${isGuaranteed
     ? `the buyer gets no model, and you get the minimum reward of ${units(t.minimum)}.`
@@ -39,10 +40,11 @@ function termsOf({ terms: t, ...r }) {
       : `Nothing guaranteed; on average at most ${units(r.pay)}`],
     ['As a validator', `${units(Math.max(t.validatorFee, t.guaranteed))}${ifSold}`],
     ['Roles', `${many(t.owners - t.validators, 'trainer')} and ${many(t.validators, 'validator')}${t.warning ? '' : ', drawn at random'}`],
+    ['Fewer owners', t.owners > 3 && !r.role && 'The sale may also start with as few as 2 trainers and 1 validator.'],
     ['Quality threshold', threshold],
     ['Price', `At most ${units(t.price)}, including the market’s fee of ${units(t.marketFee)}`],
     ['If it is aborted', 'Nobody is paid and the buyer gets no model. Any participant can abort it, for example by going offline.'],
-    ['Training', `${many(r.ofSteps, 'step')} and ${many(t.checks, 'checkpoint')}, on ${Math.round(100 * r.sample)} % of your rows`],
+    ['Training', `${many(r.ofSteps, 'step')} and ${many(t.checks, 'checkpoint')}, on ${rows}`],
     ['The buyer learns', `The model${isGuaranteed ? ', the column means over all trainers' : ''} and the validation errors`],
     ['Collusion', isGuaranteed && 'Any two of the buyer, the market and another owner may learn your columns’ means and covariances.'],
   ]

@@ -7,7 +7,13 @@ export const number = value => digits(value, 3)
 
 export const precise = value => digits(value, 5)
 
-export const units = value => `${new Intl.NumberFormat('en', AMOUNT).format(value)} ${value === 1 ? 'unit' : 'units'}`
+export let currency = 'units'
+
+export function setCurrency(isEther) {
+  currency = isEther ? 'Ether' : 'units'
+}
+
+export const units = value => `${new Intl.NumberFormat('en', AMOUNT).format(value)} ${value === 1 ? currency.replace(/s$/, '') : currency}`
 
 export const many = (count, one, more = `${one}s`) => `${count} ${count === 1 ? one : more}`
 
