@@ -82,4 +82,13 @@ public sealed class CatalogueTests : FolderTests
         Assert.Equal([expected[0], expected.Average(), .. expected[1..]], actual, (double a, double b) => Math.Abs(a - b) < 1e-4);
         Assert.Equal(predicts, model.Task.Target.Name);
     }
+
+    [Fact]
+    public void ModelFile_FractionInAColumnOfIntegers_IsNotReadAsBlank()
+    {
+        var schema = new TableSchema([Age with { Type = FieldType.Integer }, Cost], "cost");
+        var model = new BoughtModel(new ModelColumns(schema, new Dictionary<string, Usual>()), [1, 2], [0, 0]).Open();
+        using var rows = model.OpenRows(Folder.Write("rows.csv", "age,cost\n5.5,1\n"));
+        Assert.Equal([12f], model.Answer(rows).Select(answer => answer.Outputs.Span[0]));
+    }
 }

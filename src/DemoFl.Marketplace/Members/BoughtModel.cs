@@ -68,7 +68,10 @@ internal sealed class BoughtModel
         var target = schema.Fields[schema.Target!.Value];
         target = target.IsNumeric ? target : new SchemaField($"linear score of {target.Name}={target.Levels[1]}", FieldType.Number);
         var features = schema.Inputs.Select(i => schema.Fields[i]).Select(f => f.HasLevels ? f with { Fill = FillIn.MostFrequent } : f);
-        return new TableSchema([.. features, target], target.Name);
+
+        // The owners may happen to have only integers in a column, but the model applies to fractions too.
+        var fields = features.Append(target).Select(f => f.IsNumeric ? f with { Type = FieldType.Number } : f);
+        return new TableSchema([.. fields], target.Name);
     }
 
     /// <summary>Without means, a number defaults to its coarse centre, and categories to equal frequencies.</summary>
