@@ -11,7 +11,10 @@ public sealed class SaleTests
     {
         await using var market = await TriedMarket.OpenAsync(clinics: 4);
         var all = await market.AllMoneyAsync();
-        string sale = await market.OrderAsync(steps: 1, owners: 4);
+
+        // After so few steps, the error depends on which clinic validates.
+        market.Buyer.Buyer.DrawRoles = _ => { };
+        string sale = await market.OrderAsync(Steps, owners: 4);
         await market.AgreeAsync(sale);
         await market.Until(market.Buyer, m => m.ModelOf(sale) is not null);
         Assert.Equal(11, market.Buyer.ModelOf(sale)!.Count);
