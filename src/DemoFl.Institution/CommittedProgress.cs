@@ -28,7 +28,7 @@ internal sealed class CommittedProgress(Job job, ModelSnapshot start, ModelShelf
             ModelHash = result.Model,
             Model = models.Find(result.Model),
             Clip = new ClipState(result.NextClip, result.QuietRounds),
-            Moments = result.Moments is { } hash ? new Moments(initial.Moments!.Layout, models.Find(hash)!.Parameters.ToArray()) : null,
+            Moments = result.Moments is { } hash ? new Moments(initial.Moments!.Layout, models.Find(hash)!.Blob) : null,
             LastCommit = new RoundCommittedRecord
             {
                 Round = last.Round.Value,

@@ -39,7 +39,7 @@ internal sealed class ModelEvaluation(Job job, ModelSnapshot start, ModelShelf m
         var judged = new Judgement(double.NaN, double.NaN);
         if (job.Subject is { } task)
         {
-            var progress = model is null ? null : task.ProgressOf(new SubjectState(model.Bytes));
+            var progress = model is null ? null : task.ProgressOf(new SubjectState(model.Blob));
             observer.On(new InstitutionEvent.RoundAgreed(agreed.Round, result, judged.Loss, judged.Accuracy) { Progress = progress });
             return;
         }

@@ -15,8 +15,15 @@ internal sealed record JobModel(Model Model, TrainTest? Data, TableTask? Table)
         : job.Model;
 
     /// <summary>Loads the data and model. Columns stay raw if the federation preprocesses them.</summary>
-    /// <exception cref="SettingsException">The data would be standardised twice.</exception>
+    /// <exception cref="SettingsException">The data would be standardised twice, or the model is too large.</exception>
     public static JobModel Load(JobValues job)
+    {
+        var loaded = Build(job);
+        ModelSizeLimit.Require(loaded.Model.Layout, job);
+        return loaded;
+    }
+
+    private static JobModel Build(JobValues job)
     {
         if (job.HasSchema)
         {

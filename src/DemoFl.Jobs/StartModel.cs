@@ -11,7 +11,7 @@ namespace DemoFl.Jobs;
 /// <param name="Layout">Its tensors, in the order of their bytes.</param>
 /// <param name="Values">W_0 in that order; finite.</param>
 /// <param name="Sha256">Of the whole file, 64 lower-case hex digits.</param>
-internal sealed record StartModel(string Path, ParameterLayout Layout, float[] Values, string Sha256)
+internal sealed record StartModel(string Path, ParameterLayout Layout, ReadOnlyMemory<float> Values, string Sha256)
 {
     /// <summary>What <c>start</c> says when there is no file: first parameters are drawn from the seed.</summary>
     public const string Random = "random";
@@ -33,11 +33,11 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, float[] V
             throw new SettingsException($"start: there is no file {job.Start}. Name a safetensors file, or use start: {Random}.");
         }
 
-        var start = Read(job.Start);
-        int odd = Array.FindIndex(start.Values, v => !float.IsFinite(v));
+        var start = Read(job.Start, job);
+        int odd = PlainDifferences.IndexOfNonFinite(start.Values.Span);
         string? tensor = start.Layout.Tensors.Where((_, t) => start.Layout.OffsetOf(t) <= odd).LastOrDefault()?.Name;
         return odd < 0 ? start : throw new SettingsException(
-            $"start: {job.Start} holds {start.Values[odd]} at parameter {odd}, in '{tensor}'. Export a model whose values are finite.");
+            $"start: {job.Start} holds {start.Values.Span[odd]} at parameter {odd}, in '{tensor}'. Export a model whose values are finite.");
     }
 
     /// <summary>The values in a model's order. Tensors are matched by name: files sort them in ways of their own.</summary>
@@ -60,28 +60,37 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, float[] V
             }
             else
             {
-                Values.AsSpan(found.Offset, wanted.Length).CopyTo(values.AsSpan(model.Layout.OffsetOf(i)));
+                Values.Span.Slice(found.Offset, wanted.Length).CopyTo(values.AsSpan(model.Layout.OffsetOf(i)));
             }
         }
 
+        GC.KeepAlive(this);
         differences.AddRange(here.Values.OrderBy(t => t.Offset).Select(t => $"the model has no {t.shape}"));
         return differences.Count == 0 ? values : throw new SettingsException(
             $"start: {Path} does not fit the model {model.Name}: {string.Join("; ", differences.Take(DifferencesShown))}"
             + $"{(differences.Count > DifferencesShown ? $"; and {differences.Count - DifferencesShown} more" : "")}.");
     }
 
-    /// <summary>One opening for both: what is hashed is what is read.</summary>
-    private static StartModel Read(string path)
+    private static StartModel Read(string path, FileStream file)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read);
-        string hash = Convert.ToHexStringLower(SHA256.HashData(file));
         file.Position = 0;
+        var (layout, values, _) = Safetensors.Load(file);
+        file.Position = 0;
+        return new StartModel(path, layout, values.Values, Convert.ToHexStringLower(SHA256.HashData(file)));
+    }
+
+    /// <summary>One opening for both: what is hashed is what is read.</summary>
+    private static StartModel Read(string path, JobValues job)
+    {
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 1 << 16);
         try
         {
-            var (layout, values, _) = Safetensors.Read(file);
-            return layout.Length <= RoundSpec.MaxDimension && layout.Tensors.Count <= WireLimits.MaxTensors
+            // The header alone refuses a model that is too large.
+            var layout = Safetensors.ReadHeader(file).Layout;
+            ModelSizeLimit.Require(layout, job);
+            return layout.Tensors.Count <= WireLimits.MaxTensors
                 && layout.Tensors.All(t => Encoding.UTF8.GetByteCount(t.Name) <= WireLimits.MaxTensorNameBytes)
-                ? new StartModel(path, layout, values, hash)
+                ? Read(path, file)
                 : throw new SettingsException(
                     $"start: {path} is more than a federation trains: {RoundSpec.MaxDimension} parameters in {WireLimits.MaxTensors} tensors, whose names have "
                     + $"up to {WireLimits.MaxTensorNameBytes} bytes. Export a smaller model.");

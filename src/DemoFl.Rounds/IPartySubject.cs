@@ -45,4 +45,7 @@ public abstract class PartyAnswer
     /// <param name="vector">Zeroed, of the requested length. In the aggregation mode without leaders it may take raw float32 bytes.</param>
     /// <param name="lanes">The aggregated counters, zeroed.</param>
     public abstract void Write(RingVector vector, RingVector lanes);
+
+    /// <summary>The vector to pass to <see cref="Write"/>. A large update offers its own memory.</summary>
+    internal virtual RingVector TakeVector(SpareVectors pool, RingWidth ring, int length) => pool.TakeWords(ring, length);
 }

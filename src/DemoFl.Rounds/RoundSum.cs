@@ -25,4 +25,7 @@ public interface IOpenAnswer
 
     /// <summary>Streams the answer in chunks, each with its byte offset. A chunk never splits a value.</summary>
     void Read(Action<int, ReadOnlySpan<byte>> take);
+
+    /// <summary>Like <see cref="Read"/>, for answers that may exceed 2 GiB.</summary>
+    void ReadChunks(Action<long, ReadOnlySpan<byte>> take) => Read((offset, bytes) => take(offset, bytes));
 }

@@ -3,14 +3,25 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>A task's state after a committed round. Immutable.</summary>
-/// <param name="content">The broadcast from which parties answer the next round. The bytes must not be modified afterwards.</param>
-public class SubjectState(ReadOnlyMemory<byte> content)
+public class SubjectState
 {
-    /// <summary>The broadcast to all parties.</summary>
-    public ReadOnlyMemory<byte> Content => content;
+    /// <summary>Wraps the content without copying it.</summary>
+    /// <param name="content">The broadcast from which parties answer the next round. The bytes must not be modified afterwards.</param>
+    public SubjectState(ReadOnlyMemory<byte> content)
+        : this(new Blob(content)) { }
+
+    internal SubjectState(Blob content) => (Blob, Hash) = (content, content.Hash);
+
+    /// <summary>The broadcast to all parties, up to 2 GiB.</summary>
+    public ReadOnlyMemory<byte> Content => Blob.Bytes;
+
+    /// <summary>The content at any size, in order.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Chunks => Blob.Chunks();
 
     /// <summary>The hash of the content.</summary>
-    public Hash256 Hash { get; } = Hash256.Of(content.Span);
+    public Hash256 Hash { get; }
+
+    internal Blob Blob { get; }
 }
 
 /// <summary>The result of applying a round to a state.</summary>

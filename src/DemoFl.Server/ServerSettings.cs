@@ -69,7 +69,7 @@ public sealed record ServerSettings
 
     /// <summary>
     /// Bytes of received vectors kept in memory, 1 GiB by default; what comes beyond lies encrypted in the run folder until its round closes. 0
-    /// keeps none in memory.
+    /// keeps none in memory. Vectors of a model of 16 MiB or more stay in memory only if this is above the default.
     /// </summary>
     public long VectorMemoryBudget { get; init; } = 1L << 30;
 

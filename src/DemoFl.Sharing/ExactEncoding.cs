@@ -80,25 +80,47 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
         if (overflows)
         {
             // With zeros or clipped values, this sum minus that of the repeated round would reveal the party's update.
-            random.Fill(vector.Bytes);
+            foreach (var chunk in vector.Chunks)
+            {
+                random.Fill(chunk.Span);
+            }
+
             random.Fill(lanes.Bytes[..(OverflowLane(lanes) * lanes.WordSize)]);
             lanes.SetAt(OverflowLane(lanes), 1);
             return;
         }
 
+        // Decided first, because the vector may overwrite the models block by block.
+        var isNonNegative = new bool[tensors.Count];
         for (int t = 0; t < tensors.Count; t++)
         {
-            var encoding = new Encoding(vector.Ring, parties, limits[t]);
-            FixedPoint.EncodeAt(before[tensors[t]], after[tensors[t]], count, encoding, random, vector, tensors[t].Start.Value);
-            KeepNonNegative(before[tensors[t]], after[tensors[t]], count * encoding.UnitsPerValue, vector, tensors[t].Start.Value);
+            isNonNegative[t] = !after[tensors[t]].ContainsAnyExceptInRange(0, float.MaxValue);
         }
 
-        foreach (var (t, lane) in WideLanes(lanes))
+        var wide = WideLanes(lanes).ToDictionary();
+        foreach (var (start, block) in vector.BlocksToWrite())
         {
-            var encoding = new Encoding(lanes.Ring, parties, limits[t]);
-            FixedPoint.EncodeAt(before[tensors[t]], after[tensors[t]], count, encoding, random, lanes, lane);
-            KeepNonNegative(before[tensors[t]], after[tensors[t]], count * encoding.UnitsPerValue, lanes, lane);
-            vector.Bytes.Slice(tensors[t].Start.Value * vector.WordSize, LengthOf(t) * vector.WordSize).Clear();
+            var parts = PartsIn(start, block.Length);
+            foreach (var (t, from, to) in parts)
+            {
+                Encode(t, before[from..to], after[from..to], block, from - start);
+            }
+
+            foreach (var (t, from, to) in parts.Where(part => wide.ContainsKey(part.Tensor)))
+            {
+                Encode(t, before[from..to], after[from..to], lanes, wide[t] + from - tensors[t].Start.Value);
+                block.Bytes.Slice((from - start) * block.WordSize, (to - from) * block.WordSize).Clear();
+            }
+        }
+
+        void Encode(int t, ReadOnlySpan<float> old, ReadOnlySpan<float> trained, RingVector words, int offset)
+        {
+            var encoding = new Encoding(words.Ring, parties, limits[t]);
+            FixedPoint.EncodeAt(old, trained, count, encoding, random, words, offset);
+            if (isNonNegative[t])
+            {
+                KeepNonNegative(old, count * encoding.UnitsPerValue, words, offset);
+            }
         }
     }
 
@@ -115,10 +137,13 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     public void Apply(RingVector sum, RingVector lanes, IReadOnlyList<int> limits, ulong count, Span<float> model)
     {
         ArgumentOutOfRangeException.ThrowIfZero(count);
-        for (int t = 0; t < tensors.Count; t++)
+        foreach (var (start, block) in sum.BlocksToRead())
         {
-            var encoding = new Encoding(sum.Ring, parties, limits[t]);
-            FixedPoint.Apply(sum, tensors[t].Start.Value, encoding.Clip / encoding.MaxUnits / count, model[tensors[t]]);
+            foreach (var (t, from, to) in PartsIn(start, block.Length))
+            {
+                var encoding = new Encoding(sum.Ring, parties, limits[t]);
+                FixedPoint.Apply(block, from - start, encoding.Clip / encoding.MaxUnits / count, model[from..to]);
+            }
         }
 
         foreach (var (t, lane) in WideLanes(lanes))
@@ -150,14 +175,9 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     /// In a tensor without negative values, rounds up wherever rounding down would pass zero. The mean then has none either: a negative
     /// variance would turn a model's output into NaN.
     /// </summary>
-    private static void KeepNonNegative(ReadOnlySpan<float> before, ReadOnlySpan<float> after, double scale, RingVector words, int offset)
+    private static void KeepNonNegative(ReadOnlySpan<float> before, double scale, RingVector words, int offset)
     {
-        if (after.ContainsAnyExceptInRange(0, float.MaxValue))
-        {
-            return;
-        }
-
-        for (int i = 0; i < after.Length; i++)
+        for (int i = 0; i < before.Length; i++)
         {
             if (before[i] > 0 && words.SignedAt(offset + i) is var units && units < -before[i] * scale)
             {
@@ -165,6 +185,12 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
             }
         }
     }
+
+    /// <summary>The part of each tensor that lies in a block of the vector.</summary>
+    private IEnumerable<(int Tensor, int From, int To)> PartsIn(int start, int length) =>
+        tensors
+            .Select((range, t) => (t, From: Math.Max(start, range.Start.Value), To: Math.Min(start + length, range.End.Value)))
+            .Where(part => part.From < part.To);
 
     /// <summary>Each wide tensor with its first counter.</summary>
     private IEnumerable<(int Tensor, int Lane)> WideLanes(RingVector lanes)

@@ -77,7 +77,8 @@ public static class FixedPoint
             throw new ArgumentException($"Total sample count {totalSampleCount} must be in [1, {limit}].", nameof(totalSampleCount));
 
         var step = encoding.Clip / encoding.MaxUnits * ((double)encoding.MaxSampleCount / totalSampleCount);
-        Apply(sum, 0, step, model);
+        if (sum.IsOneBlock) Apply(sum, 0, step, model);
+        else foreach (var (start, block) in sum.BlocksToRead()) Apply(block, 0, step, model.Slice(start, block.Length));
     }
 
     /// <summary>model += signed(sum) * step, for the words from <paramref name="offset"/> on.</summary>
@@ -103,18 +104,28 @@ public static class FixedPoint
         RequireShape(target, encoding, after.Length, nameof(target));
         if (!(weight is >= 0 and <= 1))
             throw new ArgumentException("The weight must be in [0, 1].", nameof(weight));
-        return EncodeAt(before, after, weight, encoding, rounding, target, 0);
+        if (target.IsOneBlock) return EncodeAt(before, after, weight, encoding, rounding, target, 0);
+
+        long clipped = 0;
+        foreach (var (start, block) in target.BlocksToWrite())
+        {
+            var part = start..(start + block.Length);
+            var from = before.IsEmpty ? before : before[part];
+            clipped += EncodeAt(from, after[part], weight, encoding, rounding, block, 0, (start, target)).ClippedCount;
+        }
+
+        return new EncodeResult(clipped);
     }
 
-    /// <summary>Encodes with any weight, into the words from <paramref name="offset"/> on.</summary>
+    /// <summary>Encodes with any weight, into the words from <paramref name="offset"/> on. The target may be a block of a vector.</summary>
     internal static EncodeResult EncodeAt(
         ReadOnlySpan<float> before,
         ReadOnlySpan<float> after,
         double weight,
         Encoding encoding,
         IRoundingSource rounding,
-        RingVector target,
-        int offset)
+        RingVector target, int offset,
+        (int Start, RingVector? Vector) blockOf = default)
     {
         Span<byte> random = stackalloc byte[PieceLength * RoundingBytesPerCoordinate];
         var blocks = new BlockQuantiser(encoding, weight);
@@ -134,7 +145,8 @@ public static class FixedPoint
                 if (!double.IsFinite(delta))
                 {
                     target.Clear();
-                    throw new NonFiniteUpdateException(offset + i);
+                    blockOf.Vector?.Clear();
+                    throw new NonFiniteUpdateException(blockOf.Start + offset + i);
                 }
 
                 var bits = BinaryPrimitives.ReadUInt32LittleEndian(random[((i - start) * RoundingBytesPerCoordinate)..]);

@@ -37,18 +37,20 @@ public static class Mask
     }
 
     /// <summary>By the processor's AES: each block of keystream goes from the registers into the words.</summary>
-    internal static void ApplyInPlace(ReadOnlySpan<byte> key, RingVector vector, bool subtract)
+    internal static void ApplyInPlace(ReadOnlySpan<byte> key, RingVector vector, bool subtract) =>
+        ApplyInPlace(key, vector.Ring, 0, vector.Bytes, subtract);
+
+    private static void ApplyInPlace(ReadOnlySpan<byte> key, RingWidth ring, ulong counter, Span<byte> words, bool subtract)
     {
         Span<Vector128<byte>> schedule = stackalloc Vector128<byte>[AesBlocks.ScheduleLength];
         AesBlocks.ExpandKey(key, schedule);
-        var words = vector.Bytes;
         var whole = words.Length - (words.Length % AesCtr.BlockSize);
-        Apply(schedule, vector.Ring, subtract, UInt128.Zero, words[..whole]);
+        Apply(schedule, ring, subtract, counter, words[..whole]);
         if (whole < words.Length)
         {
             Span<byte> last = stackalloc byte[AesCtr.BlockSize];
             words[whole..].CopyTo(last);
-            Apply(schedule, vector.Ring, subtract, (uint)(whole / AesCtr.BlockSize), last);
+            Apply(schedule, ring, subtract, counter + (uint)(whole / AesCtr.BlockSize), last);
             last[..(words.Length - whole)].CopyTo(words[whole..]);
             CryptographicOperations.ZeroMemory(last);
         }
@@ -57,34 +59,50 @@ public static class Mask
     }
 
     /// <summary>By any keystream, a piece at a time.</summary>
-    internal static void ApplyByPieces(AesCtr stream, RingVector vector, bool subtract)
+    internal static void ApplyByPieces(AesCtr stream, RingVector vector, bool subtract) =>
+        ApplyByPieces(stream, vector.Ring, vector.Bytes, subtract);
+
+    /// <inheritdoc cref="ApplyByPieces(AesCtr, RingVector, bool)"/>
+    internal static void ApplyByPieces(AesCtr stream, RingWidth ring, Span<byte> words, bool subtract)
     {
         Span<byte> piece = stackalloc byte[PieceSize];
-        for (var rest = vector.Bytes; !rest.IsEmpty;)
+        for (var rest = words; !rest.IsEmpty;)
         {
             var length = Math.Min(rest.Length, PieceSize);
             var mask = piece[..length];
             stream.Fill(mask);
             if (subtract)
-                RingWords.Subtract(vector.Ring, rest[..length], mask);
+                RingWords.Subtract(ring, rest[..length], mask);
             else
-                RingWords.Add(vector.Ring, rest[..length], mask);
+                RingWords.Add(ring, rest[..length], mask);
             rest = rest[length..];
         }
 
         CryptographicOperations.ZeroMemory(piece);
     }
 
-    private static void Apply(ReadOnlySpan<byte> key, RingVector vector, bool subtract)
+    /// <summary>Applies the keystream from a byte offset, which is a multiple of the AES block size.</summary>
+    internal static void ApplyAt(ReadOnlySpan<byte> key, RingWidth ring, long offset, Span<byte> words, bool subtract)
     {
+        var counter = (ulong)(offset / AesCtr.BlockSize);
         if (AesBlocks.IsSupported)
         {
-            ApplyInPlace(key, vector, subtract);
+            ApplyInPlace(key, ring, counter, words, subtract);
             return;
         }
 
-        using var stream = AesCtr.Create(key);
-        ApplyByPieces(stream, vector, subtract);
+        using var stream = AesCtr.Create(key, counter);
+        ApplyByPieces(stream, ring, words, subtract);
+    }
+
+    private static void Apply(ReadOnlySpan<byte> key, RingVector vector, bool subtract)
+    {
+        for (long offset = 0; offset < vector.LongByteLength;)
+        {
+            var chunk = vector.ChunkFrom(offset).Span;
+            ApplyAt(key, vector.Ring, offset, chunk, subtract);
+            offset += chunk.Length;
+        }
     }
 
     private static void Apply(ReadOnlySpan<Vector128<byte>> schedule, RingWidth ring, bool subtract, UInt128 counter, Span<byte> blocks)

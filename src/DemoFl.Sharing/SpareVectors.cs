@@ -22,6 +22,7 @@ public sealed class SpareVectors
             }
         }
 
+        LargeVectors.Reclaim(length);
         return GC.AllocateUninitializedArray<float>(length);
     }
 
@@ -46,6 +47,10 @@ public sealed class SpareVectors
     public void Return(RingVector words)
     {
         words.Clear();
-        _words.Enqueue(words);
+        Array.ForEach(words.Overlaid, Return);
+        if (words.Overlaid.Length == 0)
+        {
+            _words.Enqueue(words);
+        }
     }
 }

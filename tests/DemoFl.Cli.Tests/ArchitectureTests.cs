@@ -24,7 +24,7 @@ public sealed class ArchitectureTests
         { "DemoFl.Storage", [] },
         { "DemoFl.Tables", [] },
         { "DemoFl.Privacy", ["DemoFl.Storage"] },
-        { "DemoFl.Rounds", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Privacy"] },
+        { "DemoFl.Rounds", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Privacy"] },
         { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy"] },
         { "DemoFl.Learning", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy"] },
         { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy"] },

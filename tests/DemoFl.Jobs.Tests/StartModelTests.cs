@@ -20,6 +20,18 @@ public sealed class StartModelTests : FolderTests
         Assert.NotNull(job.HeldOut);
     }
 
+    [Theory]
+    [InlineData(1_000_000_001, "rounds=1", "for any job is 1000000000")]
+    [InlineData(16_777_217, "epsilon=1", "with an epsilon or a schema is 16777216")]
+    public void Of_ModelAboveTheLimit_IsRefusedByItsHeaderAlone(int parameters, string setting, string limit)
+    {
+        byte[] header = SafetensorsHeader.Encode(new ParameterLayout([new TensorShape("w", [parameters])]), null);
+        File.WriteAllBytes(Folder["huge"], [.. BitConverter.GetBytes((long)header.Length), .. header]);
+        var job = JobFile.Read(null, ["model=external", "evaluate=false", $"start={Folder["huge"]}", setting]);
+
+        Assert.Contains(limit, Assert.Throws<SettingsException>(() => StartModel.Of(job)).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Make_AnotherStartUnderTheSameName_IsAnotherJob()
     {

@@ -12,5 +12,5 @@ public sealed record BackupFacts(
 {
     internal static BackupFacts Of(RunImage image) => new(
         image.Progress.Run, image.Progress.LastTerm, image.Progress.LastRound, image.Progress.CommittedRounds, image.Progress.ModelHash,
-        [.. image.Entries.Select(e => (e.Name, (long)e.Content.Length))]);
+        [.. image.Entries.Select(e => (e.Name, e.Content.Length))]);
 }

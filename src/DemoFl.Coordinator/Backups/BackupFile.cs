@@ -1,6 +1,6 @@
 using System.Formats.Tar;
-using System.Security.Cryptography;
 using System.Text;
+using DemoFl.Learning;
 using DemoFl.Storage;
 
 namespace DemoFl.Relay.Backups;
@@ -29,7 +29,7 @@ internal static class BackupFile
                 TarEntry file = Encoding.UTF8.GetByteCount(entry.Name) <= MaxUstarNameBytes
                     ? new UstarTarEntry(TarEntryType.RegularFile, entry.Name)
                     : new PaxTarEntry(TarEntryType.RegularFile, entry.Name);
-                file.DataStream = new MemoryStream(entry.Content);
+                file.DataStream = new BlobStream(entry.Content);
                 tar.WriteEntry(file);
             }
         });
@@ -42,7 +42,7 @@ internal static class BackupFile
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read);
         using var tar = new TarReader(file);
         var first = Next(tar, file, SumsName, MaxSumsBytes);
-        string[][] sums = [.. Encoding.UTF8.GetString(first.Content).Split('\n').Select(line => line.Split("  ", 2))];
+        string[][] sums = [.. Encoding.UTF8.GetString(first.Content.Bytes.Span).Split('\n').Select(line => line.Split("  ", 2))];
         if (sums.Length is < 2 or > MaxEntries + 1 || sums[^1] is not [""] || !sums[..^1].All(s => s is [{ Length: DigestLength }, { Length: > 0 }]))
         {
             throw Damaged(file.Name, SumsName);
@@ -51,7 +51,7 @@ internal static class BackupFile
         var entries = new List<ImageEntry>();
         foreach (string[] sum in sums[..^1])
         {
-            var entry = Next(tar, file, sum[1], Array.MaxLength);
+            var entry = Next(tar, file, sum[1], Blob.MaxLength);
             entries.Add(SumOf(entry.Content) == sum[0] ? entry : throw Damaged(file.Name, sum[1]));
         }
 
@@ -66,9 +66,7 @@ internal static class BackupFile
             var entry = tar.GetNextEntry();
             if (entry is { EntryType: TarEntryType.RegularFile } && entry.Name == name && entry.Length <= Math.Min(maxBytes, file.Length))
             {
-                var content = new byte[entry.Length];
-                entry.DataStream?.ReadExactly(content);
-                return new ImageEntry(name, content);
+                return new ImageEntry(name, Blob.Read(entry.DataStream ?? Stream.Null, entry.Length));
             }
         }
         catch (Exception e) when (e is InvalidDataException or EndOfStreamException or FormatException or ArgumentException)
@@ -87,5 +85,5 @@ internal static class BackupFile
     private static InvalidDataException Damaged(string path, string entry, Exception? inner = null) =>
         new($"{path} is damaged in its entry {entry}. Use another backup.", inner);
 
-    private static string SumOf(byte[] content) => Convert.ToHexStringLower(SHA256.HashData(content));
+    private static string SumOf(Blob content) => content.Hash.ToString();
 }

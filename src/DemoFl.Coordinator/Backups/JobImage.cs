@@ -1,5 +1,6 @@
 using System.Text;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Learning;
 using DemoFl.Storage;
 using DemoFl.V1;
 using Google.Protobuf;
@@ -56,12 +57,12 @@ internal static class JobImage
         {
             string path = Path.Combine(folder, entry.Name);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            DurableFile.WriteNew(path, stream => stream.Write(entry.Content));
+            DurableFile.WriteNew(path, entry.Content.WriteTo);
         }
     }
 
     /// <summary>A restored run's new id changes its best model's hash, so the server must list the results anew.</summary>
-    public static byte[] WithoutResults(byte[] record)
+    public static Blob WithoutResults(Blob record)
     {
         if (Parse(record) is not { Results.Count: > 0 } job)
         {
@@ -69,14 +70,15 @@ internal static class JobImage
         }
 
         job.Results.Clear();
-        return Encoding.UTF8.GetBytes(JsonFormatter.Default.Format(job));
+        return new Blob(Encoding.UTF8.GetBytes(JsonFormatter.Default.Format(job)));
     }
 
-    private static JobEntry? Parse(byte[] record)
+    private static JobEntry? Parse(Blob record)
     {
         try
         {
-            return Parser.Parse<JobEntry>(Encoding.UTF8.GetString(record));
+            using var text = new StreamReader(new BlobStream(record));
+            return Parser.Parse<JobEntry>(text);
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException)
         {

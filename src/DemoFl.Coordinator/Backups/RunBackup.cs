@@ -102,12 +102,13 @@ public static class RunBackup
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             if (entry.Name == RunFiles.Best)
             {
-                var (layout, values, metadata) = CheckpointFile.Read(new MemoryStream(entry.Content), path);
-                CheckpointFile.Write(path, layout, () => values, BestModel.OfRun(metadata, run));
+                var (layout, values, metadata) = CheckpointFile.Load(entry.Content, path);
+                CheckpointFile.Write(path, layout, () => values.Values.Span, BestModel.OfRun(metadata, run));
             }
             else
             {
-                DurableFile.WriteNew(path, stream => stream.Write(entry.Name == JobFolder.Record ? JobImage.WithoutResults(entry.Content) : entry.Content));
+                var content = entry.Name == JobFolder.Record ? JobImage.WithoutResults(entry.Content) : entry.Content;
+                DurableFile.WriteNew(path, content.WriteTo);
             }
         }
 

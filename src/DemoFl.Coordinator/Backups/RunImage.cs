@@ -1,12 +1,12 @@
-using System.Runtime.InteropServices;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Learning;
 using DemoFl.V1;
 using DemoFl.Wire;
 
 namespace DemoFl.Relay.Backups;
 
 /// <summary>
-/// All that a run goes on from, in memory: the whole records of its journal, what the last commit among them names, the best model, and beside them
+/// All that a run goes on from, in memory or mapped: the whole records of its journal, what the last commit among them names, the best model, and beside them
 /// the job and the report of whoever runs it. Checked as a resumed run is. Immutable.
 /// </summary>
 internal sealed class RunImage
@@ -61,7 +61,7 @@ internal sealed class RunImage
     {
         string place = placeOf(RunFiles.Journal);
         var journal = Find(entries, RunFiles.Journal) ?? throw new InvalidDataException($"{place} is missing.");
-        var (records, end) = JournalFrames.Parse(journal.Content, place);
+        var (records, end) = JournalFrames.Parse(journal.Content.ToArray(), place);
         if (end != journal.Content.Length)
         {
             throw new InvalidDataException($"{place} is damaged at byte {end}.");
@@ -118,28 +118,17 @@ internal sealed class RunImage
 
     private static void RequireHash(ImageEntry entry, Hash256 expected, string place)
     {
-        ReadOnlySpan<byte> content = entry.Name.EndsWith(CheckpointSeries.States, StringComparison.Ordinal)
+        var content = entry.Name.EndsWith(CheckpointSeries.States, StringComparison.Ordinal)
             ? entry.Content
-            : MemoryMarshal.AsBytes(CheckpointFile.Read(new MemoryStream(entry.Content), place).Values.AsSpan());
-        if (Hash256.Of(content) != expected)
+            : CheckpointFile.Load(entry.Content, place).Values;
+        if (content.Hash != expected)
         {
             throw new InvalidDataException($"{place} is not what the journal committed.");
         }
     }
 
     private static string? RunOf(ImageEntry best, string place) =>
-        CheckpointFile.Read(new MemoryStream(best.Content), place).Metadata.GetValueOrDefault("run");
+        CheckpointFile.Load(best.Content, place).Metadata.GetValueOrDefault("run");
 
-    public static ImageEntry Read(string folder, string name)
-    {
-        using var file = new FileStream(Path.Combine(folder, name), FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        if (file.Length > Array.MaxLength)
-        {
-            throw new InvalidDataException($"{file.Name} has {file.Length} bytes; a backup takes files of up to {Array.MaxLength}.");
-        }
-
-        var content = new byte[file.Length];
-        file.ReadExactly(content);
-        return new ImageEntry(name, content);
-    }
+    public static ImageEntry Read(string folder, string name) => new(name, Blob.OfFile(Path.Combine(folder, name)));
 }

@@ -130,7 +130,7 @@ public static class ServiceBackup
             var entries = JobImage.Take(job);
             if (entries is [var record])
             {
-                File.WriteAllBytes(target + RecordExtension, record.Content);
+                File.WriteAllBytes(target + RecordExtension, record.Content.ToArray());
             }
             else
             {

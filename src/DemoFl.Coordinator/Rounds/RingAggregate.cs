@@ -7,17 +7,25 @@ namespace DemoFl.Coordinator.Rounds;
 /// <summary>
 /// The ring sum and aggregated counters in masked or rotating mode. Both stay masked until the last leader's sum is added.
 /// </summary>
-public sealed class RingAggregate(RoundOrder spec) : Aggregate
+public sealed class RingAggregate : Aggregate
 {
-    public RingVector Vector { get; } = new((RingWidth)spec.RingBits, spec.Length);
+    public RingAggregate(RoundOrder spec)
+    {
+        LargeVectors.Reclaim(spec.Length);
+        (Vector, Lanes) = (new((RingWidth)spec.RingBits, spec.Length), new(RingWidth.Bits64, spec.LaneCount));
+    }
 
-    public RingVector Lanes { get; } = new(RingWidth.Bits64, spec.LaneCount);
+    internal RingAggregate(RingVector vector, RingVector lanes) => (Vector, Lanes) = (vector, lanes);
+
+    public RingVector Vector { get; }
+
+    public RingVector Lanes { get; }
 
     public override Aggregate Plus(IReadOnlyList<ReceivedVector> vectors)
     {
         foreach (var vector in vectors)
         {
-            vector.Read(Vector.AddAt);
+            vector.ReadChunks(Vector.AddChunk);
             Lanes.AddAt(0, vector.Lanes);
         }
 
@@ -27,7 +35,7 @@ public sealed class RingAggregate(RoundOrder spec) : Aggregate
     /// <summary>Subtracts a previously added vector.</summary>
     public void Minus(ReceivedVector vector)
     {
-        vector.Read(Vector.SubtractAt);
+        vector.ReadChunks(Vector.SubtractChunk);
         Lanes.SubtractAt(0, vector.Lanes);
     }
 

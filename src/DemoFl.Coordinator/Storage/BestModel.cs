@@ -45,8 +45,8 @@ public sealed class BestModel
         var best = Open(folder, from);
         if (best.Path is { } path)
         {
-            var (layout, values, metadata) = CheckpointFile.Read(path);
-            CheckpointFile.Write(path, layout, () => values, OfRun(metadata, to));
+            var (layout, values, metadata) = CheckpointFile.Load(path);
+            CheckpointFile.Write(path, layout, () => values.Values.Span, OfRun(metadata, to));
         }
     }
 
@@ -103,7 +103,7 @@ public sealed class BestModel
     {
         try
         {
-            return CheckpointFile.Read(_path).Metadata;
+            return CheckpointFile.Load(_path).Metadata;
         }
         catch (InvalidDataException e)
         {

@@ -24,6 +24,7 @@ public static class CheckpointFile
         all[Schema] = SchemaVersion.ToString(CultureInfo.InvariantCulture);
         all[Digest] = DigestOf(layout, values(), all);
         DurableFile.Write(path, stream => Safetensors.Write(stream, layout, values(), all));
+        GC.KeepAlive(values);
     }
 
     /// <exception cref="InvalidDataException">It is missing, damaged, or of a later program; the message names it.</exception>
@@ -41,23 +42,44 @@ public static class CheckpointFile
     /// <inheritdoc cref="Read(string)"/>
     public static (ParameterLayout Layout, float[] Values, IReadOnlyDictionary<string, string> Metadata) Read(Stream stream, string path)
     {
-        var (layout, values, metadata) = Parse(stream, path);
+        var read = Parse(() => Safetensors.Read(stream), path);
+        Verify(read.Layout, read.Values, read.Metadata, path);
+        return read;
+    }
+
+    /// <summary>Like <see cref="Read(string)"/>, but maps a large file.</summary>
+    internal static (ParameterLayout Layout, Blob Values, IReadOnlyDictionary<string, string> Metadata) Load(string path) =>
+        Load(File.Exists(path) ? Blob.OfFile(path) : throw new InvalidDataException($"{path} is missing."), path);
+
+    /// <summary>Verifies a file's content and returns its values without copying them.</summary>
+    internal static (ParameterLayout Layout, Blob Values, IReadOnlyDictionary<string, string> Metadata) Load(Blob file, string path)
+    {
+        var read = Parse(() => Safetensors.Load(new BlobStream(file)), path);
+        Verify(read.Layout, read.Values.Values.Span, read.Metadata, path);
+        GC.KeepAlive(read.Values);
+        return read;
+    }
+
+    private static void Verify(
+        ParameterLayout layout, ReadOnlySpan<float> values, IReadOnlyDictionary<string, string> metadata, string path)
+    {
         if (metadata.GetValueOrDefault(Schema) is var schema && schema != $"{SchemaVersion}")
         {
             throw new InvalidDataException($"{path} has schema version {schema ?? "none"}; this program reads {SchemaVersion}, another release may read it.");
         }
 
         var rest = metadata.Where(m => m.Key != Digest).ToDictionary();
-        return DigestOf(layout, values, rest) == metadata.GetValueOrDefault(Digest)
-            ? (layout, values, metadata)
-            : throw new InvalidDataException($"{path} is damaged: its content does not match its digest.");
+        if (DigestOf(layout, values, rest) != metadata.GetValueOrDefault(Digest))
+        {
+            throw new InvalidDataException($"{path} is damaged: its content does not match its digest.");
+        }
     }
 
-    private static (ParameterLayout Layout, float[] Values, IReadOnlyDictionary<string, string> Metadata) Parse(Stream stream, string path)
+    private static T Parse<T>(Func<T> read, string path)
     {
         try
         {
-            return Safetensors.Read(stream);
+            return read();
         }
         catch (InvalidDataException e)
         {

@@ -1,5 +1,5 @@
-using System.Security.Cryptography;
 using DemoFl.Coordinator.Rounds;
+using DemoFl.Learning;
 using DemoFl.Sharing;
 using DemoFl.Storage;
 using DemoFl.V1;
@@ -16,22 +16,16 @@ internal sealed class ClosingSums(string folder)
     public (string Name, Hash256 Hash) Save(ulong round, RingVector sum, RingVector lanes)
     {
         string name = NameOf(round);
-        DurableFile.Write(Path.Combine(folder, name), stream =>
-        {
-            stream.Write(sum.Bytes);
-            stream.Write(lanes.Bytes);
-        });
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(sum.Bytes);
-        hash.AppendData(lanes.Bytes);
-        return (name, new Hash256(hash.GetHashAndReset()));
+        List<ReadOnlyMemory<byte>> chunks = [.. sum.Chunks, lanes.Memory];
+        DurableFile.Write(Path.Combine(folder, name), stream => chunks.ForEach(chunk => stream.Write(chunk.Span)));
+        return (name, Blob.HashOf(chunks));
     }
 
     /// <summary>Likewise a sum that another process saved.</summary>
-    public void Save(ulong round, ReadOnlyMemory<byte> sum) => DurableFile.Write(Path.Combine(folder, NameOf(round)), stream => stream.Write(sum.Span));
+    public void Save(ulong round, Blob sum) => DurableFile.Write(Path.Combine(folder, NameOf(round)), sum.WriteTo);
 
     /// <summary>The bytes of a round's sum, or null.</summary>
-    public byte[]? Find(ulong round) => Path.Combine(folder, NameOf(round)) is var path && File.Exists(path) ? File.ReadAllBytes(path) : null;
+    public Blob? Find(ulong round) => Path.Combine(folder, NameOf(round)) is var path && File.Exists(path) ? Blob.OfFile(path) : null;
 
     /// <summary>What <see cref="Save(ulong, RingVector, RingVector)"/> wrote; null where there is nothing to finish, or the file is not what the journal says: the round can be given up.</summary>
     public RingAggregate? Load(RoundClosing? closing)
@@ -41,16 +35,22 @@ internal sealed class ClosingSums(string folder)
             return null;
         }
 
-        byte[] bytes = File.ReadAllBytes(Path.Combine(folder, closing.SumFile));
-        var sum = new RingAggregate(order);
-        if (bytes.Length != sum.Vector.ByteLength + sum.Lanes.ByteLength || Hash256.Of(bytes) != Field.Hash(closing.SumHash, "sum_hash"))
+        var saved = Blob.OfFile(Path.Combine(folder, closing.SumFile));
+        var lanes = new RingVector(RingWidth.Bits64, order.LaneCount);
+        if (saved.Length != order.LongByteLength + lanes.ByteLength || saved.Hash != Field.Hash(closing.SumHash, "sum_hash"))
         {
             return null;
         }
 
-        sum.Vector.AddAt(0, bytes.AsSpan(0, sum.Vector.ByteLength));
-        sum.Lanes.AddAt(0, bytes.AsSpan(sum.Vector.ByteLength));
-        return sum;
+        // Off the heap if large: the progress that a run resumed from outlives this round.
+        var vector = new RingVector((RingWidth)order.RingBits, order.Length, Blob.Allocate(LargeVectors.ValuesFor(order.LongByteLength)));
+        using var stream = new BlobStream(saved);
+        foreach (var chunk in vector.Chunks.Append(lanes.Memory))
+        {
+            stream.ReadExactly(chunk.Span);
+        }
+
+        return new RingAggregate(vector, lanes);
     }
 
     public void Forget(ulong round) => File.Delete(Path.Combine(folder, NameOf(round)));

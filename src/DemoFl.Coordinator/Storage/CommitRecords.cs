@@ -36,7 +36,7 @@ internal static class CommitRecords
     /// <summary>Rebuilds the task state from the run's progress.</summary>
     public static SubjectState StateOf(RunProgress progress, Job job)
     {
-        var content = progress.Model!.Bytes;
+        var content = progress.Model!.Blob;
         return job.Subject is null
             ? new TrainingState(content, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
             {

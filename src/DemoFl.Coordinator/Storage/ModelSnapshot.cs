@@ -1,5 +1,5 @@
-using System.Runtime.InteropServices;
 using DemoFl.Learning;
+using DemoFl.Sharing;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;
@@ -16,31 +16,48 @@ public sealed class ModelSnapshot
     private readonly IReadOnlyList<VectorFrame> _rest = [];
 
     public ModelSnapshot(ReadOnlySpan<float> parameters)
-        : this(new SubjectState(MemoryMarshal.AsBytes(parameters).ToArray())) { }
+        : this(Blob.CopyOf(parameters)) { }
+
+    internal ModelSnapshot(Blob content)
+        : this(new SubjectState(content)) { }
 
     /// <param name="state">The committed state.</param>
     /// <param name="earlier">The previous state. If it is a prefix of the new one, nodes that have it fetch only the rest.</param>
     public ModelSnapshot(SubjectState state, ModelSnapshot? earlier = null)
     {
-        (Bytes, Hash) = (state.Content, state.Hash);
-        Pieces = [.. Chunk(Bytes)];
-        if (earlier is { ByteLength: > 0 } && earlier.ByteLength < ByteLength && Bytes.Span.StartsWith(earlier.Bytes.Span))
+        (Blob, Hash) = (state.Blob, state.Hash);
+        Pieces = PiecesFrom(0);
+        if (earlier is { LongByteLength: > 0 } && earlier.LongByteLength < LongByteLength && Bytes.Span.StartsWith(earlier.Bytes.Span))
         {
-            (_earlier, _rest) = (earlier.Hash, [.. Chunk(Bytes[earlier.ByteLength..])]);
+            (_earlier, _rest) = (earlier.Hash, PiecesFrom(earlier.ByteLength));
         }
     }
 
     /// <summary>The job's initial state.</summary>
-    public static ModelSnapshot StartOf(Job job) => job.Begin is { } begin ? new ModelSnapshot(begin) : new ModelSnapshot(job.Start.Span);
+    public static ModelSnapshot StartOf(Job job) =>
+        job.Begin is { } begin ? new ModelSnapshot(begin)
+        : LargeVectors.IsLarge(job.Start.Length) ? new ModelSnapshot(new Blob(job.Start))
+        : new ModelSnapshot(job.Start.Span);
 
-    public ReadOnlyMemory<byte> Bytes { get; }
+    /// <summary>The content, up to 2 GiB.</summary>
+    public ReadOnlyMemory<byte> Bytes => Blob.Bytes;
+
+    /// <summary>The content at any size, in order.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> Chunks => Blob.Chunks();
 
     /// <summary>H(W).</summary>
     public Hash256 Hash { get; }
 
-    public ReadOnlySpan<float> Parameters => MemoryMarshal.Cast<byte, float>(Bytes.Span);
+    /// <summary>The model. A large one is memory-mapped: keep this snapshot reachable while using the span.</summary>
+    public ReadOnlySpan<float> Parameters => Blob.Values.Span;
 
-    public int ByteLength => Bytes.Length;
+    /// <summary>The content's length, up to 2 GiB.</summary>
+    public int ByteLength => checked((int)Blob.Length);
+
+    /// <summary>The content's length at any size.</summary>
+    public long LongByteLength => Blob.Length;
+
+    internal Blob Blob { get; }
 
     /// <summary>The pieces, without a header.</summary>
     public IReadOnlyList<VectorFrame> Pieces { get; }
@@ -50,12 +67,6 @@ public sealed class ModelSnapshot
     public (int Offset, IReadOnlyList<VectorFrame> Pieces) Beyond(Hash256? known) =>
         known is not null && known == _earlier ? (ByteLength - _rest.Sum(piece => piece.Piece.Length), _rest) : (0, Pieces);
 
-    private static IEnumerable<VectorFrame> Chunk(ReadOnlyMemory<byte> bytes)
-    {
-        for (int at = 0; at < bytes.Length; at += WireLimits.PieceBytes)
-        {
-            int length = Math.Min(WireLimits.PieceBytes, bytes.Length - at);
-            yield return new VectorFrame { Piece = UnsafeByteOperations.UnsafeWrap(bytes.Slice(at, length)) };
-        }
-    }
+    private VectorFrame[] PiecesFrom(int offset) =>
+        [.. Blob.Chunks(WireLimits.PieceBytes, offset).Select(piece => new VectorFrame { Piece = UnsafeByteOperations.UnsafeWrap(piece) })];
 }

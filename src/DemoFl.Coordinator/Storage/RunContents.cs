@@ -52,7 +52,7 @@ public sealed class RunContents
         }
         else
         {
-            DurableFile.Write(_states.PathOf(name), file => file.Write(state.Bytes.Span));
+            DurableFile.Write(_states.PathOf(name), state.Blob.WriteTo);
         }
 
         return name;
@@ -71,7 +71,9 @@ public sealed class RunContents
     public (string Name, Hash256 Hash) SaveClosing(ulong round, RingVector sum, RingVector lanes) => _closings.Save(round, sum, lanes);
 
     /// <summary>Durably saves a closing sum replicated from another process.</summary>
-    public void SaveClosing(ulong round, ReadOnlyMemory<byte> sum) => _closings.Save(round, sum);
+    public void SaveClosing(ulong round, ReadOnlyMemory<byte> sum) => SaveClosing(round, new Blob(sum));
+
+    internal void SaveClosing(ulong round, Blob sum) => _closings.Save(round, sum);
 
     /// <summary>Loads a round's resulting state, committed or not; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
@@ -85,8 +87,10 @@ public sealed class RunContents
             ? ReadMoments(path, moments.Layout)
             : null;
 
-    /// <summary>The bytes of a round's sum, or null.</summary>
-    public byte[]? FindClosing(ulong round) => _closings.Find(round);
+    /// <summary>The bytes of a round's sum, up to 2 GiB, or null.</summary>
+    public byte[]? FindClosing(ulong round) => LoadClosing(round)?.ToArray();
+
+    internal Blob? LoadClosing(ulong round) => _closings.Find(round);
 
     /// <summary>Adds the model, optimiser state and closing sum to the progress read from the journal.</summary>
     /// <exception cref="InvalidDataException">
@@ -162,9 +166,9 @@ public sealed class RunContents
     private static Moments ReadMoments(string path, ParameterLayout layout) =>
         new(layout, Read(path, layout, "the job's server optimiser"));
 
-    private static float[] Read(string path, ParameterLayout expected, string whose)
+    private static Blob Read(string path, ParameterLayout expected, string whose)
     {
-        var (layout, values, _) = CheckpointFile.Read(path);
+        var (layout, values, _) = CheckpointFile.Load(path);
         return layout.SameAs(expected, out string difference)
             ? values
             : throw new InvalidDataException($"{path} does not fit {whose}: {difference}.");

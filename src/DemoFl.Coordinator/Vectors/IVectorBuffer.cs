@@ -9,6 +9,12 @@ public interface IVectorBuffer
     /// <summary>How much of it is here.</summary>
     int Written { get; }
 
+    /// <summary><see cref="Length"/> of a vector that may exceed 2 GiB.</summary>
+    long LongLength => Length;
+
+    /// <summary><see cref="Written"/> of a vector that may exceed 2 GiB.</summary>
+    long LongWritten => Written;
+
     /// <summary>Adds bytes at the end. After an exception <see cref="Written"/> says how much of them was taken.</summary>
     /// <exception cref="VectorRefusedException">The round is over and the buffer is gone.</exception>
     void Append(ReadOnlySpan<byte> bytes);
@@ -17,4 +23,7 @@ public interface IVectorBuffer
     /// <exception cref="InvalidDataException">What was written cannot be read back.</exception>
     /// <exception cref="VectorRefusedException">The round is over and the buffer is gone.</exception>
     void Read(Action<int, ReadOnlySpan<byte>> take);
+
+    /// <summary>Like <see cref="Read"/>, for a vector that may exceed 2 GiB.</summary>
+    void ReadChunks(Action<long, ReadOnlySpan<byte>> take) => Read((offset, bytes) => take(offset, bytes));
 }

@@ -13,7 +13,10 @@ public sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 n
 
     public int Received => buffer.Written;
 
-    public bool IsComplete => Received == buffer.Length;
+    /// <summary><see cref="Received"/> of a vector that may exceed 2 GiB.</summary>
+    public long LongReceived => buffer.LongWritten;
+
+    public bool IsComplete => LongReceived == buffer.LongLength;
 
     public ReadOnlySpan<byte> Lanes => lanes;
 
@@ -28,10 +31,11 @@ public sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 n
 
     public void Append(ReadOnlySpan<byte> piece)
     {
-        if (piece.Length is 0 or > WireLimits.PieceBytes || piece.Length > buffer.Length - Received)
+        if (piece.Length is 0 or > WireLimits.PieceBytes || piece.Length > buffer.LongLength - LongReceived)
         {
             throw new WireFormatException(
-                $"A piece of {piece.Length} bytes at offset {Received} does not fit a vector of {buffer.Length} bytes in pieces of at most {WireLimits.PieceBytes}.");
+                $"A piece of {piece.Length} bytes at offset {LongReceived} does not fit a vector of {buffer.LongLength} bytes "
+                + $"in pieces of at most {WireLimits.PieceBytes}.");
         }
 
         buffer.Append(piece);
@@ -40,4 +44,7 @@ public sealed class ReceivedVector(IVectorBuffer buffer, byte[] lanes, Hash256 n
     /// <summary>Hands the complete vector over, piece by piece with its offset in bytes; a piece is whole words.</summary>
     /// <exception cref="InvalidDataException">It cannot be read back from where it was kept.</exception>
     public void Read(Action<int, ReadOnlySpan<byte>> take) => buffer.Read(take);
+
+    /// <inheritdoc/>
+    public void ReadChunks(Action<long, ReadOnlySpan<byte>> take) => buffer.ReadChunks(take);
 }

@@ -9,9 +9,12 @@ internal sealed class RoundSpace(VectorMemory memory, string spillPath) : IDispo
     private readonly List<MemoryBuffer> _buffers = [];
     private SpillFile? _spill;
 
-    public IVectorBuffer Allocate(int length)
+    /// <summary>Whether every vector spills, whatever the budget.</summary>
+    public bool SpillsAll { get; init; }
+
+    public IVectorBuffer Allocate(long length)
     {
-        if (memory.TryTake(length) is { } bytes)
+        if (!SpillsAll && length <= Array.MaxLength && memory.TryTake((int)length) is { } bytes)
         {
             var buffer = new MemoryBuffer(bytes);
             _buffers.Add(buffer);

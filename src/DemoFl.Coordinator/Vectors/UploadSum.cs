@@ -1,5 +1,5 @@
-using DemoFl.Learning;
 using DemoFl.Coordinator.Rounds;
+using DemoFl.Learning;
 using DemoFl.Sharing;
 
 namespace DemoFl.Coordinator.Vectors;
@@ -7,13 +7,15 @@ namespace DemoFl.Coordinator.Vectors;
 /// <summary>What masked vectors add up to, each added when it has come, so that little is left to do when the round closes. Thread-safe.</summary>
 public sealed class UploadSum
 {
-    private readonly RingAggregate _added;
+    private readonly Lazy<RingAggregate> _added;
     private readonly RunningSum<ReceivedVector> _sum;
 
     public UploadSum(RoundOrder spec)
     {
-        _added = new RingAggregate(spec);
-        _sum = new RunningSum<ReceivedVector>(vector => _added.Plus([vector]), vector => _added.Minus(vector), HeavyWork.OnThreadOfItsOwn);
+        // Allocated off the loop, and after the previous round has let go of its sum.
+        _added = new(() => new RingAggregate(spec));
+        _sum = new RunningSum<ReceivedVector>(
+            vector => _added.Value.Plus([vector]), vector => _added.Value.Minus(vector), HeavyWork.OnThreadOfItsOwn);
     }
 
     /// <summary>Begins with a complete vector, which will probably be in the sum. The task never fails.</summary>
@@ -24,6 +26,6 @@ public sealed class UploadSum
     public async Task<RingAggregate> OfAsync(IReadOnlyCollection<ReceivedVector> vectors)
     {
         await _sum.MakeAsync(vectors);
-        return _added;
+        return _added.Value;
     }
 }

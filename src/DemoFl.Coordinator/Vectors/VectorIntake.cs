@@ -20,7 +20,11 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
         lock (_gate)
         {
             _open?.Dispose();
-            _open = new OpenRound(spec, new RoundSpace(_memory, Path.Combine(spillFolder, $"round-{spec.Round}.bin")));
+            var space = new RoundSpace(_memory, Path.Combine(spillFolder, $"round-{spec.Round}.bin"))
+            {
+                SpillsAll = spec is RoundSpec && VectorMemory.SpillsAll(spec.Length, _memory.Total),
+            };
+            _open = new OpenRound(spec, space);
         }
     }
 
@@ -73,7 +77,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
         lock (_gate)
         {
             var open = OpenFor(sender, key);
-            int byteLength = open.ByteLength;
+            long byteLength = open.ByteLength;
             if (header.ByteLength != (ulong)byteLength)
             {
                 throw new WireFormatException($"header.byte_length is {header.ByteLength}; a vector of this round has {byteLength} bytes.");
@@ -111,13 +115,16 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
     }
 
     /// <summary>How much of a vector is here already.</summary>
-    public int Progress(NodeId sender, V1.VectorKey key)
+    public int Progress(NodeId sender, V1.VectorKey key) => checked((int)LongProgress(sender, key));
+
+    /// <summary><see cref="Progress"/> of a vector that may exceed 2 GiB.</summary>
+    public long LongProgress(NodeId sender, V1.VectorKey key)
     {
         lock (_gate)
         {
             var open = OpenFor(sender, key);
             var vectors = key.Kind == V1.VectorKind.Sum ? open.Sums : open.Uploads;
-            return vectors.GetValueOrDefault(sender)?.Received ?? 0;
+            return vectors.GetValueOrDefault(sender)?.LongReceived ?? 0;
         }
     }
 
@@ -184,7 +191,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
 
         public (Attempt Attempt, LeaderSet Leaders)? Releasing { get; set; }
 
-        public int ByteLength => spec.ByteLength;
+        public long ByteLength => spec.LongByteLength;
 
         public void Dispose() => space.Dispose();
     }

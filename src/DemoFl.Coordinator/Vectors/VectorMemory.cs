@@ -1,3 +1,5 @@
+using DemoFl.Sharing;
+
 namespace DemoFl.Coordinator.Vectors;
 
 /// <summary>
@@ -7,6 +9,8 @@ namespace DemoFl.Coordinator.Vectors;
 /// <param name="totalBytes">Most that is out or waits here.</param>
 internal sealed class VectorMemory(long totalBytes)
 {
+    public const long DefaultBytes = 1L << 30;
+
     private readonly Lock _gate = new();
     private readonly Stack<byte[]> _spares = [];
     private long _taken;
@@ -15,6 +19,9 @@ internal sealed class VectorMemory(long totalBytes)
 
     /// <summary>Bytes that are out.</summary>
     public long Taken => Interlocked.Read(ref _taken);
+
+    /// <summary>Whether all vectors of a model spill. A large model's do, unless the budget was raised above the default.</summary>
+    public static bool SpillsAll(int parameters, long budget) => LargeVectors.IsLarge(parameters) && budget <= DefaultBytes;
 
     /// <summary>An array of that length, whatever is in it; null when the budget does not hold it.</summary>
     public byte[]? TryTake(int length)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Storage;
 
@@ -9,11 +10,11 @@ namespace DemoFl.Hosting.Nodes;
 internal static class KeptModel
 {
     /// <summary>Returns the model file; null if the checkpoint holds no model, as when the model is sealed for the parties.</summary>
-    public static string? Write(string models, JobOffer offer, ReadOnlyMemory<byte> checkpoint)
+    public static string? Write(string models, JobOffer offer, Blob checkpoint)
     {
         string folder = Directory.CreateDirectory(Path.Combine(models, offer.Run.ToString())).FullName;
         string path = Path.Combine(folder, offer.Terms.Subject is null ? "model.safetensors" : "checkpoint.state");
-        DurableFile.Write(path, file => file.Write(checkpoint.Span));
+        DurableFile.Write(path, checkpoint.WriteTo);
         DurableFile.Write(Path.Combine(folder, "job.json"), file =>
             JsonSerializer.Serialize(file, ApprovalRequest.Of(offer), ApprovalJson.Default.ApprovalRequest)
         );

@@ -1,4 +1,5 @@
 using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.V1;
@@ -91,7 +92,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         }
     }
 
-    public void KeepModel(JobOffer offer, ReadOnlyMemory<byte> checkpoint)
+    public void KeepModel(JobOffer offer, Blob checkpoint)
     {
         string? path = null;
         if (FailureOf(() => path = KeptModel.Write(host.Owner.ModelsOf(_name), offer, checkpoint)) is { } failure)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Vectors;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -13,9 +14,6 @@ namespace DemoFl.Hosting.Runs;
 /// </summary>
 internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[] PartyExamples, string Folder) : IRunPlan
 {
-    /// <summary>The server's default.</summary>
-    private const long VectorMemoryBudget = 1L << 30;
-
     /// <summary>A round allowance for what a process takes before it holds anything, in bytes; the platform decides the real figure.</summary>
     private const long RuntimeBytes = 90_000_000;
 
@@ -28,8 +26,16 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
     /// <summary>The model, the sum in doubles and the model that it makes.</summary>
     private const int ModelsOfTheServer = 4;
 
+    /// <summary>The start model and the sum; later models are mapped.</summary>
+    private const int LargeModelsOfTheServer = 2;
+
     /// <summary>Kept besides the newest; null for every one.</summary>
     public int? OlderCheckpoints { get; init; } = ServerSettings.DefaultOlderCheckpoints;
+
+    /// <summary>The server's default for this model.</summary>
+    private long VectorMemoryBudget => IsLarge ? 0 : VectorMemory.DefaultBytes;
+
+    private bool IsLarge => LargeVectors.IsLarge(Model.Layout.Length);
 
     /// <summary>Those that are kept, the newest, and the one being written.</summary>
     private long Checkpoints => (OlderCheckpoints ?? Job.Rounds) + 2L;
@@ -70,7 +76,8 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
 
     public long FolderBytes => SpillBytes + (((Checkpoints * (1 + Moments)) + BestModels) * ModelBytes);
 
-    public long ServerMemory => RuntimeBytes + ExampleBytes(Data.Train) + ExampleBytes(Data.Test) + ((ModelsOfTheServer + (2 * Moments)) * ModelBytes) + RuleBytes
+    public long ServerMemory => RuntimeBytes + ExampleBytes(Data.Train) + ExampleBytes(Data.Test)
+        + (((IsLarge ? LargeModelsOfTheServer : ModelsOfTheServer) + (2 * Moments)) * ModelBytes) + RuleBytes
         + (Job.Delivery.ToLeaders ? 0 : Math.Min(LargestRoundBytesUp, VectorMemoryBudget));
 
     /// <summary>Of the process that hosts most: it reads all examples before it keeps its own.</summary>

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using DemoFl.Learning;
 using DemoFl.Node.Trainers;
 using DemoFl.Protocol;
+using DemoFl.Sharing;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;
@@ -21,14 +22,16 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
 
     public void Step(StrategyRound round, Span<float> model)
     {
-        float[] next = model.ToArray();
+        var next = Blob.Allocate(model.Length);
+        model.CopyTo(next.Span);
 
         // Blocking is harmless: the next round needs this model anyway.
         Task.Run(() => StepAsync(round, next)).GetAwaiter().GetResult();
-        next.CopyTo(model);
+        next.Span.CopyTo(model);
+        GC.KeepAlive(next);
     }
 
-    private async Task StepAsync(StrategyRound round, float[] model)
+    private async Task StepAsync(StrategyRound round, Memory<float> model)
     {
         using var call = new Strategy.StrategyClient(new GuardedInvoker(_channel)).Step(
             new CallOptions(deadline: DateTime.UtcNow + deadline).WithWaitForReady()
@@ -71,10 +74,10 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
         }
     }
 
-    private async Task ReceiveAsync(IAsyncStreamReader<StepReply> stream, StrategyRound round, float[] model)
+    private async Task ReceiveAsync(IAsyncStreamReader<StepReply> stream, StrategyRound round, Memory<float> model)
     {
-        int received = 0,
-            length = model.Length * sizeof(float);
+        long received = 0,
+            length = (long)model.Length * sizeof(float);
         V1.StrategyMemory? left = null;
         while (await stream.MoveNext(default))
         {
@@ -89,7 +92,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
             }
             else
             {
-                reply.Piece.Span.CopyTo(MemoryMarshal.AsBytes(model.AsSpan())[received..]);
+                reply.Piece.Span.CopyTo(model.BytesAt(received, reply.Piece.Length).Span);
                 received += reply.Piece.Length;
             }
         }

@@ -84,6 +84,28 @@ public static class Safetensors
     /// <exception cref="InvalidDataException">The bytes are not a whole safetensors file; the message says what to do.</exception>
     public static (ParameterLayout Layout, float[] Values, IReadOnlyDictionary<string, string> Metadata) Read(Stream stream)
     {
+        var (layout, metadata, types) = ReadHeader(stream);
+        float[] values = [];
+        ReadValues(stream, layout, types, length =>
+        {
+            Array.Resize(ref values, length);
+            return values;
+        });
+        return (layout, values, metadata);
+    }
+
+    /// <summary>Reads a checkpoint from a seekable stream, keeping a large one off the heap. The float32 of a blob are not copied.</summary>
+    internal static (ParameterLayout Layout, Blob Values, IReadOnlyDictionary<string, string> Metadata) Load(Stream stream)
+    {
+        var (layout, metadata, types) = ReadHeader(stream);
+        if (stream is BlobStream { Blob: var file } && types.All(type => type.IsFloat32) && stream.Position % sizeof(float) == 0
+            && stream.Length - stream.Position == (long)layout.Length * sizeof(float))
+            return (layout, new Blob(file.Values[^layout.Length..]), metadata);
+        return (layout, new Blob(ReadValues(stream, layout, types, Blob.Allocate)), metadata);
+    }
+
+    internal static (ParameterLayout Layout, IReadOnlyDictionary<string, string> Metadata, TensorType[] Types) ReadHeader(Stream stream)
+    {
         RequireLittleEndian();
         Span<byte> length = stackalloc byte[sizeof(ulong)];
         if (stream.ReadAtLeast(length, length.Length, throwOnEndOfStream: false) < length.Length)
@@ -101,28 +123,25 @@ public static class Safetensors
         if (stream.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) < header.Length)
             throw new InvalidDataException($"the file ends within its header of {headerBytes} bytes; copy or export it again.");
 
-        var (layout, metadata, types) = SafetensorsHeader.Decode(header);
-        return (layout, ReadValues(stream, layout, types), metadata);
+        return SafetensorsHeader.Decode(header);
     }
 
-    private static float[] ReadValues(Stream stream, ParameterLayout layout, TensorType[] types)
+    /// <summary>Calls <paramref name="resize"/> once for a seekable stream, and otherwise as the bytes arrive.</summary>
+    private static Memory<float> ReadValues(Stream stream, ParameterLayout layout, TensorType[] types, Func<int, Memory<float>> resize)
     {
-        var values = new float[Math.Min(layout.Length, FirstAllocationValues)];
         var promised = layout.Tensors.Zip(types, (tensor, type) => (long)tensor.Length * type.Size).Sum();
+        if (stream.CanSeek && stream.Length - stream.Position < promised) throw Truncated(stream.Length - stream.Position, promised);
+        var values = resize(stream.CanSeek ? layout.Length : Math.Min(layout.Length, FirstAllocationValues));
         var (filled, bytes) = (0, 0L);
         foreach (var (tensor, type) in layout.Tensors.Zip(types))
         {
             for (var end = filled + tensor.Length; filled < end;)
             {
-                if (filled == values.Length) Array.Resize(ref values, (int)Math.Min(layout.Length, filled * 2L));
+                if (filled == values.Length) values = resize((int)Math.Min(layout.Length, filled * 2L));
                 var count = Math.Min(Math.Min(end, values.Length) - filled, FirstAllocationValues);
-                var read = type.Fill(stream, values.AsSpan(filled, count));
+                var read = type.Fill(stream, values.Span.Slice(filled, count));
                 (filled, bytes) = (filled + count, bytes + read);
-                if (read < count * type.Size)
-                {
-                    throw new InvalidDataException(
-                        $"the tensors end after {bytes} bytes, the header promises {promised}; copy or export it again.");
-                }
+                if (read < count * type.Size) throw Truncated(bytes, promised);
             }
         }
 
@@ -131,6 +150,9 @@ public static class Safetensors
                 $"there are bytes after the {promised} that the header describes; the file is damaged, export it again.");
         return values;
     }
+
+    private static InvalidDataException Truncated(long bytes, long promised) =>
+        new($"the tensors end after {bytes} bytes, the header promises {promised}; copy or export it again.");
 
     private static void RequireLittleEndian()
     {

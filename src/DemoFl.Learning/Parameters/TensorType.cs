@@ -10,6 +10,8 @@ internal sealed record TensorType(int Size, Func<ReadOnlySpan<byte>, float> Read
 {
     private static readonly TensorType Float32 = new(4, BinaryPrimitives.ReadSingleLittleEndian);
 
+    public bool IsFloat32 => ReferenceEquals(this, Float32);
+
     /// <summary>The type of a <c>dtype</c>, or null if it is not supported.</summary>
     public static TensorType? Named(string? dtype) =>
         dtype switch
@@ -32,7 +34,7 @@ internal sealed record TensorType(int Size, Func<ReadOnlySpan<byte>, float> Read
     /// <summary>Fills <paramref name="values"/> from a stream; returns the number of bytes read, which is short at its end.</summary>
     public int Fill(Stream stream, Span<float> values)
     {
-        bool converts = !ReferenceEquals(this, Float32);
+        bool converts = !IsFloat32;
         Span<byte> bytes = converts ? new byte[values.Length * Size] : MemoryMarshal.AsBytes(values);
         int read = stream.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false);
         for (int i = 0; converts && i < values.Length; i++)

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
@@ -19,10 +18,13 @@ internal sealed class AggregatedStep(RuleOutcome outcome, IReadOnlyList<Lanes> c
 
     public ReadOnlySpan<byte> Lanes => _lanes.Bytes;
 
-    public void Read(Action<int, ReadOnlySpan<byte>> take)
+    public void Read(Action<int, ReadOnlySpan<byte>> take) => ReadChunks((offset, bytes) => take(checked((int)offset), bytes));
+
+    public void ReadChunks(Action<long, ReadOnlySpan<byte>> take)
     {
         double step = OpenUpdate.Unit / outcome.Count;
-        take(0, MemoryMarshal.AsBytes(Array.ConvertAll(outcome.Sum, sum => (float)(sum * step)).AsSpan()));
+        float[] values = Array.ConvertAll(outcome.Sum, sum => (float)(sum * step));
+        new RingVector(RingWidth.Bits32, values.Length, values).Read(take);
     }
 
     // Saturate, because a Byzantine party may report any value that a counter can hold.

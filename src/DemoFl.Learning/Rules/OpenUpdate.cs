@@ -27,7 +27,7 @@ public sealed record OpenUpdate(ImmutableArray<long> Vector, Lanes Lanes)
         }
 
         var (vector, isFinite) = (new long[round.Length], true);
-        answer.Read(
+        answer.ReadChunks(
             (offset, bytes) =>
             {
                 var values = MemoryMarshal.Cast<byte, float>(bytes);

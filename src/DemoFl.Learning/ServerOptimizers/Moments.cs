@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -6,14 +5,11 @@ namespace DemoFl.Learning;
 /// <summary>A server optimiser's state between two rounds, with its hash. Immutable.</summary>
 public sealed class Moments
 {
-    private readonly float[] _values;
-
     /// <summary>Takes ownership of the array, which must not be modified afterwards.</summary>
     public Moments(ParameterLayout layout, float[] values)
-    {
-        (Layout, _values) = (layout, values);
-        Hash = Hash256.Of(MemoryMarshal.AsBytes(values.AsSpan()));
-    }
+        : this(layout, new Blob(values)) { }
+
+    internal Moments(ParameterLayout layout, Blob values) => (Layout, Blob, Hash) = (layout, values, values.Hash);
 
     /// <summary>The state's tensor layout.</summary>
     public ParameterLayout Layout { get; }
@@ -22,7 +18,9 @@ public sealed class Moments
     public Hash256 Hash { get; }
 
     /// <summary>The state's values.</summary>
-    public ReadOnlySpan<float> Values => _values;
+    public ReadOnlySpan<float> Values => Blob.Values.Span;
+
+    internal Blob Blob { get; }
 
     /// <summary>A plan's server optimiser, or null in plain federated averaging.</summary>
     public static ServerOptimizer? OptimizerOf(ServerStep step) =>

@@ -38,7 +38,7 @@ public sealed class AgreedRun(RunId run, string folder, ModelShelf models, Func<
     public async ValueTask CommitAsync(RoundCommittedRecord record, PartySet intersection, ModelSnapshot model, Moments? moments)
     {
         var round = new Round(record.Round);
-        models.Save(round, model, moments is null ? null : new ModelSnapshot(moments.Values));
+        models.Save(round, model, moments is null ? null : new ModelSnapshot(moments.Blob));
         await agree(new Agreement.RoundCommitted(round, intersection.Digest, new RoundResult(
             model.Hash, moments?.Hash, (int)record.Parties, Records.FromWire(record.Totals), record.NextClip, (int)record.QuietRounds,
             record.Judged is { } judged ? new Judgement(judged.Loss, judged.Accuracy) : null)

@@ -1,6 +1,5 @@
-using System.Runtime.InteropServices;
-using DemoFl.Learning;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Learning;
 using DemoFl.Storage;
 using DemoFl.Wire;
 
@@ -54,7 +53,7 @@ public sealed class ModelShelf
 
     /// <summary>Likewise, their values.</summary>
     public ReadOnlyMemory<float>? ValuesOf(Hash256 hash) =>
-        Find(hash) is { } known ? known.Parameters.ToArray() : default(ReadOnlyMemory<float>?); // A bare null is converted to no values at all.
+        Find(hash) is { } known ? known.Blob.Values : default(ReadOnlyMemory<float>?); // A bare null is converted to no values at all.
 
     /// <summary>Whether what came of a round is safe here.</summary>
     public bool Has(RoundResult result) => Find(result.Model) is not null && (result.Moments is not { } moments || Find(moments) is not null);
@@ -87,7 +86,7 @@ public sealed class ModelShelf
         }
         else
         {
-            DurableFile.Write(PathOf(round), stream => stream.Write(model.Bytes.Span));
+            DurableFile.Write(PathOf(round), model.Blob.WriteTo);
         }
 
         Keep(round, model, moments);
@@ -154,7 +153,7 @@ public sealed class ModelShelf
     public int LengthOf(bool moments) => moments ? MomentsLayout.Length : _job.Parameters.Length;
 
     /// <summary>The size limit for a fetched model, task state or optimiser state.</summary>
-    internal int MaxBytesOf(bool moments) => _job.Subject is null ? LengthOf(moments) * sizeof(float) : WireLimits.MaxContentBytes;
+    internal long MaxBytesOf(bool moments) => _job.Subject is null ? (long)LengthOf(moments) * sizeof(float) : WireLimits.MaxContentBytes;
 
     private string Extension => _job.Subject is null ? CheckpointSeries.Tensors : CheckpointSeries.States;
 
@@ -169,8 +168,8 @@ public sealed class ModelShelf
     {
         try
         {
-            var values = CheckpointFile.Read(path).Values;
-            return Hash256.Of(MemoryMarshal.AsBytes(values.AsSpan())) == expected ? new ModelSnapshot(values) : null;
+            var values = CheckpointFile.Load(path).Values;
+            return values.Hash == expected ? new ModelSnapshot(values) : null;
         }
         catch (InvalidDataException)
         {

@@ -1,9 +1,8 @@
 using System.Collections.Immutable;
-using DemoFl.Learning;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
 using DemoFl.Node.Connections;
-using DemoFl.Coordinator.Storage;
 using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -101,6 +100,6 @@ public sealed class ModelSupply(ModelShelf shelf, PeerNetwork others, TaskComple
 
     private static ImmutableArray<Agreement.RoundCommitted> RoundsOf(ImmutableArray<LogEntry> entries) => [.. entries.Select(e => e.Agreement).OfType<Agreement.RoundCommitted>()];
 
-    private async Task<ModelSnapshot> FetchAsync(NodeId peer, Hash256 hash, int maxBytes) =>
-        shelf.Find(hash) ?? new(new SubjectState(await PeerFetch.FetchAsync(others, peer, hash, maxBytes, stop)));
+    private async Task<ModelSnapshot> FetchAsync(NodeId peer, Hash256 hash, long maxBytes) =>
+        shelf.Find(hash) ?? new(await PeerFetch.FetchBlobAsync(others, peer, hash, maxBytes, stop));
 }

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Mesh.Links;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -16,7 +17,11 @@ public static class PeerFetch
     /// <exception cref="Grpc.Core.RpcException">The peer lacks the content or is unreachable.</exception>
     /// <exception cref="OperationCanceledException">The connection broke, or the download was cancelled.</exception>
     /// <exception cref="WireFormatException">The content is too long or does not match the hash.</exception>
-    public static async Task<byte[]> FetchAsync(PeerNetwork others, NodeId peer, Hash256 hash, int longest, CancellationToken stop)
+    public static async Task<byte[]> FetchAsync(PeerNetwork others, NodeId peer, Hash256 hash, int longest, CancellationToken stop) =>
+        (await FetchBlobAsync(others, peer, hash, longest, stop)).ToArray();
+
+    /// <inheritdoc cref="FetchAsync"/>
+    internal static async Task<Blob> FetchBlobAsync(PeerNetwork others, NodeId peer, Hash256 hash, long longest, CancellationToken stop)
     {
         // Cancel with the link, which detects a frozen peer long before this call would time out.
         var link = others.LinkTo(peer);
@@ -25,30 +30,31 @@ public static class PeerFetch
             new ParametersRequest { Hash = Field.Of(hash) },
             cancellationToken: either.Token
         );
-        byte[] content = [];
-        int received = 0;
+        var (content, length) = (new BlobWriter(0), 0L);
         while (await call.ResponseStream.MoveNextInTimeAsync(either.Token))
         {
             var frame = call.ResponseStream.Current;
             if (frame.Header is { } header)
             {
-                content =
+                length =
                     header.ByteLength <= (ulong)longest
-                        ? new byte[header.ByteLength]
+                        ? (long)header.ByteLength
                         : throw new WireFormatException($"The content has {header.ByteLength} bytes, and {longest} are the most.");
+                content = new BlobWriter(length);
                 continue;
             }
 
-            if (frame.Piece.Length > content.Length - received)
+            if (!content.TryWrite(frame.Piece.Span))
             {
-                throw new WireFormatException($"The content is longer than its {content.Length} bytes.");
+                throw new WireFormatException($"The content is longer than its {length} bytes.");
             }
 
-            frame.Piece.Span.CopyTo(content.AsSpan(received));
-            received += frame.Piece.Length;
             PooledPieces.Release(frame);
         }
 
-        return Hash256.Of(content) == hash ? content : throw new WireFormatException("The content does not match the committed hash.");
+        var blob = content.ToBlob();
+        return await HeavyWork.OnThreadOfItsOwn(() => blob.Hash) == hash
+            ? blob
+            : throw new WireFormatException("The content does not match the committed hash.");
     }
 }

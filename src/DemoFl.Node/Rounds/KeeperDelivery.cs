@@ -95,21 +95,24 @@ internal sealed class KeeperDelivery(ServerSession session, NodeChannels channel
     {
         var (words, lanes) = (update.Words, update.Lanes);
         int first = Math.Min(lanes.Length, VectorAssembly.FirstLaneBytes);
-        for (int at = 0; at < words.Length; at += PieceBytes)
+        for (long at = 0; at < words.LongByteLength;)
         {
-            yield return Piece(at, words.Slice(at, Math.Min(PieceBytes, words.Length - at)), at == 0 ? lanes[..first] : default);
+            var rest = words.ChunkFrom(at);
+            int length = Math.Min(PieceBytes, rest.Length);
+            yield return Piece(at, rest[..length], at == 0 ? lanes[..first] : default);
+            at += length;
         }
 
         for (int at = first; at < lanes.Length; at += PieceBytes)
         {
-            yield return Piece(words.Length, default, lanes.Slice(at, Math.Min(PieceBytes, lanes.Length - at)));
+            yield return Piece(words.LongByteLength, default, lanes.Slice(at, Math.Min(PieceBytes, lanes.Length - at)));
         }
 
-        Envelope Piece(int offset, ReadOnlyMemory<byte> someWords, ReadOnlyMemory<byte> someLanes)
+        Envelope Piece(long offset, ReadOnlyMemory<byte> someWords, ReadOnlyMemory<byte> someLanes)
         {
             var piece = new VectorPiece
             {
-                ByteLength = (ulong)words.Length, Offset = (ulong)offset, Words = Field.Of(someWords), Lanes = Field.Of(someLanes),
+                ByteLength = (ulong)words.LongByteLength, Offset = (ulong)offset, Words = Field.Of(someWords), Lanes = Field.Of(someLanes),
             };
             return Sealed(SealedKind.VectorPiece, spec.Round, new PeerContent { VectorPiece = piece }.ToByteArray());
         }

@@ -68,13 +68,13 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
     /// <summary>Keeps the seed of a party's mask, as derived when the party announced it.</summary>
     public void Hold(NodeId party, Nonce nonce, MaskSeed seed)
     {
-        if (_masks.TryAdd((party, nonce), seed))
-        {
-            _work.Add(Masks.BeginAsync(seed));
-        }
-        else
+        if (!_masks.TryAdd((party, nonce), seed))
         {
             seed.Dispose();
+        }
+        else if (!StreamedSum.Serves(spec))
+        {
+            _work.Add(Masks.BeginAsync(seed));
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
         }
 
         _isWritten = true;
-        var vector = spares.TakeWords(order.IsInRing ? (RingWidth)order.RingBits : RingWidth.Bits32, order.Length);
+        var vector = answer.TakeVector(spares, order.IsInRing ? (RingWidth)order.RingBits : RingWidth.Bits32, order.Length);
         var lanes = new RingVector(RingWidth.Bits64, order.LaneCount);
         answer.Write(vector, lanes);
         foreach (var seed in shares)

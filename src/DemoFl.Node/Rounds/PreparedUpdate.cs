@@ -1,4 +1,4 @@
-using System.Security.Cryptography;
+using DemoFl.Learning;
 using DemoFl.Sharing;
 
 namespace DemoFl.Node.Rounds;
@@ -6,10 +6,10 @@ namespace DemoFl.Node.Rounds;
 /// <summary>A party's update of one round as it leaves: encoded and masked, and kept as those bytes until the round closes.</summary>
 internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareVectors spares)
 {
-    private readonly Lazy<Hash256> _hash = new(() => HashOf(vector, lanes));
+    private readonly Lazy<Hash256> _hash = new(() => Blob.HashOf([.. vector.Chunks, lanes.Memory]));
 
     /// <summary>What travels: ring words, or float32 in the plain layout.</summary>
-    public ReadOnlyMemory<byte> Words => vector.Memory;
+    public RingVector Words => vector;
 
     public ReadOnlyMemory<byte> Lanes => lanes.Memory;
 
@@ -21,13 +21,5 @@ internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareV
     {
         spares.Return(vector);
         lanes.Clear();
-    }
-
-    private static Hash256 HashOf(RingVector vector, RingVector lanes)
-    {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(vector.Bytes);
-        hash.AppendData(lanes.Bytes);
-        return new Hash256(hash.GetHashAndReset());
     }
 }

@@ -57,7 +57,8 @@ internal sealed class RoundTasks(
             Log.OldRounds(logger, options.Name, old.Consent(spec.Layout));
         }
 
-        var (round, earlier) = (_open!, _training);
+        // A large model is fetched into the arrays that the previous round gives back.
+        var (round, earlier) = (_open!, StreamedSum.Serves(spec) ? Task.WhenAll([_training, .. _closing]) : _training);
         _training = Task.WhenAll(earlier, background.Start("making the update", round, NoUpdate, async cancellation =>
         {
             var content = new RoundContent(spec, options, _streams, times);
@@ -123,7 +124,8 @@ internal sealed class RoundTasks(
             }
 
             var key = new VectorKey { Round = spec.Round.Value, Kind = kind };
-            await times.OfAsync("send", spec, () => _streams.SubmitAsync(key, update.Words, update.Lanes, Field.Of(effect.Nonce.Hash), cancellation));
+            var words = OutgoingVector.Of(update.Words);
+            await times.OfAsync("send", spec, () => _streams.SubmitAsync(key, words, update.Lanes, Field.Of(effect.Nonce.Hash), cancellation));
             return new NodeInput.VectorSubmitted(spec.Round);
         });
     }
@@ -232,6 +234,12 @@ internal sealed class RoundTasks(
         var masks = byKeeping[false].Select(p => round.MaskOf(p.Party, p.Nonce)).ToArray();
         _summing = background.Start("summing", round, (number, reason) => new NodeInput.SumFailed(number, reason), async cancellation =>
         {
+            if (StreamedSum.Serves(spec))
+            {
+                using var streamed = new StreamedSum(spec, masks, kept);
+                return await times.OfAsync("sum", spec, () => SendAsync(streamed.Vector, streamed.SumLanes(), cancellation));
+            }
+
             var (sum, lanes) = await times.OfAsync("sum", spec, () => round.Masks.OfAsync(masks, kept));
             if (subjects.JointOf(spec) is { } joint)
             {
@@ -239,11 +247,16 @@ internal sealed class RoundTasks(
                 sum = await times.OfAsync("conclude", spec, () => ConcludeAsync(joint, effect, round, sum, cancellation));
             }
 
-            _gate.ReleaseSum(spec, effect.Attempt, effect.Parties.Length, sum.ByteLength + lanes.ByteLength);
-            var key = new VectorKey { Round = spec.Round.Value, Attempt = (uint)effect.Attempt.Number, Kind = VectorKind.Sum };
-            await _streams.SubmitAsync(key, sum.Memory, lanes.Memory, ByteString.Empty, cancellation);
-            return null;
+            return await SendAsync(OutgoingVector.Of(sum), lanes, cancellation);
         });
+
+        async Task<NodeInput?> SendAsync(OutgoingVector sum, RingVector lanes, CancellationToken cancellation)
+        {
+            _gate.ReleaseSum(spec, effect.Attempt, effect.Parties.Length, sum.Length + lanes.ByteLength);
+            var key = new VectorKey { Round = spec.Round.Value, Attempt = (uint)effect.Attempt.Number, Kind = VectorKind.Sum };
+            await _streams.SubmitAsync(key, sum, lanes.Memory, ByteString.Empty, cancellation);
+            return null;
+        }
     }
 
     /// <summary>Cancels what is under way and forgets the round's bytes.</summary>
@@ -344,7 +357,7 @@ internal sealed class RoundTasks(
     }
 
     private static RecordNote NoteOf(OpenRound round, PreparedUpdate update, string to) =>
-        RecordNote.Vector(round.Spec, to, update.Words.Length + update.Lanes.Length, update.Hash);
+        RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length, update.Hash);
 
     private void Fail(OpenRound round, string reason) =>
         background.Start("masking the vector", round, NoUpdate, _ => Task.FromResult<NodeInput?>(NoUpdate(round.Spec.Round, reason)));

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Sharing;
 using DemoFl.Wire;
 
@@ -12,26 +13,32 @@ internal sealed class VectorAssembly(RoundOrder spec)
     /// <summary>The most bytes of lanes in the first piece. The others follow the words, in pieces of their own.</summary>
     public const int FirstLaneBytes = 2048;
 
-    private int _received;
+    private readonly long _length = spec.LongByteLength;
+    private long _received;
     private int _receivedLanes;
 
-    public RingVector Vector { get; } = new((RingWidth)spec.RingBits, spec.Length);
+    /// <summary>The words; empty if they are <see cref="Spilled"/>.</summary>
+    public RingVector Vector { get; } = new((RingWidth)spec.RingBits, StreamedSum.Serves(spec) ? 0 : spec.Length);
+
+    /// <summary>The words of a large model; otherwise null.</summary>
+    public SpilledVector? Spilled { get; } =
+        StreamedSum.Serves(spec) ? new(Blob.Allocate(LargeVectors.ValuesFor(spec.LongByteLength))) : null;
 
     public RingVector Lanes { get; } = new(RingWidth.Bits64, spec.LaneCount);
 
-    public bool IsComplete => _received == Vector.ByteLength && _receivedLanes == Lanes.ByteLength;
+    public bool IsComplete => _received == _length && _receivedLanes == Lanes.ByteLength;
 
     /// <summary>Takes the next piece, or the first one again: what had not come to its end on a way that broke is begun anew on another.</summary>
     /// <exception cref="WireFormatException">It is neither, or not of this vector; nothing was taken.</exception>
     public void Append(V1.VectorPiece piece)
     {
-        int at = piece.Offset == 0 && !IsComplete ? 0 : _received;
-        if (piece.ByteLength != (ulong)Vector.ByteLength || piece.Offset != (ulong)at || piece.Words.Length > Vector.ByteLength - at)
+        long at = piece.Offset == 0 && !IsComplete ? 0 : _received;
+        if (piece.ByteLength != (ulong)_length || piece.Offset != (ulong)at || piece.Words.Length > _length - at)
         {
-            throw new WireFormatException($"A vector piece at offset {piece.Offset} does not continue a vector at {_received} of {Vector.ByteLength} bytes.");
+            throw new WireFormatException($"A vector piece at offset {piece.Offset} does not continue a vector at {_received} of {_length} bytes.");
         }
 
-        if (at == 0 || at == Vector.ByteLength)
+        if (at == 0 || at == _length)
         {
             int lanesAt = at == 0 ? 0 : _receivedLanes;
             int expected = Math.Min(Lanes.ByteLength - lanesAt, at == 0 ? FirstLaneBytes : piece.Lanes.Length);
@@ -44,7 +51,15 @@ internal sealed class VectorAssembly(RoundOrder spec)
             _receivedLanes = lanesAt + expected;
         }
 
-        piece.Words.Span.CopyTo(Vector.Bytes[at..]);
+        if (Spilled is null)
+        {
+            piece.Words.Span.CopyTo(Vector.Bytes[(int)at..]);
+        }
+        else
+        {
+            Spilled.Write(at, piece.Words.Span);
+        }
+
         _received = at + piece.Words.Length;
     }
 
@@ -52,6 +67,7 @@ internal sealed class VectorAssembly(RoundOrder spec)
     public void Clear()
     {
         Vector.Clear();
+        Spilled?.Clear();
         Lanes.Clear();
     }
 }

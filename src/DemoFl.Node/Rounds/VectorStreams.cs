@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using DemoFl.Node.Connections;
 using DemoFl.Sharing;
@@ -17,7 +16,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     /// <summary>What the last round of another subject was answered from: the next one's may begin with it.</summary>
     private ReadOnlyMemory<byte> _known;
 
-    private delegate void PieceTaker(ReadOnlySpan<byte> piece, int offset);
+    private delegate void PieceTaker(ReadOnlySpan<byte> piece, long offset);
 
     public ModelCalls Downloads { get; } = new(request =>
     {
@@ -29,15 +28,15 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     public async Task<float[]> FetchModelAsync(RoundOrder spec, CancellationToken cancellation)
     {
         float[] model = spares.TakeParameters((spec as RoundSpec)?.Training.Dimension ?? spec.Length);
-        int byteLength = model.Length * sizeof(float);
-        int received = await FetchAsync(spec, default, (piece, at) =>
+        long byteLength = (long)model.Length * sizeof(float);
+        long received = await FetchAsync(spec, default, (piece, at) =>
         {
             if (piece.Length > byteLength - at)
             {
                 throw new WireFormatException($"The model is longer than its {byteLength} bytes.");
             }
 
-            piece.CopyTo(MemoryMarshal.AsBytes(model.AsSpan())[at..]);
+            piece.CopyTo(model.AsMemory().BytesAt(at, piece.Length).Span);
         }, cancellation);
         return received == byteLength ? model : throw new WireFormatException($"The model has {received} of its {byteLength} bytes.");
     }
@@ -50,7 +49,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
         {
             if (at > 0 && content.Length == 0)
             {
-                content.Write(known.Span[..at]);
+                content.Write(known.Span[..(int)at]);
             }
 
             if (piece.Length > WireLimits.MaxContentBytes - at)
@@ -64,12 +63,12 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     }
 
     /// <summary>Hands over the pieces, each with its offset in bytes, and gives their length together, with what of them was known.</summary>
-    private async Task<int> FetchAsync(RoundOrder spec, ReadOnlyMemory<byte> known, PieceTaker take, CancellationToken cancellation)
+    private async Task<long> FetchAsync(RoundOrder spec, ReadOnlyMemory<byte> known, PieceTaker take, CancellationToken cancellation)
     {
         var request = new ModelRequest { Round = spec.Round.Value, Known = known.IsEmpty ? ByteString.Empty : Field.Of(Hash256.Of(known.Span)) };
         using var call = await Downloads.OpenAsync(request, spec.Content, cancellation);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        int received = 0;
+        long received = 0;
         do
         {
             if (call.ResponseStream.Current.Header is { Offset: > 0 } header)
@@ -92,9 +91,10 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     }
 
     /// <summary>Sends a vector; after a broken stream asks how far it came and goes on there.</summary>
-    public async Task SubmitAsync(VectorKey key, ReadOnlyMemory<byte> words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, CancellationToken cancellation)
+    public async Task SubmitAsync(VectorKey key, OutgoingVector words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, CancellationToken cancellation)
     {
-        for (int attempt = 1, offset = 0; ; attempt++)
+        long offset = 0;
+        for (int attempt = 1; ; attempt++)
         {
             try
             {
@@ -106,13 +106,13 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
                 await Task.Delay(Backoff.Delay(attempt), cancellation);
                 session.Record?.Count(key);
                 var progress = await session.Vectors.VectorStateAsync(key, session.Call(cancellation));
-                offset = checked((int)progress.ReceivedBytes);
+                offset = checked((long)progress.ReceivedBytes);
             }
         }
     }
 
     private async Task SendAsync(
-        VectorKey key, ReadOnlyMemory<byte> words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, int offset, CancellationToken cancellation)
+        VectorKey key, OutgoingVector words, ReadOnlyMemory<byte> lanes, ByteString nonceHash, long offset, CancellationToken cancellation)
     {
         using var call = session.Vectors.SubmitVector(session.Call(cancellation));
 
@@ -127,9 +127,12 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
                     Key = key, ByteLength = (ulong)words.Length, Offset = (ulong)offset, NonceHash = nonceHash, Lanes = Field.Of(lanes),
                 },
             }, cancellation);
-            for (int at = offset; at < words.Length; at += WireLimits.PieceBytes)
+            ReadOnlyMemory<byte> rest = default;
+            for (long at = offset; at < words.Length;)
             {
-                var piece = words.Slice(at, Math.Min(WireLimits.PieceBytes, words.Length - at));
+                rest = rest.IsEmpty ? await words.ReadAsync(at) : rest;
+                var piece = rest[..Math.Min(WireLimits.PieceBytes, rest.Length)];
+                (rest, at) = (rest[piece.Length..], at + piece.Length);
                 await WriteAsync(call.RequestStream, new VectorFrame { Piece = UnsafeByteOperations.UnsafeWrap(piece) }, cancellation);
             }
 

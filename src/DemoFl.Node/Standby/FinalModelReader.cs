@@ -1,5 +1,4 @@
-using System.Buffers;
-using System.Security.Cryptography;
+using DemoFl.Learning;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -10,12 +9,12 @@ namespace DemoFl.Node.Standby;
 internal sealed class FinalModelReader(IAsyncStreamReader<ServerFrame> frames, JobOffer offer, IJobOwner owner, Func<NodeFrame, Task> reply)
     : IAsyncStreamReader<ServerFrame>
 {
-    private ArrayBufferWriter<byte> _file = new();
+    private BlobWriter? _file;
 
     public ServerFrame Current => frames.Current;
 
     /// <summary>Room for a network's parameters and header, or for another task's state.</summary>
-    private long MaxBytes => Math.Min(Array.MaxLength, WireLimits.MaxContentBytes + ((long)sizeof(float) * offer.Terms.Dimension));
+    private long MaxBytes => WireLimits.MaxContentBytes + ((long)sizeof(float) * offer.Terms.Dimension);
 
     /// <exception cref="IOException">The model is too large or corrupt.</exception>
     public async Task<bool> MoveNext(CancellationToken cancellationToken)
@@ -27,24 +26,25 @@ internal sealed class FinalModelReader(IAsyncStreamReader<ServerFrame> frames, J
                 return true;
             }
 
-            if ((long)_file.WrittenCount + piece.Data.Length > MaxBytes)
+            _file ??= new BlobWriter(MaxBytes);
+            if (!_file.TryWrite(piece.Data.Span))
             {
                 throw new IOException("The final model is larger than the job allows.");
             }
 
-            _file.Write(piece.Data.Span);
             if (piece.Sha256.IsEmpty)
             {
                 continue;
             }
 
-            if (!piece.Sha256.Span.SequenceEqual(SHA256.HashData(_file.WrittenSpan)))
+            var file = _file.ToBlob();
+            if (!piece.Sha256.Span.SequenceEqual(file.Hash.ToArray()))
             {
                 throw new IOException("The final model does not match its SHA-256.");
             }
 
-            owner.KeepModel(offer, _file.WrittenMemory);
-            _file = new();
+            owner.KeepModel(offer, file);
+            _file = null;
             await reply(new NodeFrame { ModelReceived = new ModelReceived() });
         }
 

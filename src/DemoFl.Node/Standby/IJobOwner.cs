@@ -26,7 +26,7 @@ internal interface IJobOwner
     void Close(Func<string, uint, bool> hasEnded);
 
     /// <summary>Stores a job's last checkpoint as a model. A failure is reported, not thrown.</summary>
-    void KeepModel(JobOffer offer, ReadOnlyMemory<byte> checkpoint);
+    void KeepModel(JobOffer offer, Blob checkpoint);
 
     /// <summary>Reports a change of the node's state.</summary>
     void Tell(string message);

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DemoFl.Learning;
 using DemoFl.Sharing;
 using DemoFl.V1;
@@ -58,12 +57,8 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
         try
         {
             await call.RequestStream.WriteAsync(new TrainRequest { Header = header }, cancellation);
-            int length = parameters.Length * sizeof(float);
-            var piece = new byte[Math.Min(length, WireLimits.PieceBytes)];
-            for (int at = 0; at < length; at += piece.Length)
+            foreach (var part in new Blob(parameters).Chunks(WireLimits.PieceBytes))
             {
-                var part = piece.AsMemory(0, Math.Min(piece.Length, length - at));
-                MemoryMarshal.AsBytes(parameters.Span).Slice(at, part.Length).CopyTo(part.Span);
                 await call.RequestStream.WriteAsync(new TrainRequest { Piece = UnsafeByteOperations.UnsafeWrap(part) }, cancellation);
             }
 
@@ -77,8 +72,8 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
 
     private async Task<TrainSummary> ReceiveAsync(Memory<float> parameters, CancellationToken cancellation)
     {
-        int length = parameters.Length * sizeof(float);
-        int received = 0;
+        long length = (long)parameters.Length * sizeof(float);
+        long received = 0;
         TrainSummary? summary = null;
         while (await call.ResponseStream.MoveNext(cancellation))
         {
@@ -99,7 +94,7 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
                 throw Unusable($"sent more than the {length} bytes of the model");
             }
 
-            reply.Piece.Span.CopyTo(MemoryMarshal.AsBytes(parameters.Span)[received..]);
+            reply.Piece.Span.CopyTo(parameters.BytesAt(received, reply.Piece.Length).Span);
             received += reply.Piece.Length;
         }
 
@@ -112,12 +107,9 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
         for (int t = 0; t < layout.Tensors.Count; t++)
         {
             var values = parameters.Slice(layout.OffsetOf(t), layout.Tensors[t].Length);
-            for (int i = 0; i < values.Length; i++)
+            if (PlainDifferences.IndexOfNonFinite(values) is >= 0 and var i)
             {
-                if (!float.IsFinite(values[i]))
-                {
-                    throw Unusable($"returned {values[i]} in {layout.Tensors[t]} (value {i}): its training diverged; lower its learning rate");
-                }
+                throw Unusable($"returned {values[i]} in {layout.Tensors[t]} (value {i}): its training diverged; lower its learning rate");
             }
         }
     }

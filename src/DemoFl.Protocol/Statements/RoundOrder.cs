@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
 
 namespace DemoFl.Protocol;
 
@@ -57,9 +59,20 @@ public abstract record RoundOrder
     /// <summary>The properties of the aggregation mode.</summary>
     public Delivery Delivery => Delivery.Of(Layout);
 
-    /// <summary>Size of an answer in bytes, excluding the aggregated counters.</summary>
-    public int ByteLength => checked(Length * (IsInRing ? RingBits / 8 : sizeof(float)));
+    /// <summary>Size of an answer in bytes, excluding the aggregated counters; up to 2 GiB.</summary>
+    public int ByteLength => checked((int)LongByteLength);
+
+    /// <summary><see cref="ByteLength"/> at any size.</summary>
+    public long LongByteLength => (long)Length * (IsInRing ? RingBits / 8 : sizeof(float));
 
     /// <summary>The canonical bytes that the coordinator signs.</summary>
     public abstract byte[] Statement();
+
+    /// <summary>Leaves out <see cref="ByteLength"/>, which throws above 2 GiB.</summary>
+    protected virtual bool PrintMembers(StringBuilder builder)
+    {
+        builder.Append(CultureInfo.InvariantCulture, $"Run = {Run}, Round = {Round}, Layout = {Layout}, KMin = {KMin}, ");
+        builder.Append(CultureInfo.InvariantCulture, $"Content = {Content}, Length = {Length}, RingBits = {RingBits}, Digest = {Digest}");
+        return true;
+    }
 }

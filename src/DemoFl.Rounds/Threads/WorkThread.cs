@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace DemoFl.Learning;
 
 /// <summary>
@@ -43,22 +45,30 @@ internal sealed class WorkThread
     {
         while (true)
         {
-            Action work;
-            lock (_calls)
-            {
-                while (_work is null)
-                {
-                    Monitor.Wait(_calls);
-                }
-
-                (work, _work) = (_work, null);
-            }
-
-            work();
+            WorkOnce();
             lock (Idle)
             {
                 Idle.Push(this);
             }
         }
+    }
+
+    /// <summary>A frame of its own: the work's vectors and mapped models stay reachable while it runs, and no longer.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private void WorkOnce()
+    {
+        Action work;
+        lock (_calls)
+        {
+            while (_work is null)
+            {
+                Monitor.Wait(_calls);
+            }
+
+            (work, _work) = (_work, null);
+        }
+
+        work();
+        GC.KeepAlive(work);
     }
 }

@@ -76,7 +76,7 @@ internal sealed class ClusterFiles(
         if (moments is not null)
         {
             (record.Moments, record.MomentsHash) = (job.Contents.Save(record.Round, moments), Field.Of(moments.Hash));
-            Keep(new LargeFile(job.Number, LargeFileKind.Moments, record.Round, moments.Hash), new ModelSnapshot(moments.Values));
+            Keep(new LargeFile(job.Number, LargeFileKind.Moments, record.Round, moments.Hash), new ModelSnapshot(moments.Blob));
         }
     }
 
@@ -84,10 +84,8 @@ internal sealed class ClusterFiles(
     public (string Name, Hash256 Hash) Save(ReplicatedJob job, ulong round, Sharing.RingVector sum, Sharing.RingVector lanes)
     {
         var saved = job.Contents.SaveClosing(round, sum, lanes);
-        Keep(
-            new LargeFile(job.Number, LargeFileKind.Sum, round, saved.Hash),
-            new ModelSnapshot(new SubjectState((byte[])[.. sum.Bytes, .. lanes.Bytes]))
-        );
+        var content = job.Contents.LoadClosing(round) ?? throw new OperationCanceledException("Another coordinator ended the round.");
+        Keep(new LargeFile(job.Number, LargeFileKind.Sum, round, saved.Hash), new ModelSnapshot(content));
         return saved;
     }
 
@@ -223,13 +221,13 @@ internal sealed class ClusterFiles(
     }
 
     /// <summary>Downloads a file from any reachable peer; null if none supplies it.</summary>
-    public async Task<byte[]?> DownloadAsync(LargeFile file, NodeId? first)
+    public async Task<Blob?> DownloadAsync(LargeFile file, NodeId? first)
     {
         foreach (var peer in others.Reached.OrderByDescending(p => p == first))
         {
             try
             {
-                return await PeerFetch.FetchAsync(others, peer, file.Hash, Array.MaxLength, stop);
+                return await PeerFetch.FetchBlobAsync(others, peer, file.Hash, Blob.MaxLength, stop);
             }
             catch (Exception e) when (e is RpcException or WireFormatException or OperationCanceledException)
             {

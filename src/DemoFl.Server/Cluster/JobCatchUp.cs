@@ -58,7 +58,7 @@ internal sealed class JobCatchUp(
 
             using var scratch = store.NewScratch();
             string path = Path.Combine(scratch.Path, file.Sha256);
-            DurableFile.Write(path, stream => stream.Write(content));
+            DurableFile.Write(path, content.WriteTo);
             store.Restore(job.Number, file, path);
         }
 

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -35,7 +34,7 @@ internal sealed class LargeFileStore(IClusterWork work, StagedFiles staged, ILog
     {
         if (file.Kind == LargeFileKind.JobFile || work.StorageOf(file.Job) is not { } job)
         {
-            staged.Write(file, stream => stream.Write(content.Bytes.Span));
+            staged.Write(file, content.Blob.WriteTo);
             return;
         }
 
@@ -45,27 +44,22 @@ internal sealed class LargeFileStore(IClusterWork work, StagedFiles staged, ILog
                 job.Contents.Save(file.Round, content);
                 break;
             case LargeFileKind.Moments:
-                job.Contents.Save(
-                    file.Round,
-                    new Moments(
-                        Moments.Begin(job.Job.Rules.Training.Server, job.Job.Parameters)!.Layout,
-                        MemoryMarshal.Cast<byte, float>(content.Bytes.Span).ToArray()
-                    )
-                );
+                var layout = Moments.OptimizerOf(job.Job.Rules.Training.Server)!.StateLayout(job.Job.Parameters);
+                job.Contents.Save(file.Round, new Moments(layout, content.Blob));
                 break;
             case LargeFileKind.Sum:
-                job.Contents.SaveClosing(file.Round, content.Bytes);
+                job.Contents.SaveClosing(file.Round, content.Blob);
                 break;
         }
 
         staged.Delete(file);
     }
 
-    public static ModelSnapshot Of(byte[] bytes) => new(new SubjectState(bytes));
+    public static ModelSnapshot Of(Blob bytes) => new(bytes);
 
-    private static ModelSnapshot? Bytes(string? path) => File.Exists(path) ? Of(File.ReadAllBytes(path)) : null;
+    private static ModelSnapshot? Bytes(string? path) => File.Exists(path) ? Of(Blob.OfFile(path)) : null;
 
-    private static ModelSnapshot? Tensors(string path) => File.Exists(path) ? new ModelSnapshot(CheckpointFile.Read(path).Values) : null;
+    private static ModelSnapshot? Tensors(string path) => File.Exists(path) ? new ModelSnapshot(CheckpointFile.Load(path).Values) : null;
 
     private ModelSnapshot? Verified(Hash256 hash, Func<ModelSnapshot?> read)
     {

@@ -27,9 +27,9 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
         foreach (var input in sent.Inputs)
         {
-            if (!expected.Remove(input.Name) || input.Size > (ulong)Array.MaxLength)
+            if (!expected.Remove(input.Name) || input.Size > Learning.Blob.MaxLength)
             {
-                throw new JobRefusedException("A job's files are its schema and its start model, each smaller than 2 GiB.");
+                throw new JobRefusedException("A job's files are its schema and its start model, each smaller than 8 GiB.");
             }
 
             if (!await JobFileStream.ReceiveAsync(input, Path.Combine(_scratch.Path, input.Name), async () => (await NextAsync())?.Piece))

@@ -42,7 +42,7 @@ public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwor
             var wanted = await FindAsync(Caller(context), request)
                 ?? throw new RpcException(new Status(StatusCode.Unavailable, "This institution does not have the requested content."));
             await responseStream.WriteInTimeAsync(
-                new VectorFrame { Header = new VectorHeader { ByteLength = (ulong)wanted.ByteLength } },
+                new VectorFrame { Header = new VectorHeader { ByteLength = (ulong)wanted.LongByteLength } },
                 context.CancellationToken
             );
             foreach (var piece in wanted.Pieces)

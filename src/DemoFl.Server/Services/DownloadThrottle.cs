@@ -31,7 +31,7 @@ internal sealed class DownloadThrottle(int atOnce, TimeProvider clock)
     private readonly SemaphoreSlim _turns = new(atOnce);
 
     /// <summary>Sends a model, first waiting for a permit if it is large.</summary>
-    public async Task SendAsync(int length, Func<Task> send, CancellationToken cancellation)
+    public async Task SendAsync(long length, Func<Task> send, CancellationToken cancellation)
     {
         if (length < Long || !await _turns.WaitAsync(LongestWait, cancellation))
         {

@@ -23,10 +23,11 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
         {
             Header = new VectorHeader
             {
-                Key = new VectorKey { Round = round.Value, Kind = VectorKind.Model }, ByteLength = (ulong)model.ByteLength, Offset = (ulong)offset,
+                Key = new VectorKey { Round = round.Value, Kind = VectorKind.Model },
+                ByteLength = (ulong)model.LongByteLength, Offset = (ulong)offset,
             },
         });
-        await _turns.SendAsync(model.ByteLength - offset, WritePiecesAsync, cancellation);
+        await _turns.SendAsync(model.LongByteLength - offset, WritePiecesAsync, cancellation);
 
         async Task WritePiecesAsync()
         {
@@ -61,9 +62,9 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
         bool wasComplete = vector.IsComplete;
         try
         {
-            if (header.Offset != (ulong)vector.Received)
+            if (header.Offset != (ulong)vector.LongReceived)
             {
-                throw new WireFormatException($"header.offset is {header.Offset}; {vector.Received} bytes are here. Ask VectorState and resume from that offset.");
+                throw new WireFormatException($"header.offset is {header.Offset}; {vector.LongReceived} bytes are here. Ask VectorState and resume from that offset.");
             }
 
             while (!vector.IsComplete && await requests.MoveNextInTimeAsync(cancellation))
@@ -90,6 +91,6 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
                 : new CoordinatorInput.VectorReceived(session.Node, new Round(header.Key.Round), vector.NonceHash));
         }
 
-        return new VectorReceipt { ReceivedBytes = (ulong)vector.Received };
+        return new VectorReceipt { ReceivedBytes = (ulong)vector.LongReceived };
     }
 }

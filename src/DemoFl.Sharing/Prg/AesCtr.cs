@@ -19,13 +19,13 @@ internal abstract class AesCtr : IDisposable
 
     protected AesCtr(UInt128 initialCounter) => _counter = initialCounter;
 
-    /// <summary>The fastest keystream of this machine, from counter zero.</summary>
+    /// <summary>The fastest keystream of this machine, from counter zero by default.</summary>
     /// <remarks>
     /// Nothing is measured at the start: the processor's instructions are several times as fast as calls into the platform, for a thousand
     /// words as for a million. They take one block each, since .NET 10 has AES for registers of 128 bits only.
     /// </remarks>
-    public static AesCtr Create(ReadOnlySpan<byte> key) =>
-        AesBlocks.IsSupported ? new IntrinsicAesCtr(key, UInt128.Zero) : new PlatformAesCtr(key, UInt128.Zero);
+    public static AesCtr Create(ReadOnlySpan<byte> key, UInt128 counter = default) =>
+        AesBlocks.IsSupported ? new IntrinsicAesCtr(key, counter) : new PlatformAesCtr(key, counter);
 
     /// <summary>Overwrites <paramref name="destination"/> with the next bytes of the stream.</summary>
     public void Fill(Span<byte> destination)

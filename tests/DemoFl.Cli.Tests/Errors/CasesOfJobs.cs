@@ -166,6 +166,8 @@ internal static class CasesOfJobs
             f => StartLine(Start(f, "head.bias", float.NaN)),
         ["start: {file} is more than a federation trains: {n} parameters in {n} tensors, whose names have up to {n} bytes. Export a smaller model."] =
             f => StartLine(Start(f, new string('x', 257), 1)),
+        ["The model has {n} parameters, and the limit {reason} is {n}. Train a smaller model."] =
+            f => ["run", "--dry-run", "--set", $"data={Grey}", "--set", "model=mlp:32768,32768"],
         ["start: {file}: {reason}"] =
             f => StartLine(f.Write("w.safetensors", "not a model at all, but long enough to have a length")),
     };

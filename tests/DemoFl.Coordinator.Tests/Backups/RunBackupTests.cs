@@ -227,5 +227,5 @@ public sealed class RunBackupTests(ITestOutputHelper output) : IDisposable
             line[..64], Convert.ToHexStringLower(System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(_folder["out/" + line[66..]])))));
     }
 
-    private string Content() => string.Join('\n', BackupFile.Read(BackupPath).Select(e => $"{e.Name} {Convert.ToHexString(e.Content)}"));
+    private string Content() => string.Join('\n', BackupFile.Read(BackupPath).Select(e => $"{e.Name} {Convert.ToHexString(e.Content.ToArray())}"));
 }

@@ -109,7 +109,7 @@ public sealed class PreparationLevelTests : FolderTests
             let rows = Datasets.Load($"csv:{source.Path},test=0", task, DatasetLimits.None).Train
             select new PreparationParty(task, rows) { Log = new(() => source.Book, 10, "") };
         var order = sites.OrderOf(new(QueryLevels.SubjectOf(TableRun.Preparation, level), default, preparation.LengthAt(level)), dropouts);
-        long[] sum = (await sites.SumAsync(parties, order, new SubjectState(default))).Integers();
+        long[] sum = (await sites.SumAsync(parties, order, new SubjectState(ReadOnlyMemory<byte>.Empty))).Integers();
         float[] layer = new float[PreparationLayer.LengthFor(width)];
         string warnings = string.Concat(preparation.Apply(sum, level, sites.Rows.Count, layer));
         Assert.All(layer, constant => Assert.InRange(constant, 0, 1000));

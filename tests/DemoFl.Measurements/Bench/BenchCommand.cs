@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Measurements.Bench.Keys;
+using DemoFl.Measurements.Bench.LargeModels;
 using DemoFl.Measurements.Bench.Latency;
 using DemoFl.Measurements.Bench.Learner;
 using DemoFl.Measurements.Bench.Ledgers;
@@ -33,6 +34,7 @@ internal static class BenchCommand
         new TreeLatencySuite(),
         new BaselineRoundSuite(),
         new ScaleSuite(),
+        .. LargeModelSuite.All,
         new HeartbeatSuite(),
         new IdleSuite(),
         new RelaySuite(),

@@ -17,7 +17,7 @@ public sealed class OwnAnswerTests
 
         // b = 32 - 2, and half the samples of C_max weigh half.
         double unitsPerValue = ((1 << 29) - 1) / 0.5;
-        int[] words = MemoryMarshal.Cast<byte, int>(update.Words.Span).ToArray();
+        int[] words = MemoryMarshal.Cast<byte, int>(update.Words.Memory.Span).ToArray();
         Assert.Equal((1 << 29) - 1, words[0]);
         Assert.All(words[1..], w => Assert.InRange(w, (0.0625 * unitsPerValue) - 1, (0.0625 * unitsPerValue) + 1));
         Assert.Equal([50UL, 1UL], MemoryMarshal.Cast<byte, ulong>(update.Lanes.Span)[..2].ToArray());
@@ -29,7 +29,7 @@ public sealed class OwnAnswerTests
     {
         var update = (await TrainAsync(Some.Spec(layout: Layout.Plain, dimension: 4), StubTrainer.Moving((_, i) => i, samples: 5_000))).Mask([]);
 
-        Assert.Equal([0f, 1f, 2f, 3f], MemoryMarshal.Cast<byte, float>(update.Words.Span).ToArray());
+        Assert.Equal([0f, 1f, 2f, 3f], MemoryMarshal.Cast<byte, float>(update.Words.Memory.Span).ToArray());
         Assert.Equal(100UL, MemoryMarshal.Cast<byte, ulong>(update.Lanes.Span)[0]);
     }
 
@@ -67,7 +67,7 @@ public sealed class OwnAnswerTests
         using var seed = new MaskSeed(new byte[MaskSeed.Size]);
         var (plain, masked) = ((await TrainAsync(Some.Spec(dimension: 4), Steady)).Mask([]), (await TrainAsync(Some.Spec(dimension: 4), Steady)).Mask([seed]));
 
-        Assert.DoesNotContain(MemoryMarshal.Cast<byte, int>(masked.Words.Span).ToArray(), word => MemoryMarshal.Cast<byte, int>(plain.Words.Span).Contains(word));
+        Assert.DoesNotContain(MemoryMarshal.Cast<byte, int>(masked.Words.Memory.Span).ToArray(), word => MemoryMarshal.Cast<byte, int>(plain.Words.Memory.Span).Contains(word));
         Assert.NotEqual(plain.Lanes.ToArray(), masked.Lanes.ToArray());
     }
 
@@ -88,7 +88,7 @@ public sealed class OwnAnswerTests
 
         update.Clear();
 
-        Assert.All(update.Words.ToArray().Concat(update.Lanes.ToArray()), b => Assert.Equal(0, b));
+        Assert.All(update.Words.Bytes.ToArray().Concat(update.Lanes.ToArray()), b => Assert.Equal(0, b));
     }
 
     private static async Task<OwnAnswer> TrainAsync(RoundSpec spec, ITrainer trainer)

@@ -9,7 +9,7 @@ namespace DemoFl.Learning;
 internal sealed class GroupedState : TrainingState
 {
     public GroupedState(TrainingState training, TrainingGroups? groups, int committedRounds, ImmutableDictionary<int, OpenUpdate?> means)
-        : base(training.Content, committedRounds, training.Clip, training.Moments, training.Judged)
+        : base(training.Blob, committedRounds, training.Clip, training.Moments, training.Judged)
     {
         (Training, Groups, Means) = (training, groups, means);
         Beside = groups is null ? default : groups.ToBytes();
@@ -43,7 +43,7 @@ internal sealed class GroupedState : TrainingState
         var groups = found.Beside.IsEmpty ? null : TrainingGroups.Read(found.Beside.Span);
         var training = groups is null
             ? found
-            : new TrainingState(found.Content, groups.Steps, found.Clip, found.Moments, found.Judged) { History = found.History };
+            : new TrainingState(found.Blob, groups.Steps, found.Clip, found.Moments, found.Judged) { History = found.History };
         return new GroupedState(training, groups, found.CommittedRounds, ImmutableDictionary<int, OpenUpdate?>.Empty);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class PrivateTrainerRun(CoordinatorRules rules) : IRoundSubject
             _terms.Unit == PrivacyUnit.Owner ? 1 : -rules.Training.LearningRate
         );
         float[] moments = current.Moments?.Values.ToArray() ?? [];
-        byte[] model = TrainingRun.Changed(current, parameters => Step(delta, parameters, moments));
+        var model = TrainingRun.Changed(current, parameters => Step(delta, parameters, moments));
         var next = current.Moments is { } before ? new Moments(before.Layout, moments) : null;
         return new SubjectStep(
             new TrainingState(model, current.CommittedRounds + 1, current.Clip, next, judged: null),

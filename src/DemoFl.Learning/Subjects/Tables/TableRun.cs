@@ -68,7 +68,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         if (Strategy is not null && current.HistoryUnder(rules) is { IsLbfgs: true } lbfgs)
         {
             // A strategy that was attached to the job in code takes the server's step.
-            current = new TrainingState(current.Content, current.CommittedRounds, current.Clip, current.Moments, current.Judged)
+            current = new TrainingState(current.Blob, current.CommittedRounds, current.Clip, current.Moments, current.Judged)
             {
                 History = lbfgs with { IsLbfgs = false },
             };
@@ -113,7 +113,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
     private TrainingState Prepared(TrainingState state, Round round, Action<Span<float>> change)
     {
-        byte[] prepared = TrainingRun.Changed(state, parameters =>
+        var prepared = TrainingRun.Changed(state, parameters =>
         {
             change(parameters[..model.FixedLength]);
 
@@ -146,7 +146,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
     /// <summary>The final model with its aggregated evaluation metrics.</summary>
     private sealed class EvaluatedState(TrainingState trained, long[] measures)
-        : TrainingState(trained.Content, trained.CommittedRounds + 1, trained.Clip, trained.Moments, trained.Judged)
+        : TrainingState(trained.Blob, trained.CommittedRounds + 1, trained.Clip, trained.Moments, trained.Judged)
     {
         public long[] Measures => measures;
     }

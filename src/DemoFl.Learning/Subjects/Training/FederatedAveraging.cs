@@ -53,7 +53,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
     public SubjectReport Show(TrainingState state) => _selection.Show(state);
 
-    private (byte[] Model, Moments? Moments, RoundTotals Totals) Step(TrainingState state, RoundSpec spec, RoundSum sum)
+    private (Blob Model, Moments? Moments, RoundTotals Totals) Step(TrainingState state, RoundSpec spec, RoundSum sum)
     {
         RoundTotals totals = null!;
         if (Moments.OptimizerOf(spec.Training.Server) is not { } optimizer)
@@ -65,13 +65,14 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             );
         }
 
-        var delta = new float[spec.Length];
-        totals = WeightedMean.Add(spec, sum, delta, FixedLength, layout);
-        float[] moments = [.. state.Moments!.Values];
+        var delta = Blob.Allocate(spec.Length);
+        totals = WeightedMean.Add(spec, sum, delta.Span, FixedLength, layout);
+        var moments = Blob.Allocate(state.Moments!.Values.Length);
+        state.Moments.Values.CopyTo(moments.Span);
         try
         {
-            byte[] next = TrainingRun.Changed(state, parameters => optimizer.Step(delta, parameters, moments));
-            return (next, new Moments(state.Moments.Layout, moments), totals);
+            var next = TrainingRun.Changed(state, parameters => optimizer.Step(delta.Span, parameters, moments.Span));
+            return (next, new Moments(state.Moments.Layout, new Blob(moments)), totals);
         }
         catch (ArithmeticException e)
         {
@@ -79,7 +80,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         }
     }
 
-    private (byte[] Model, Moments? Moments, RoundTotals Totals) StepOf(
+    private (Blob Model, Moments? Moments, RoundTotals Totals) StepOf(
         IStrategy strategy,
         TrainingState state,
         RoundSpec spec,
@@ -87,8 +88,8 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         out ReadOnlyMemory<byte> beside
     )
     {
-        var mean = new float[spec.Length];
-        var totals = WeightedMean.Add(spec, sum, mean, FixedLength, layout);
+        var mean = Blob.Allocate(spec.Length);
+        var totals = WeightedMean.Add(spec, sum, mean.Span, FixedLength, layout);
         var earlier = StrategyMemory.Read(state.Beside);
         var round = new StrategyRound
         {
@@ -100,7 +101,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             Weights = new Dictionary<NodeId, double>(earlier.Weights),
             Memory = earlier.Own.ToArray(),
         };
-        byte[] next = TrainingRun.Changed(state, parameters =>
+        var next = TrainingRun.Changed(state, parameters =>
         {
             float[] kept = parameters[..FixedLength].ToArray();
             try

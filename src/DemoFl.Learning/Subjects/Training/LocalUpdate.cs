@@ -22,12 +22,16 @@ internal sealed class LocalUpdate
 
     public required bool HasValidationData { get; init; }
 
-    /// <summary>Returns the array of W_t to the pool, unless it is shared.</summary>
-    public void ReleaseBefore(SpareVectors spares)
+    /// <summary>The array of W_t; null if it is shared.</summary>
+    public float[]? OwnBefore => OwnsBefore && MemoryMarshal.TryGetArray(Before, out var array) ? array.Array : null;
+
+    /// <summary>Returns the arrays of an update that will not be sent to the pool.</summary>
+    public void Discard(SpareVectors spares)
     {
-        if (OwnsBefore && MemoryMarshal.TryGetArray(Before, out var array))
+        spares.Return(After);
+        if (OwnBefore is { } before)
         {
-            spares.Return(array.Array!);
+            spares.Return(before);
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -15,7 +14,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
     public (Judgement? Metrics, TrainingHistory History) AfterTraining(
         TrainingState before,
         RoundSpec spec,
-        ReadOnlyMemory<byte> trained,
+        Blob trained,
         RoundTotals totals,
         long validators
     )
@@ -68,7 +67,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
 
         // A run that has reached its target stays finished.
         bool keepsMetrics = heldOut is not null || (state.Judged is { } metrics && rules.Target?.ReachedBy(metrics) is not null);
-        return new TrainingState(state.Content, state.CommittedRounds, state.Clip, state.Moments, keepsMetrics ? state.Judged : measured)
+        return new TrainingState(state.Blob, state.CommittedRounds, state.Clip, state.Moments, keepsMetrics ? state.Judged : measured)
         {
             Beside = state.Beside,
             Search = state.Search,
@@ -79,7 +78,7 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
     /// <summary>The metrics of a committed model.</summary>
     public SubjectReport Show(TrainingState state)
     {
-        var report = heldOut is null ? new SubjectReport() : new SubjectReport { HeldOut = state.Judged ?? Evaluate(state.Content) };
+        var report = heldOut is null ? new SubjectReport() : new SubjectReport { HeldOut = state.Judged ?? Evaluate(state.Blob) };
         var ofParties =
             state.History is { IsEvaluation: false } history && history.MeasuredRound == history.ModelRound ? history.Measured : null;
         return report with { Quality = ServerRanks && state.History is not { IsLbfgs: true } ? Scored(report.HeldOut) : ofParties };
@@ -88,15 +87,14 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
     private Judgement Scored(Judgement quality, ValueList<MetricSum> metrics = default) =>
         rules.Options?.Scored(quality, metrics) ?? quality;
 
-    private Judgement Evaluate(ReadOnlyMemory<byte> parameters)
+    private Judgement Evaluate(Blob parameters)
     {
         if (model is null || heldOut is null)
         {
             return new Judgement(double.NaN, double.NaN);
         }
 
-        var values = MemoryMarshal.Cast<byte, float>(parameters.Span);
-        var result = Evaluator.Evaluate(model, values, heldOut, CancellationToken.None, Environment.ProcessorCount);
+        var result = Evaluator.Evaluate(model, parameters.Values.Span, heldOut, CancellationToken.None, Environment.ProcessorCount);
         return new Judgement(result.Loss, model.Objective.IsRegression ? double.NaN : result.Accuracy);
     }
 }

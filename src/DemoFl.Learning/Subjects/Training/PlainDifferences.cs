@@ -61,6 +61,28 @@ internal static class PlainDifferences
         return true;
     }
 
+    /// <summary>The index of the first NaN or infinity, or -1.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static int IndexOfNonFinite(ReadOnlySpan<float> values)
+    {
+        var packed = AsVectors(values);
+        int done = 0;
+        while (done < packed.Length && AreFinite(packed[done]))
+        {
+            done++;
+        }
+
+        for (int i = done * Vector<float>.Count; i < values.Length; i++)
+        {
+            if (!float.IsFinite(values[i]))
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
     private static ReadOnlySpan<Vector<float>> AsVectors(ReadOnlySpan<float> numbers) => MemoryMarshal.Cast<float, Vector<float>>(numbers);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

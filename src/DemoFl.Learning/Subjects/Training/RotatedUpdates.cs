@@ -27,21 +27,28 @@ internal sealed class RotatedUpdates
     public long Encode(Span<float> update, ReadOnlySpan<float> left, RingVector vector)
     {
         _rotation.Turn(update);
-        if (left.IsEmpty)
+        using var rounding = new SecureRounding();
+        float[]? dither = null;
+        long clipped = 0;
+        foreach (var (start, block) in vector.BlocksToWrite())
         {
-            // Dithering makes the first update unbiased. In later rounds the residual is effectively random and serves as the dither.
-            using var rounding = new SecureRounding();
-            float[] dither = new float[update.Length];
-            _encoding.Dither(rounding, dither);
-            left = dither;
+            if (left.IsEmpty)
+            {
+                // Dithering makes the first update unbiased. In later rounds the residual is effectively random and serves as the dither.
+                _encoding.Dither(rounding, dither ??= new float[block.Length]);
+            }
+
+            var values = update.Slice(start, block.Length);
+            var added = left.IsEmpty ? dither : left[start..];
+            for (int i = 0; i < values.Length; i++)
+            {
+                values[i] += added[i];
+            }
+
+            clipped += _encoding.Encode(values, block);
         }
 
-        for (int i = 0; i < update.Length; i++)
-        {
-            update[i] += left[i];
-        }
-
-        return _encoding.Encode(update, vector);
+        return clipped;
     }
 
     /// <summary>Decodes the sum of updates and multiplies it by a factor.</summary>

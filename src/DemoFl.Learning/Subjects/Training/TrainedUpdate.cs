@@ -10,6 +10,12 @@ internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVec
     /// <summary>min(C_i, C_max) / C_max, the weight of a clipped or compressed update.</summary>
     private double CappedWeight => (double)Math.Min(update.Result.SampleCount, spec.Encoding.MaxSampleCount) / spec.Encoding.MaxSampleCount;
 
+    /// <summary>A large update is encoded in place, so that a party never holds more than W_t and W_i.</summary>
+    internal override RingVector TakeVector(SpareVectors pool, RingWidth ring, int length) =>
+        LargeVectors.IsLarge(length)
+            ? RingVector.InPlaceOf(ring, update.OwnBefore ?? pool.TakeParameters(length), update.After)
+            : base.TakeVector(pool, ring, length);
+
     /// <exception cref="NonFiniteUpdateException">Training diverged.</exception>
     public override void Write(RingVector vector, RingVector lanes)
     {
@@ -29,7 +35,7 @@ internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVec
                 vector,
                 lanes
             );
-            spares.Return(update.After);
+            Release(update.After, vector);
         }
         else
         {
@@ -40,7 +46,16 @@ internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVec
             counters.Write(update.Result, clipped, update.HasValidationData);
         }
 
-        update.ReleaseBefore(spares);
+        Release(update.OwnBefore, vector);
+    }
+
+    /// <summary>Returns an array to the pool, unless the vector lives in it.</summary>
+    private void Release(float[]? array, RingVector vector)
+    {
+        if (array is not null && !vector.Overlaid.Contains(array))
+        {
+            spares.Return(array);
+        }
     }
 
     /// <summary>Column statistics keep their public bound: one huge column would otherwise cost all others their precision.</summary>
@@ -70,16 +85,24 @@ internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVec
         using var rounding = new SecureRounding();
         var before = update.Before.Span;
         var (after, weight, clip) = (update.After, CappedWeight, spec.Encoding.Clip);
-        long clipped = FixedPoint.EncodeDelta(before, after, weight, WeightedMean.ClippedEncoding(spec), rounding, vector).ClippedCount;
-        for (int t = 0; clipped > 0 && t < byTensor.Length; t++)
+        var (encoding, clipped) = (WeightedMean.ClippedEncoding(spec), 0L);
+        foreach (var (start, block) in vector.BlocksToWrite())
         {
-            for (int i = update.Tensors[t].Start.Value; i < update.Tensors[t].End.Value; i++)
+            int end = start + block.Length;
+            long inBlock = FixedPoint
+                .EncodeAt(before[start..end], after.AsSpan(start..end), weight, encoding, rounding, block, 0, (start, vector))
+                .ClippedCount;
+            clipped += inBlock;
+            for (int t = 0; inBlock > 0 && t < byTensor.Length; t++)
             {
-                byTensor[t] += Math.Abs(weight * ((double)after[i] - before[i])) > clip ? 1 : 0;
+                for (int i = Math.Max(start, update.Tensors[t].Start.Value); i < Math.Min(end, update.Tensors[t].End.Value); i++)
+                {
+                    byTensor[t] += Math.Abs(weight * ((double)after[i] - before[i])) > clip ? 1 : 0;
+                }
             }
         }
 
-        spares.Return(after);
+        Release(after, vector);
         return clipped;
     }
 
@@ -111,11 +134,13 @@ internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVec
     /// <summary>Plain mode: the float32 difference, of which nothing is clipped.</summary>
     private long Subtract(RingVector vector)
     {
-        if (
-            PlainDifferences.Subtract(update.After, update.Before.Span, MemoryMarshal.Cast<byte, float>(vector.Bytes)) is >= 0 and var index
-        )
+        foreach (var (start, block) in vector.BlocksToWrite())
         {
-            throw new NonFiniteUpdateException(index);
+            var differences = MemoryMarshal.Cast<byte, float>(block.Bytes);
+            if (PlainDifferences.Subtract(update.After.AsSpan(start), update.Before.Span[start..], differences) is >= 0 and var index)
+            {
+                throw new NonFiniteUpdateException(start + index);
+            }
         }
 
         spares.Return(update.After);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 
@@ -33,6 +34,12 @@ public sealed class TrainingParty(
         // An update is sent at most once: two sums with the same update in them could be subtracted.
         var (spec, kept) = ((RoundSpec)order, _calibrated);
         _calibrated = null;
+        if (kept is var (planned, unused) && !IsSameTraining(planned, spec))
+        {
+            unused.Discard(spares);
+            kept = null;
+        }
+
         switch (spec.Purpose)
         {
             case RoundPurpose.Evaluation:
@@ -50,9 +57,7 @@ public sealed class TrainingParty(
                 _calibrated = (next, update);
                 return new LanesAnswer(lanes);
             default:
-                var trained =
-                    kept is var (planned, ready) && IsSameTraining(planned, spec) ? ready : await TrainAsync(spec, content, cancellation);
-                return new TrainedUpdate(spec, trained, spares, _feedback);
+                return new TrainedUpdate(spec, kept?.Update ?? await TrainAsync(spec, content, cancellation), spares, _feedback);
         }
     }
 
@@ -126,8 +131,13 @@ public sealed class TrainingParty(
             throw new NoAnswerException("this party has no validation data");
         }
 
-        var (model, _) = await content.ValuesAsync(cancellation);
+        var (model, isSpare) = await content.ValuesAsync(cancellation);
         var result = await Validator.EvaluateAsync(model, spec, cancellation);
+        if (isSpare && MemoryMarshal.TryGetArray(model, out var array))
+        {
+            spares.Return(array.Array!);
+        }
+
         if (spec.Details!.Metrics.Except(result.Metrics.Select(m => m.Name)).FirstOrDefault() is { } missing)
         {
             throw new NoAnswerException($"its trainer does not report the job's metric '{missing}'");

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -52,10 +51,5 @@ public sealed class TrainingRun(CoordinatorRules rules, Model? model = null, Dat
     }
 
     /// <summary>Copies the model and applies a change to the copy.</summary>
-    internal static byte[] Changed(TrainingState state, Action<Span<float>> change)
-    {
-        byte[] copy = state.Content.ToArray();
-        change(MemoryMarshal.Cast<byte, float>(copy.AsSpan()));
-        return copy;
-    }
+    internal static Blob Changed(TrainingState state, Action<Span<float>> change) => Blob.CopyOf(state.Parameters, change);
 }

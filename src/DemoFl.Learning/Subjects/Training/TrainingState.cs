@@ -1,32 +1,37 @@
-using System.Runtime.InteropServices;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
 
 /// <summary>The state of a training run: the global model and the server-only state.</summary>
-/// <param name="model">W_t as float32 bytes, not changed afterwards.</param>
-/// <param name="committedRounds">The number of committed rounds, including preprocessing.</param>
-/// <param name="clip">The clipping state for the next training round.</param>
-/// <param name="moments">The server optimiser's state, or null without one.</param>
-/// <param name="judged">The model's metrics, if known.</param>
-public class TrainingState(ReadOnlyMemory<byte> model, int committedRounds, ClipState clip, Moments? moments, Judgement? judged)
-    : SubjectState(model)
+public class TrainingState : SubjectState
 {
-    /// <summary>The global model W_t.</summary>
-    public ReadOnlySpan<float> Parameters => MemoryMarshal.Cast<byte, float>(Content.Span);
+    /// <summary>Wraps a model without copying it.</summary>
+    /// <param name="model">W_t as float32 bytes, not changed afterwards.</param>
+    /// <param name="committedRounds">The number of committed rounds, including preprocessing.</param>
+    /// <param name="clip">The clipping state for the next training round.</param>
+    /// <param name="moments">The server optimiser's state, or null without one.</param>
+    /// <param name="judged">The model's metrics, if known.</param>
+    public TrainingState(ReadOnlyMemory<byte> model, int committedRounds, ClipState clip, Moments? moments, Judgement? judged)
+        : this(new Blob(model), committedRounds, clip, moments, judged) { }
+
+    internal TrainingState(Blob model, int committedRounds, ClipState clip, Moments? moments, Judgement? judged)
+        : base(model) => (CommittedRounds, Clip, Moments, Judged) = (committedRounds, clip, moments, judged);
+
+    /// <summary>The global model W_t. A large one is memory-mapped: keep this state reachable while using the span.</summary>
+    public ReadOnlySpan<float> Parameters => Blob.Values.Span;
 
     /// <summary>The number of committed rounds, including preprocessing.</summary>
-    public int CommittedRounds => committedRounds;
+    public int CommittedRounds { get; }
 
     /// <summary>The clipping state for the next training round.</summary>
-    public ClipState Clip => clip;
+    public ClipState Clip { get; }
 
     /// <summary>The server optimiser's state.</summary>
-    public Moments? Moments => moments;
+    public Moments? Moments { get; }
 
     /// <summary>The model's metrics, if known.</summary>
-    public Judgement? Judged => judged;
+    public Judgement? Judged { get; }
 
     /// <summary>Opaque state that the task needs to resume. Stored with the model.</summary>
     public ReadOnlyMemory<byte> Beside { get; init; }
@@ -46,6 +51,6 @@ public class TrainingState(ReadOnlyMemory<byte> model, int committedRounds, Clip
         );
 
     /// <summary>The state after a preprocessing round that produced <paramref name="prepared"/>.</summary>
-    internal TrainingState Preprocessed(byte[] prepared, CoordinatorRules rules, Round round) =>
+    internal TrainingState Preprocessed(Blob prepared, CoordinatorRules rules, Round round) =>
         new(prepared, CommittedRounds + 1, Clip, Moments, judged: null) { History = HistoryUnder(rules) with { ModelRound = round } };
 }

@@ -78,12 +78,14 @@ internal static class WeightedMean
 
     private static RoundTotals AddPlain(RoundSpec spec, RoundSum sum, Span<float> model)
     {
+        LargeVectors.Reclaim(model.Length);
         var weighted = Zeros.Of<double>(model.Length);
         foreach (var answer in sum.Answers)
         {
             double weight = SampleCount(spec, answer);
-            answer.Read(
-                (offset, bytes) => Accumulate(weighted.AsSpan(offset / sizeof(float)), MemoryMarshal.Cast<byte, float>(bytes), weight)
+            answer.ReadChunks(
+                (offset, bytes) =>
+                    Accumulate(weighted.AsSpan((int)(offset / sizeof(float))), MemoryMarshal.Cast<byte, float>(bytes), weight)
             );
         }
 
