@@ -14,9 +14,11 @@ from typing import Any, Callable, List, Optional, Tuple
 
 import grpc
 
+from ._flower_clients import is_a
 from ._service import TrainerService
 from ._settings import is_path
 from .errors import Error
+from .flower import FlowerTrainer
 from .serving import Server, _listen
 
 _MAX_SOCKET_PATH = 100
@@ -29,6 +31,10 @@ def is_table(data: Any) -> bool:
 
 def as_trainer(party: Any, index: int, count: int) -> Any:
     """The trainer for party ``index`` of ``count``."""
+    if is_a(party, "ClientApp"):
+        return FlowerTrainer(party, node_config={"partition-id": index, "num-partitions": count})
+    if is_a(party, "NumPyClient", "Client"):
+        return FlowerTrainer(party)
     if isinstance(party, type) or not all(callable(getattr(party, method, None)) for method in ("describe", "train")):
         raise TypeError(
             f"party {index + 1} of {count} is a {type(party).__name__}; give a table's path, a DataFrame, "

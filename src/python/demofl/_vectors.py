@@ -32,7 +32,8 @@ def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
     length = length_of(shapes)
     if length > MAX_PARAMETERS:
         raise VectorError(f"the model has {length} parameters, more than {MAX_PARAMETERS}")
-    buffer, filled = bytearray(4 * length), 0
+    vector = np.empty(length, dtype="<f4")  # NumPy asks for huge pages; a bytearray takes a page fault for every 4 KiB
+    buffer, filled = vector.view(np.uint8).data, 0
     for piece in pieces:
         if filled + len(piece) > len(buffer):
             raise VectorError(f"there are more than the {len(buffer)} bytes of the model")
@@ -40,7 +41,6 @@ def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
         filled += len(piece)
     if filled < len(buffer):
         raise VectorError(f"there are {filled} of the {len(buffer)} bytes of the model")
-    vector = np.frombuffer(buffer, dtype="<f4")
     arrays, at = {}, 0
     for name, shape in shapes.items():
         count = math.prod(shape)

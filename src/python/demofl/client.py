@@ -77,7 +77,8 @@ def rounds(
 def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Channel) -> Iterator[LocalRound]:
     with contextlib.closing(channel):
         channel.send(evaluate is not None)
-        for method, arguments in iter(channel.receive, None):
+        while request := channel.receive():
+            method, arguments = request
             if method == FINISH:
                 return
             if method == "train":

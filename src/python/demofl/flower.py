@@ -98,7 +98,7 @@ def load(
 
 
 def _call(method: Callable[[Parameters, Dict[str, Any], int], Reply], arrays: Parameters, plan: Plan, own: Config) -> Reply:
-    config = {**dict(_flat(plan.config)), "server-round": plan.index}
+    config: Dict[str, Any] = {**dict(_flat(plan.config)), "server-round": plan.index}
     if plan.proximal:  # as Flower's two FedProx strategies spell it
         config.update({"proximal-mu": plan.proximal, "proximal_mu": plan.proximal})
     config.update(own(plan.index) if callable(own) else own or {})

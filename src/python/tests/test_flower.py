@@ -10,6 +10,7 @@ from own_loop import plan
 
 import demofl
 from demofl import safetensors
+from demofl._hosting import as_trainer
 from demofl.flower import FlowerTrainer, load
 
 os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
@@ -78,7 +79,7 @@ def test_a_client_with_only_fit_gets_the_jobs_tensors_in_numeric_order(form, tmp
 
 def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(caplog):
     metrics = {"Train Loss": 2, "accuracy": 95.0, "val/loss": 3, "auc": float("nan"), "site": "secret", "curve": [1, 2]}
-    trainer = FlowerTrainer(Fitting(lambda arrays: (arrays, 2, metrics)))
+    trainer = as_trainer(Fitting(lambda arrays: (arrays, 2, metrics)), 0, 3)
 
     update = [trainer.train(MODEL, plan(index)) for index in (1, 2)][-1]
 
@@ -137,6 +138,13 @@ def test_a_project_gets_its_context_and_its_state_survives_only_committed_rounds
         trainer.train(MODEL, plan(3, config={"fail": True}))
     assert [trainer.train(MODEL, plan(index)).parameters["w"][0] for index in (4, 1)] == [6, 2]
     assert not trainer.evaluates
+
+
+@needs_flower
+def test_a_bare_app_is_a_party_with_its_partition():
+    trainer = as_trainer(app_of(lambda content, context: reply(content["arrays"], **context.node_config)), 1, 3)
+
+    assert trainer.train(MODEL, plan()).metrics == {"partition-id": (1, 1), "num-partitions": (3, 1)}
 
 
 @needs_flower

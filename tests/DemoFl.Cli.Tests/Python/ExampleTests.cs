@@ -43,6 +43,10 @@ public sealed class ExampleTests : FolderTests
         Assert.Contains("difference after 2 rounds: ", output, StringComparison.Ordinal);
     }
 
+    [PythonFact("grpc", "google.protobuf", "torch")]
+    public async Task Segmentation_ThreeOwnLoops_ReportThePooledDice() =>
+        Assert.Matches(@"Dice: (0\.9\d+) federated, \1 on the pooled scans", await RunAsync("segmentation.py"));
+
     /// <summary>Rows of the breast cancer table's form.</summary>
     internal static void WriteHospitals(string path)
     {

@@ -11,21 +11,27 @@ internal static class Interpreter
     public static readonly string Package = System.IO.Path.Combine(Repository.Root, "src", "python");
 
     /// <summary>Finds a module without loading it: test discovery calls this, and PyTorch takes seconds to load.</summary>
-    public static bool Imports(string module) =>
-        RunAsync("-c", $"import importlib.util as u; assert u.find_spec('{module}')").GetAwaiter().GetResult().ExitCode == 0;
+    public static bool Imports(string module) => Imports(Path, module);
+
+    /// <inheritdoc cref="Imports(string)"/>
+    public static bool Imports(string python, string module) =>
+        RunInAsync(python, "-c", $"import importlib.util as u; assert u.find_spec('{module}')").GetAwaiter().GetResult().ExitCode == 0;
 
     /// <summary>Runs to the end.</summary>
-    public static Task<(int ExitCode, string Output, string Error)> RunAsync(params string[] arguments) =>
-        Started.RunAsync(Command(arguments), patience: TimeSpan.FromMinutes(3));
+    public static Task<(int ExitCode, string Output, string Error)> RunAsync(params string[] arguments) => RunInAsync(Path, arguments);
+
+    /// <summary>Runs another Python to the end.</summary>
+    public static Task<(int ExitCode, string Output, string Error)> RunInAsync(string python, params string[] arguments) =>
+        Started.RunAsync(Command(python, arguments), patience: TimeSpan.FromMinutes(3));
 
     /// <summary>A script of this folder.</summary>
     public static string Script(string name) => System.IO.Path.Combine(Repository.Root, "tests", "DemoFl.Cli.Tests", "Python", name);
 
-    public static Started Start(params string[] arguments) => new(Command(arguments));
+    public static Started Start(params string[] arguments) => new(Command(Path, arguments));
 
-    private static ProcessStartInfo Command(string[] arguments) =>
+    private static ProcessStartInfo Command(string python, string[] arguments) =>
         Started.Command(
-            Path,
+            python,
             arguments,
             new Dictionary<string, string>
             {

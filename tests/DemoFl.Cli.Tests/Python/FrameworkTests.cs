@@ -1,0 +1,57 @@
+namespace DemoFl.Cli.Tests.Python;
+
+/// <summary>The Python package with frameworks that Debian lacks. The examples fail by themselves if a result exceeds its bound.</summary>
+[Collection(nameof(ProcessCollection))]
+public sealed class FrameworkTests
+{
+    private static readonly string Program =
+        Environment.GetEnvironmentVariable("DEMOFL_FRAMEWORKS") ?? Path.Combine(Repository.Root, "artifacts/frameworks/bin/python");
+
+    private static readonly string? Quickstart = Environment.GetEnvironmentVariable("DEMOFL_FLOWER") is { Length: > 0 } package
+        ? Path.Combine(package, "../../examples/quickstart-pytorch")
+        : null;
+
+    [FrameworkFact("transformers", "peft")]
+    public async Task Lora_HuggingFaceTrainer_SendsOnlyAdaptersAndEqualsFedAvg() =>
+        Assert.Contains("from a plain FedAvg loop", await RunAsync(InPackage("examples/lora.py")), StringComparison.Ordinal);
+
+    [FrameworkFact("pytest", "tensorboard", "mlflow")]
+    public Task Tracking_ItsOwnTests_Pass() => PassAsync("tests/test_tracking.py");
+
+    [FrameworkFact("pytest", "flwr")]
+    public Task Flower_ItsOwnTests_Pass() => PassAsync("tests/test_flower.py");
+
+    [QuickstartFact]
+    public async Task FlowerQuickstart_LeaderKilled_EqualsFlowersFedAvg() =>
+        Assert.Contains("killing the leader", await RunAsync(InPackage("examples/flower_check.py"), Quickstart!), StringComparison.Ordinal);
+
+    private static string InPackage(string path) => Path.Combine(Interpreter.Package, path);
+
+    private static Task<string> RunAsync(params string[] arguments) => Interpreter.RunInAsync(Program, arguments).SucceededAsync();
+
+    private static async Task PassAsync(string file) =>
+        Assert.DoesNotMatch(@"\d skipped", await RunAsync("-m", "pytest", "-q", "-p", "no:cacheprovider", InPackage(file)));
+
+    private class FrameworkFactAttribute : FactAttribute
+    {
+        public FrameworkFactAttribute(params string[] modules)
+        {
+            if (!File.Exists(Program) || !modules.All(module => Interpreter.Imports(Program, module)))
+            {
+                Skip =
+                    $"Needs {string.Join(", ", modules)}: set DEMOFL_FRAMEWORKS to a Python that has them, "
+                    + "or run scripts/test-deps --frameworks, which installs all but flwr.";
+            }
+        }
+    }
+
+    private sealed class QuickstartFactAttribute : FrameworkFactAttribute
+    {
+        public QuickstartFactAttribute()
+            : base("flwr", "torch")
+        {
+            if (!Directory.Exists(Quickstart))
+                Skip ??= "Needs Flower's quickstart: set DEMOFL_FLOWER to framework/py in Flower's repository.";
+        }
+    }
+}

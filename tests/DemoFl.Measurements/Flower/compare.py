@@ -1,0 +1,187 @@
+"""Wall time of a round and peak memory, end to end: the same PyTorch client under DemoFl and under Flower. Linux only.
+
+Run it with a Python that has flwr, torch and psutil. The variable DEMOFL names the program; by default it is the demofl on the PATH.
+Every process listens on loopback only, and Flower's telemetry and update check are off.
+"""
+
+import argparse
+import contextlib
+import json
+import os
+import pathlib
+import shlex
+import shutil
+import signal
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+
+import numpy as np
+import psutil
+
+HERE = pathlib.Path(__file__).resolve().parent
+PACKAGE = HERE.parents[2] / "src" / "python"
+APP = [sys.executable, str(HERE / "bench_app.py")]
+PATIENCE_SECONDS = 900
+PROJECT = """
+[project]
+name = "bench"
+version = "1.0.0"
+[tool.flwr.app]
+publisher = "bench"
+components = { serverapp = "bench_app:server_app", clientapp = "bench_app:client_app" }
+"""
+
+
+class Processes(contextlib.AbstractContextManager):
+    """One setup's processes. Samples the sum of their memory while it waits, and ends them all on exit."""
+
+    def __init__(self, folder, **settings):
+        self.folder, self.parties, self.rounds = pathlib.Path(folder), settings["parties"], settings["rounds"]
+        self.rounds_file, self.peak, self._started = self.folder / "rounds", np.zeros(2), []
+        self.rounds_file.touch()
+        self._environment = {
+            **os.environ, "FLWR_TELEMETRY_ENABLED": "0", "FLWR_DISABLE_UPDATE_CHECK": "1", "FLWR_HOME": folder, "OMP_NUM_THREADS": "1",
+            "PYTHONPATH": str(PACKAGE), "PATH": os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"],
+            "BENCH_SETTINGS": json.dumps({**settings, "rounds_file": str(self.rounds_file)})}
+
+    def start(self, *command, stdout=None, **environment):
+        with open(self.folder / "log", "a") as log:
+            self._started.append(subprocess.Popen(
+                list(map(str, command)), cwd=self.folder, env={**self._environment, **environment}, stdin=subprocess.DEVNULL,
+                stdout=stdout or log, stderr=log, start_new_session=True))
+        return self._started[-1]
+
+    def wait_until(self, condition):
+        deadline = time.monotonic() + PATIENCE_SECONDS
+        while not condition():
+            if time.monotonic() > deadline or any(process.poll() for process in self._started):
+                raise SystemExit("A process failed or stalled; its output is above.")
+            total = np.zeros(2)
+            for process in psutil.Process().children(recursive=True):
+                with contextlib.suppress(psutil.NoSuchProcess):
+                    memory = process.memory_info()
+                    total += memory.rss, memory.rss - memory.shared
+            self.peak = np.maximum(self.peak, total)
+            time.sleep(0.1)
+
+    def flower_rounds(self):
+        self.wait_until(lambda: self.rounds_file.read_text().count("\n") > self.rounds)
+        times, samples = zip(*map(json.loads, self.rounds_file.read_text().splitlines()))
+        if any(before == after for before, after in zip(samples, samples[1:])):
+            raise SystemExit("A Flower round did not change the model; its output is above.")
+        return times, samples[-1]
+
+    def __exit__(self, kind, *_):
+        for process in self._started:
+            with contextlib.suppress(ProcessLookupError):
+                os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+        if kind is not None and self._started:
+            print((self.folder / "log").read_text()[-4000:], file=sys.stderr)
+
+
+def free_address():
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return f"127.0.0.1:{probe.getsockname()[1]}"
+
+
+def is_listening(address):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", int(address.split(":")[1]))) == 0
+
+
+def demofl(run):
+    """A server, and a node and a trainer for each party, with the default secure aggregation."""
+    from demofl import safetensors
+    program, events = shlex.split(os.environ.get("DEMOFL", "demofl")), []
+    sockets = [run.folder / f"{party}.sock" for party in range(run.parties)]
+    for party, path in enumerate(sockets):
+        run.start(*APP, "trainer", f"unix:{path}", party)
+    run.wait_until(lambda: all(path.exists() for path in sockets))
+    job = ["model=external", "start=start.safetensors", "evaluate=false", f"parties={run.parties}", f"rounds={run.rounds}"]
+    server = run.start(*program, "server", "--port=0", "--folder=run", "--json", *(f"--set={key}" for key in job), stdout=subprocess.PIPE)
+
+    def follow():
+        for line in server.stdout:
+            events.append({**json.loads(line), "received": time.time()})
+
+    def seen(*kinds):
+        return [event for event in events if event["event"] in kinds]
+
+    threading.Thread(target=follow, daemon=True).start()
+    run.wait_until(lambda: seen("listening"))
+    address = seen("listening")[0]["address"]
+    for party, path in enumerate(sockets):
+        run.start(*program, "node", "--server", address, "--name", f"party-{party}", "--keys", "keys", "--trainer", f"unix:{path}")
+    run.wait_until(lambda: seen("finished"))
+    model = safetensors.load(run.folder / seen("finished")[0]["checkpoint"])
+    return [event["received"] for event in seen("listening", "round")], model["1"].flat[:100]
+
+
+def start_server(run):
+    """Flower's deprecated runtime, with long-lived clients and no polling. It cannot run SecAgg+."""
+    address = free_address()
+    run.start(*APP, "server", address)
+    run.wait_until(lambda: is_listening(address))
+    for party in range(run.parties):
+        run.start(*APP, "client", address, party)
+    return run.flower_rounds()
+
+
+def superlink(run):
+    """Flower's deployment runtime with its defaults: a SuperLink, and a SuperNode for each party."""
+    fleet, control, project = free_address(), free_address(), run.folder / "bench"
+    project.mkdir()
+    shutil.copy(HERE / "bench_app.py", project)
+    (project / "pyproject.toml").write_text(PROJECT)
+    (run.folder / "config.toml").write_text(f'[superlink]\ndefault = "bench"\nbench = {{ address = "{control}", insecure = true }}\n')
+    run.start(
+        "flower-superlink", "--insecure", "--fleet-api-address", fleet, "--control-api-address", control,
+        "--serverappio-api-address", free_address())
+    run.wait_until(lambda: is_listening(fleet))
+    addresses = [free_address() for _ in range(run.parties)]
+    for party, address in enumerate(addresses):
+        run.start(
+            "flower-supernode", "--insecure", "--superlink", fleet, "--clientappio-api-address", address, "--node-config", f"party={party}",
+            FLWR_HOME=str(run.folder / f"node-{party}"))
+    run.wait_until(lambda: all(map(is_listening, addresses)))
+    run.start("flwr", "run", project, "bench")
+    return run.flower_rounds()
+
+
+# With the number of warm-up rounds. A SuperNode starts a process for every message, so it has nothing to warm up.
+SETUPS = {"demofl": (demofl, 2), "start-server": (start_server, 2), "superlink": (superlink, 0), "secagg-plus": (superlink, 0)}
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--parameters", type=int, nargs="+", default=[1_000_000, 25_000_000])
+    parser.add_argument("--only", nargs="+", choices=SETUPS, default=list(SETUPS))
+    parser.add_argument("--parties", type=int, default=3)
+    parser.add_argument("--rounds", type=int, default=3, help="timed rounds")
+    arguments = parser.parse_args()
+    if min(arguments.parameters) < 1000 or arguments.parties < 3 or arguments.rounds < 1:
+        parser.error("use at least 1000 parameters, 3 parties and 1 round")
+    sys.path.insert(0, str(PACKAGE))
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    print("| Parameters | Setup | Round, s: median (range) | Peak resident, MB | Peak anonymous, MB |\n|---|---|---|---|---|")
+    for parameters in arguments.parameters:
+        models = {}
+        for name in arguments.only:
+            setup, warm_ups = SETUPS[name]
+            settings = dict(parameters=parameters, parties=arguments.parties, rounds=warm_ups + arguments.rounds)
+            with tempfile.TemporaryDirectory(prefix="fl-") as folder, Processes(folder, secagg=name == "secagg-plus", **settings) as run:
+                times, sample = setup(run)
+            seconds = np.diff(times)[warm_ups:]
+            print(f"| {parameters:,} | {name} | {statistics.median(seconds):.3g} ({min(seconds):.3g} to {max(seconds):.3g}) "
+                  f"| {run.peak[0] / 1e6:,.0f} | {run.peak[1] / 1e6:,.0f} |", flush=True)
+            np.testing.assert_allclose(sample, models.setdefault(run.rounds, sample), atol=2e-5, err_msg="the setups' models differ")
+
+
+if __name__ == "__main__":
+    main()
