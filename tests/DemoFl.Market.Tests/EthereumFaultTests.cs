@@ -22,6 +22,14 @@ public sealed class EthereumFaultTests
     }
 
     [Fact]
+    public async Task Read_DroppedConnection_IsRetried()
+    {
+        int calls = 0;
+        using var web = Answering(_ => ++calls == 1 ? throw new HttpRequestException("", new IOException()) : """{"result":"0x5"}""");
+        Assert.Equal(5, await new EthereumNode(web, Keyed).IdAsync(default));
+    }
+
+    [Fact]
     public async Task Send_NonceUsedAndReceiptLost_IsNoVerdict()
     {
         using var web = Answering(method => method == "eth_sendRawTransaction" ? """{"error":"nonce too low"}""" : """{"result":null}""");

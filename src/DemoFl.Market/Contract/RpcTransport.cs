@@ -33,7 +33,7 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
                     ? throw ExceptionOf(error)
                     : new RpcResponseMessage(request.Id, JToken.Parse(response["result"]?.ToJsonString() ?? "null"));
             }
-            catch (HttpRequestException e) when (attempt < Attempts && e.StatusCode >= HttpStatusCode.TooManyRequests)
+            catch (HttpRequestException e) when (attempt < Attempts && IsPassing(e))
             {
                 await Task.Delay(Backoff * attempt * attempt, stop);
             }
@@ -71,6 +71,10 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
 
     protected override Task<RpcResponseMessage[]> SendAsync(RpcRequestMessage[] requests) =>
         Task.WhenAll(requests.Select(r => SendAsync(r)));
+
+    /// <summary>A busy node or a dropped connection. Every request is safe to repeat, since a transaction's nonce is used once.</summary>
+    private static bool IsPassing(HttpRequestException e) =>
+        e.StatusCode >= HttpStatusCode.TooManyRequests || e.InnerException is IOException;
 
     private HttpRequestException NoNode() => new($"The service at {Redacted(address)} is not an Ethereum node.");
 
