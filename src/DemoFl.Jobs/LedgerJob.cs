@@ -49,8 +49,18 @@ public static class LedgerJob
     /// <param name="job">The job's settings.</param>
     /// <param name="examples">Any examples; only their shape is used.</param>
     /// <param name="holders">The ledger's parties.</param>
-    public static LedgerTerms TermsOf(JobValues job, Dataset examples, ImmutableArray<LedgerHolder> holders) =>
-        new()
+    /// <exception cref="SettingsException">The model is too large, or a computing node is not among the parties.</exception>
+    public static LedgerTerms TermsOf(JobValues job, Dataset examples, ImmutableArray<LedgerHolder> holders)
+    {
+        var keys = new LedgerKeys(job);
+        string[] computing = keys.ComputingNodes;
+        if (computing.Except(holders.Select(h => h.Name)).Any())
+        {
+            string given = job.Texts["computing-nodes"];
+            throw new SettingsException($"computing-nodes is {given}, but must name institutions. Use names from the peers file.");
+        }
+
+        var terms = new LedgerTerms
         {
             Holders = holders,
             Columns = examples.Input.Length,
@@ -62,5 +72,40 @@ public static class LedgerJob
             Rule = job.Rule.OfVectors,
             Writers = job.Writers,
             HasPseudonyms = job.Pseudonyms,
+            Hidden = job.IsLedger ? keys.Hidden ?? [] : [],
+            Seed = job.Seed,
+            Batch = keys.Batch,
+            Schedule = keys.Schedule,
+            ComputingNodes = [.. holders.Index().Where(h => computing.Contains(h.Item.Name)).Select(h => h.Index)],
+            MinGradients = keys.MinGradients,
+            Reward = keys.Reward,
         };
+        if (terms.Parameters > LedgerTerms.MaxLength)
+        {
+            throw new SettingsException(
+                $"The model has {terms.Parameters} parameters, and a ledger takes {LedgerTerms.MaxLength} at most. Choose a smaller one."
+            );
+        }
+
+        // Version 3 also binds the columns and scales of a table without a schema.
+        return terms is { IsExtended: true, Table: null } ? terms with { Table = TableTask.Of(examples)?.Hash } : terms;
+    }
+
+    /// <summary>The job's stop criterion, or null.</summary>
+    /// <param name="job">The job's settings.</param>
+    /// <param name="validation">Loads the held-out examples of the job's data; null if it names none.</param>
+    /// <exception cref="SettingsException">There are no such examples.</exception>
+    internal static StopCriterion? StopOf(JobValues job, Func<Dataset?> validation) =>
+        job is { StopAccuracy: 0, StopLoss: 0 } ? null
+        : validation() is { Count: > 0 } examples ? new StopCriterion(examples, job.StopAccuracy, job.StopLoss)
+        : throw new SettingsException(
+            "stop-accuracy and stop-loss need held-out examples that every party has. Set data to a shared table with a test split."
+        );
+
+    /// <summary>The data of a computing node: no examples, with the columns of the job's schema or data.</summary>
+    internal static TrainTest WithoutExamples(JobValues job)
+    {
+        var none = TaskOf(job) is { } task ? new Dataset(task.Input, task.Objective.Outputs, [], []) : Load(job).Train.Subset([]);
+        return new TrainTest(none, none);
+    }
 }

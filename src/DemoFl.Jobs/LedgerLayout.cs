@@ -59,24 +59,29 @@ internal static class LedgerLayout
                         "ledger: number of Byzantine parties that write invalid blocks, to test robustness",
                         (v, n) => v.Liars = (int)n
                     ),
+                    .. LedgerKeys.Settings,
                 ]
         ).Select(s => s with { CameLater = true }),
     ];
 
     /// <summary>General job keys that also apply to ledgers.</summary>
-    public static readonly string[] Shared = ["layout", "model", "data", "schema", "partition", "parties", "rounds", "lr", "rule", "seed"];
+    public static readonly string[] Shared =
+    [
+        "layout", "model", "data", "schema", "partition", "parties", "rounds", "lr", "rule", "seed",
+        "epsilon", "stop-accuracy", "stop-loss",
+    ];
 
     /// <summary>Validates a ledger job; null if it is valid or not a ledger job.</summary>
     public static string? Objection(JobValues values) =>
         !values.IsLedger ? null
-        : values.Model is not ("softmax" or "linear") ? $"model is {values.Model}, and a ledger trains only softmax. Leave model out."
+        : new LedgerKeys(values).Hidden is null ? $"model is {values.Model}, and a ledger trains softmax or mlp:UNITS. Set one of them."
         : JobSettings.All.Except(Settings).FirstOrDefault(s => !Shared.Contains(s.Key) && !s.IsDefaultIn(values)) is { } odd
-            ? $"{odd.Key} is set, but does not apply to a ledger. Leave it out."
+            ? $"{odd.Key} is set, but does not apply to a ledger. {(odd.Key == "batch" ? "Set mini-batch instead" : "Leave it out")}."
         : values.Parties > MaxParties ? $"parties is {values.Parties}, and a ledger has {MaxParties} parties at most. Lower parties."
         : values.Garbage > values.Parties ? $"garbage is {values.Garbage}, more than the {values.Parties} parties. Lower it."
         : 3 * values.Liars >= values.Parties && values.Liars > 0
             ? $"liars is {values.Liars} of {values.Parties} parties, and more than two thirds must be honest for any block. Lower liars."
-        : null;
+        : new LedgerKeys(values).Objection;
 
     /// <summary>The error for ledger keys in a non-ledger job, or null.</summary>
     public static string? ObjectionOfOthers(JobValues values) =>

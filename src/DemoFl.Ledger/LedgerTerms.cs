@@ -9,7 +9,7 @@ namespace DemoFl.Ledger;
 /// <summary>
 /// Genesis configuration of a ledger: parties and training settings. All parties agree on it before the first block, and it never changes.
 /// </summary>
-public sealed record LedgerTerms
+public sealed partial record LedgerTerms
 {
     /// <summary>Maximum number of parties.</summary>
     public const int MaxHolders = 1_000;
@@ -37,7 +37,7 @@ public sealed record LedgerTerms
     /// <summary>Initial learning rate. Block t uses this divided by sqrt(t).</summary>
     public double LearningRate { get; init; } = 0.02;
 
-    /// <summary>Privacy cost per block and example; 0 disables noise.</summary>
+    /// <summary>Privacy cost per block and example; 0 without noise, or if the ledger has a total epsilon.</summary>
     public double Epsilon { get; init; }
 
     /// <summary>Aggregation rule for a block's vectors.</summary>
@@ -56,7 +56,7 @@ public sealed record LedgerTerms
     public int Rows => Classes == 2 ? 1 : Classes;
 
     /// <summary>d: the number of model parameters.</summary>
-    public int Length => Rows * RowLength;
+    public int Length => (int)Parameters;
 
     /// <summary>Genesis hash: the parent of the first block.</summary>
     public Hash256 Hash => Hash256.Of(ToBytes());
@@ -67,7 +67,7 @@ public sealed record LedgerTerms
         using var buffer = new MemoryStream();
         using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Indented = true, NewLine = "\n" }))
         {
-            new JsonObject
+            var terms = new JsonObject
             {
                 ["version"] = Version,
                 ["columns"] = Columns,
@@ -82,7 +82,8 @@ public sealed record LedgerTerms
                 ["holders"] = new JsonArray([
                     .. Holders.Select(h => new JsonObject { ["name"] = h.Name, ["key"] = Convert.ToBase64String(h.Key.AsSpan()) }),
                 ]),
-            }.WriteTo(json);
+            };
+            WithExtensions(terms).WriteTo(json);
         }
 
         return buffer.ToArray();
@@ -95,10 +96,11 @@ public sealed record LedgerTerms
         try
         {
             var json = JsonNode.Parse(bytes)!;
-            if ((int)json["version"]! != Version)
+            if ((int)json["version"]! is not (Version or ExtendedVersion))
             {
                 throw new InvalidDataException(
-                    $"the ledger has version {json["version"]}, and this program reads {Version}; use the program that wrote it, or a later one"
+                    $"the ledger has version {json["version"]}, and this program reads {Version} and {ExtendedVersion}; "
+                        + "use the program that wrote it, or a later one"
                 );
             }
 
@@ -125,7 +127,7 @@ public sealed record LedgerTerms
                         .AsArray()
                         .Select(h => new LedgerHolder((string)h!["name"]!, [.. Convert.FromBase64String((string)h["key"]!)])),
                 ],
-            }.Validated();
+            }.ReadExtensions(json).Validated();
         }
         catch (Exception e)
             when (e is JsonException or NullReferenceException or InvalidOperationException or FormatException or ArgumentException)
@@ -139,8 +141,9 @@ public sealed record LedgerTerms
         Holders is { Length: > 0 and <= MaxHolders }
         && Columns is > 0 and < MaxLength
         && Classes > 1
-        && (long)Rows * RowLength <= MaxLength
-        && Rule.LeastHolders <= Holders.Length
+        && HasValidExtensions
+        && Parameters <= MaxLength
+        && Rule.LeastHolders <= DataHolders
         && double.IsFinite(Clip)
         && Clip > 0
         && double.IsFinite(LearningRate)

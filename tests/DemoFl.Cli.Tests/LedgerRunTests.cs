@@ -54,10 +54,13 @@ public sealed class LedgerRunTests : FolderTests
     public async Task Show_ARun_DrawsItsChain()
     {
         await RunAsync("rounds=5");
+        File.AppendAllText(Folder["run", "ledger", "rejected.jsonl"], """{"block":1,"writer":"<script>","reason":"<script>"}""" + "\n{");
         var shown = await ConsoleRun.InvokeAsync("ledger", "show", Folder["run"], "--out", Folder["ledger.html"], "--data", Data);
         Assert.Equal((ExitCode.Success, $"{Folder["ledger.html"]}: 5 blocks.\n"), (shown.ExitCode, shown.Output.ReplaceLineEndings("\n")));
         string page = await File.ReadAllTextAsync(Folder["ledger.html"]);
-        Assert.Equal(5, page.Split("<title>block ").Length - 1);
+        Assert.Equal(5, page.Split("●</b></td>").Length - 1);
+        Assert.Equal(10, page.Split("<td class=\"excluded\"").Length - 1);
+        Assert.Contains("<th>holder-005</th><td>5</td><td>its model does not match", page, StringComparison.Ordinal);
         Assert.Contains("2.5 in total", page, StringComparison.Ordinal);
         Assert.Contains("Held-out error", page, StringComparison.Ordinal);
         double error = (double)JsonNode.Parse(await File.ReadAllTextAsync(Folder["run", "report.json"]))!["error"]!;

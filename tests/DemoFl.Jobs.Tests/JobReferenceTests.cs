@@ -98,6 +98,11 @@ public sealed class JobReferenceTests
                     Assert.False(Accepts(key, t));
                 });
                 break;
+            case var _ when key == "computing-nodes":
+                Assert.All(
+                    (string[])["2", "a", "a, b.c", "", "-1", "a,", "../a"],
+                    t => Assert.Equal(Regex.IsMatch(t, property["pattern"]!.GetValue<string>()), Accepts(key, t)));
+                break;
             case var _ when key == "sites":
                 Assert.True(Accepts(key, $"a, {new string('x', 63)}"));
                 Assert.False(Accepts(key, new string('x', 64)) || Accepts(key, ""));

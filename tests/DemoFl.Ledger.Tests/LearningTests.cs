@@ -14,7 +14,7 @@ public sealed class LearningTests
         using var made = new SyntheticLedger();
         var terms = made.Terms with { Classes = classes, Clip = 0.7 };
         var random = new Random(5);
-        var model = new LinearModel(terms, Enumerable.Range(0, terms.Length).Select(_ => random.NextInt64(-1L << 33, 1L << 33)).ToArray());
+        var model = new DenseNetwork(terms, [.. Enumerable.Range(0, terms.Length).Select(_ => random.NextInt64(-1L << 33, 1L << 33))]);
         float[] features = [.. Enumerable.Range(0, 30).Select(_ => 20 * (random.NextSingle() - 0.5f))];
         int[] labels = [.. Enumerable.Range(0, 10).Select(_ => random.Next(classes))];
         double[] all = model.GradientOn(new Dataset(new InputShape(1, 1, 3), classes, features, labels));

@@ -66,6 +66,18 @@ internal sealed class SyntheticLedger : IDisposable
 
     public IdentityKey KeyOf(int holder) => _keys[holder];
 
+    /// <summary>Settings of a party without peers.</summary>
+    public LedgerNodeSettings SettingsOf(int holder, LedgerTerms terms) =>
+        new()
+        {
+            Terms = terms,
+            Holder = Holders[holder],
+            Ways = new InProcessLedgerTransport([], holder),
+            Memory = new LastBlocks(),
+            Judge = new BlockJudge(terms),
+            Blocks = 1,
+        };
+
     /// <summary>Runs the ledger to a height and returns one party's events.</summary>
     public async Task<Seen> WriteAsync(int blocks)
     {

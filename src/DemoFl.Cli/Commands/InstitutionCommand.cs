@@ -156,9 +156,11 @@ internal static class InstitutionCommand
     private static async Task<int> RunAsync(JobValues job, PeerList peers, string name, (IPAddress Address, int Port) place, TimeSpan stay, ParseResult parsed)
     {
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
+        bool hasData = !new LedgerKeys(job).ComputingNodes.Contains(name);
         string? objection = job.Parties != peers.Members.Length ? $"parties is {job.Parties}, and the peers file has {peers.Members.Length} institutions. Leave it out."
             : job.Garbage + job.Liars > 0 ? "garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."
-            : !parsed.GetValue(AllowLedger) && !owner.AllowsPlain ? "layout is ledger, where all institutions see this one's gradients, with their noise; give --allow-ledger to accept that."
+            : !hasData && Data.IsGiven(parsed) ? $"{name} is in computing-nodes, which have no data. Leave --data and --trainer out."
+            : hasData && !parsed.GetValue(AllowLedger) && !owner.AllowsPlain ? "layout is ledger, where all institutions see this one's gradients, with their noise; give --allow-ledger to accept that."
             : null;
         if (objection is not null)
         {
@@ -169,17 +171,25 @@ internal static class InstitutionCommand
         job = StoredJob.ForLedger(folder, job);
         var source = Data.Read(parsed).SourceFor(owner)
             ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");
-        var data = source.LoadForLedger(job);
+        var data = hasData ? source.LoadForLedger(job) : LedgerJob.WithoutExamples(job);
+        var terms = LedgerJob.TermsOf(job, data.Train, Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers));
+        var criterion = LedgerJob.StopOf(job, () => job.Given.ContainsKey("data") ? LedgerJob.Load(job).Test : null);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
         RunPlace.Make(folder, "--folder");
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        Data.WarnIfSynthetic(parsed);
-        var (rules, record, _) = owner.Open(name);
-        var gate = new DisclosureGate(rules, record, source.SpendingOf(0, owner.Budget));
+        LedgerCommand.Warn(job, parsed);
+        DisclosureGate? gate = null;
+        if (hasData)
+        {
+            Data.WarnIfSynthetic(parsed);
+            var (rules, record, _) = owner.Open(name);
+            gate = new DisclosureGate(rules, record, source.SpendingOf(0, owner.Budget));
+        }
+
         return await new LedgerInstitution
         {
             Job = job, Peers = peers, Name = name, Key = key, Data = data, Gate = gate, Place = (place.Address, place.Port, parsed.GetValue(HttpPort)),
-            Proxy = parsed.GetValue(Proxy)!, Folder = folder, Farewell = stay,
+            Proxy = parsed.GetValue(Proxy)!, Folder = folder, Farewell = stay, Terms = terms, Stop = criterion,
         }.RunAsync(Console.Out, parsed.GetValue(Json), parsed.GetValue(Level), stop.Token);
     }
 

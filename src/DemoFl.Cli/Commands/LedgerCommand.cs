@@ -3,6 +3,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Ledgers;
+using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Ledger;
 
 namespace DemoFl.Cli.Commands;
@@ -16,12 +18,26 @@ internal static class LedgerCommand
     public static Command Create() =>
         new("ledger", "Verify and visualise the blockchain of a run with layout ledger.") { CreateVerify(), CreateShow() };
 
+    /// <summary>Prints a ledger job's warnings to standard error.</summary>
+    public static void Warn(JobValues job, ParseResult parsed)
+    {
+        foreach (string warning in new LedgerKeys(job).Warnings())
+        {
+            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}");
+        }
+    }
+
     private static Command CreateVerify()
     {
+        var expect = new Option<string?>("--expect")
+        {
+            Description = "SHA-256 of another party's last block, which this chain must contain.",
+            HelpName = "HASH",
+        };
         var command = new Command(
             "verify",
             """
-            Recompute every block from the run's files to verify the model, and report the first invalid block.
+            Recompute every block, check the model file and the chain's end, and tally what each party earned and owes.
 
             Example:
               demofl ledger verify runs/job
@@ -29,34 +45,32 @@ internal static class LedgerCommand
         )
         {
             Folder,
+            expect,
             Json,
         };
         command.SetAction(
             (parsed, cancellation) =>
             {
-                var ledger = At(parsed);
-                string? problem = null;
-                LedgerState? last = null;
-                var leftOut = new Dictionary<string, int>(StringComparer.Ordinal);
-                try
+                string? hash = parsed.GetValue(expect);
+                if (hash is not null && (hash.Length != 64 || !hash.All(char.IsAsciiHexDigit)))
                 {
-                    foreach (var state in ledger.States())
-                    {
-                        cancellation.ThrowIfCancellationRequested();
-                        last = state;
-                        foreach (string holder in state.LeftOut)
-                        {
-                            leftOut[holder] = leftOut.GetValueOrDefault(holder) + 1;
-                        }
-                    }
+                    throw new CliException("--expect is not a SHA-256 hash. Give all 64 hexadecimal digits.");
                 }
-                catch (InvalidDataException e)
+
+                var audit = At(parsed);
+                string? problem = audit.Verify(hash, _ => cancellation.ThrowIfCancellationRequested());
+                if (problem is not null)
                 {
-                    problem = e.Message;
                     Console.Error.WriteLine(TextTable.Printable(problem));
                 }
 
-                Write(parsed, last, leftOut, problem);
+                Facts.Write(parsed, Json, LedgerSummary.ToJson(audit, problem), output =>
+                {
+                    if (problem is null)
+                    {
+                        LedgerSummary.Write(audit, output);
+                    }
+                });
                 return Task.FromResult(problem is null ? ExitCode.Success : ExitCode.Failed);
             }
         );
@@ -78,7 +92,7 @@ internal static class LedgerCommand
         var command = new Command(
             "show",
             """
-            Write an HTML report of a ledger: chain and forks, block writers, excluded parties and epsilon spent.
+            Write an HTML report of a ledger: its chain, rejected blocks, excluded gradients, tally and epsilon spent.
 
             Example:
               demofl ledger show runs/job --out ledger.html --data patients.csv
@@ -94,16 +108,16 @@ internal static class LedgerCommand
             (parsed, cancellation) =>
             {
                 string path = parsed.GetRequiredValue(target);
-                var heldOut = parsed.GetValue(data) is { } spec
-                    ? EvaluationRows.Load(spec, task: null, split: null, all: false, parsed.InvocationConfiguration.Error)
-                    : null;
-                var history = LedgerHistory.Read(At(parsed), heldOut, cancellation);
-                WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(LedgerPage.Of(history))));
+                var audit = At(parsed);
+                var heldOut = parsed.GetValue(data) is { } spec ? Load(spec, audit, parsed.InvocationConfiguration.Error) : null;
+                var history = LedgerHistory.Read(audit, heldOut, cancellation);
+                WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(new LedgerPage(history).Render())));
                 var facts = new JsonObject
                 {
                     ["file"] = path,
                     ["blocks"] = history.Blocks.Count,
                     ["forks"] = history.Forks.Count,
+                    ["refusedBlocks"] = history.Rejected.Count,
                 };
                 Facts.Write(parsed, Json, facts, output => output.WriteLine($"{path}: {history.Blocks.Count} blocks."));
             }
@@ -112,40 +126,31 @@ internal static class LedgerCommand
     }
 
     /// <exception cref="CliException">The folder contains no ledger.</exception>
-    private static LedgerFolder At(ParseResult parsed) =>
-        new LedgerFolder(Path.Combine(parsed.GetRequiredValue(Folder).ToString(), LedgerRun.FolderName)) is { Exists: true } ledger
-            ? ledger
+    private static LedgerAudit At(ParseResult parsed) =>
+        new LedgerAudit(parsed.GetRequiredValue(Folder).ToString()) is var audit && new LedgerFolder(audit.BlocksFolder).Exists
+            ? audit
             : throw new CliException($"{parsed.GetValue(Folder)} holds no ledger. Name the folder of a run with layout ledger.");
 
-    private static void Write(ParseResult parsed, LedgerState? last, Dictionary<string, int> leftOut, string? problem)
+    /// <summary>Loads examples with the preprocessing that the ledger was trained with.</summary>
+    private static Dataset Load(string spec, LedgerAudit audit, TextWriter warnings)
     {
-        var names = leftOut
-            .OrderByDescending(h => h.Value)
-            .ThenBy(h => h.Key, StringComparer.Ordinal)
-            .Select(h => (Name: h.Key, Blocks: h.Value))
-            .ToArray();
-        var facts = new JsonObject
+        var terms = new LedgerFolder(audit.BlocksFolder).States().First().Terms;
+        if (audit.ReadFiles(terms) is { } problem)
         {
-            ["whole"] = problem is null,
-            ["blocks"] = last?.Height ?? 0,
-            ["sha256"] = last?.Last.ToString(),
-            ["epsilonSpent"] = last?.Spent,
-            ["leftOut"] = new JsonObject(names.Select(h => KeyValuePair.Create(h.Name, (JsonNode?)h.Blocks))),
-            ["problem"] = problem,
-        };
-        Facts.Write(parsed, Json, facts, output =>
+            throw new InvalidDataException(problem);
+        }
+
+        bool isTable = Datasets.IsTable(spec);
+        if (isTable && audit.Model is null)
         {
-            if (problem is null)
-            {
-                output.WriteLine(
-                    $"{last!.Height} blocks of {last.Terms.Holders.Length} parties, all verified. The last has the SHA-256 {last.Last}."
-                );
-                output.WriteLine(
-                    TextTable.Printable(
-                        $"Excluded most often: {(names.Length == 0 ? "nobody" : string.Join(", ", names.Take(5).Select(h => $"{h.Name} ({h.Blocks})")))}."
-                    )
-                );
-            }
-        });
+            throw new CliException("--data needs the columns and scales in the run's model file. Finish the run, or leave --data out.");
+        }
+
+        var rows = EvaluationRows.Load(spec, isTable ? audit.Model!.Task : null, split: null, all: false, warnings);
+        return rows.Count > 0 && rows.Input.Length == terms.Columns && rows.Classes <= terms.Classes
+            ? audit.Model?.Prepare(rows) ?? rows
+            : throw new CliException(
+                $"--data has no examples with the ledger's {terms.Columns} features and {terms.Classes} classes. Give data like the run's."
+            );
     }
 }

@@ -18,6 +18,9 @@ internal sealed class OwnData
         Description = "Address of an external trainer, such as a PyTorch process: http://127.0.0.1:PORT or unix:PATH. The trainer loads its own data.",
     };
 
+    /// <summary>Whether the command line names data or a trainer.</summary>
+    public bool IsGiven(ParseResult parsed) => IsExternal(parsed) || parsed.GetResult(_data) is { Implicit: false };
+
     public void AddTo(Command command)
     {
         foreach (var option in new Option[] { _data, _trainer, _partition, _parts, _index, _partitionSeed, _threads })

@@ -134,11 +134,12 @@ internal static class RunCommand
         {
             string? report = parsed.GetValue(Report)?.FullName;
             RunCheck.Require(job, options, report);
-            if (job.RoundEpsilon == 0 && !json)
+            if (job is { RoundEpsilon: 0, IsPrivate: false } && !json)
             {
-                Warn("NO NOISE: every party sees every gradient. Set epsilon-round to add noise.");
+                Warn("NO NOISE: every party sees every gradient. Set epsilon to add noise.");
             }
 
+            LedgerCommand.Warn(job, parsed);
             return await new LedgerRun(StoredJob.ForLedger(options.Folder, job), options, parsed.InvocationConfiguration.Output, json).ExecuteAsync(report, stop.Token);
         }
 

@@ -1,140 +1,183 @@
 using System.Globalization;
 using System.Net;
-using System.Text;
 using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Output;
 
-/// <summary>Renders a ledger as a self-contained HTML page: chain, excluded parties and epsilon spent.</summary>
-internal static class LedgerPage
+/// <summary>Renders a ledger as a self-contained HTML page without scripts, using the console's style sheet.</summary>
+internal sealed class LedgerPage(LedgerHistory history)
 {
-    /// <summary>Blocks per row of the chain diagram.</summary>
-    private const int BlocksInALine = 50;
+    /// <summary>Bounds the page's size: only the latest blocks are drawn.</summary>
+    private const int MaxCells = 20_000;
 
-    /// <summary>Only this many of the latest blocks are drawn, since each is an SVG element.</summary>
-    private const int MostDrawn = 2_000;
+    private const int MaxRejected = 200;
 
-    /// <summary>Maximum number of bars. With pseudonyms, every gradient has its own name.</summary>
-    private const int MostNames = 100;
+    private const string Style = """
+        main { display: grid; gap: 1.25rem; grid-template-columns: minmax(0, 1fr); padding-bottom: 3rem; }
+        @media (min-width: 60rem) { main { grid-template-columns: minmax(0, 7fr) minmax(0, 5fr); } .now, .wide { grid-column: 1 / -1; } }
+        .now { padding-bottom: 0; overflow-wrap: anywhere; } .scroll { max-height: 40rem; } tbody th, .tally td { white-space: nowrap; }
+        .tally :is(th, td):nth-child(n + 3) { text-align: right; font-variant-numeric: tabular-nums; }
+        .legend { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem; margin-top: .75rem; font-size: .875rem; }
+        .legend i { display: inline-block; width: 1.3rem; margin-right: .4rem; border-radius: 4px; font-style: normal; text-align: center; }
+        .chain { width: auto; border-collapse: separate; border-spacing: 2px; }
+        .chain :is(th, td) { min-width: 1.7rem; padding: .1rem 0; border: 0; border-radius: 4px; text-align: center; }
+        .chain thead th { font-size: .7rem; font-weight: 400; }
+        .chain th:first-child { position: sticky; left: 0; padding-right: .75rem; background: var(--card); text-align: left; }
+        .used { background: var(--in-tint); box-shadow: inset 0 0 0 1px var(--line); } .other { background: var(--ground); }
+        .excluded { background: var(--late-tint); box-shadow: inset 0 0 0 2px var(--late); }
+        .omitted { outline: 2px dashed var(--rest); outline-offset: -2px; } .wrote { color: var(--lead); } .rejected { color: var(--lost); }
+        .plot { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: .25rem .5rem; margin-top: 1rem; font-size: .8rem; }
+        .plot p { display: flex; justify-content: space-between; color: var(--soft); } .plot p:last-child { grid-column: 2; }
+        .plot p:first-child { flex-direction: column; text-align: right; margin: -.6rem 0; }
+        .plot svg { height: 10rem; overflow: visible; } .plot svg * { fill: none; vector-effect: non-scaling-stroke; }
+        .plot path { stroke: var(--line); } polyline { stroke: var(--lead); stroke-width: 2.5; stroke-linecap: round; }
+        """;
 
-    public static string Of(LedgerHistory history)
+    private const string Wrote = "<b class=\"wrote\">●</b>",
+        Invalid = "<b class=\"rejected\">✕</b>";
+
+    private readonly HashSet<(long, string)> _rejected = [.. history.Rejected.Select(r => (r.Height, r.Writer))];
+
+    public string Render()
     {
-        var (terms, blocks) = (history.Terms, history.Blocks);
-        var page = new StringBuilder(PageHead.Of("A ledger")).Append(
-            CultureInfo.InvariantCulture,
-            $"<h1>{blocks.Count} blocks of {terms.Holders.Length} parties</h1>\n"
+        var (terms, last) = (history.Terms, history.Audit.Last!);
+        using var console = new StreamReader(typeof(Relay.Pages.ConsoleFiles).Assembly.GetManifestResourceStream("console/console.css")!);
+        return $"""
+            <!doctype html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
+            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+            <title>DemoFl ledger</title>
+            <style>{console.ReadToEnd()}{Style}</style>
+            </head>
+            <body>
+            <header>
+            <p class="brand">DemoFl ledger</p>
+            <p id="facts">model {terms.ModelSpec} · rule {terms.Rule} · writers {terms.Writers}</p>
+            </header>
+            <main>
+            <section class="now">
+            {(last.Spent is null ? "<p id=\"privacy\" class=\"badge\">No noise: every party sees exact gradients</p>" : "")}
+            <h1>{last.Height} blocks of {terms.Holders.Length} parties, all verified</h1>
+            <p id="detail">{Text(string.Join(' ', history.Audit.Findings))}</p>
+            <p>Last hash: <code>{last.Last}</code></p>
+            </section>
+            {(last.Height > 0 ? Chain() + Tally() + Rejected() + Curves() : Rejected())}
+            </main>
+            </body>
+            </html>
+
+            """;
+    }
+
+    /// <summary>A row per party and a column per block.</summary>
+    private string Chain()
+    {
+        var terms = history.Terms;
+        var blocks = history.Blocks.TakeLast(MaxCells / terms.Holders.Length).ToArray();
+        var forks = history.Forks.ToLookup(height => height);
+        string rows =
+            Join(terms.Holders.Index(), party => Row(party.Item.Name, Join(blocks, block => Cell(block, party.Index))))
+            + (terms.HasPseudonyms ? Counts("gradients", b => b.Vectors) + Counts("excluded", b => b.LeftOut.Count) : "")
+            + (forks.Count > 0 ? Counts("orphaned blocks", b => forks[b.Height].Count()) : "");
+        string legend =
+            Key("", Wrote, "wrote the block")
+            + Key("", Invalid, "proposed an invalid block")
+            + (
+                terms.HasPseudonyms
+                    ? Key("other", "&nbsp;", "gradient hidden by a pseudonym")
+                    : Key("used", "&nbsp;", "gradient aggregated")
+                        + Key("excluded", "&nbsp;", "excluded by the aggregation rule")
+                        + Key("omitted", "&nbsp;", "omitted: late, offline or censored")
+                        + (terms.ComputingNodes.IsEmpty ? "" : Key("other", "&nbsp;", "computing node, no data"))
+            );
+        return Card(
+            "The chain",
+            $"Blocks {blocks[0].Height} to {blocks[^1].Height}, one per column. Orphaned by forks: {history.Forks.Count}.",
+            $"<ul class=\"legend\">{legend}</ul>\n{Table("chain", ["block", .. blocks.Select(b => $"{b.Height}")], rows)}",
+            "wide"
         );
-        if (blocks.Count == 0)
-        {
-            return page.Append("</body>\n</html>\n").ToString();
-        }
 
-        page.Append(CultureInfo.InvariantCulture, $"<p>All blocks are verified. The last block's hash is {blocks[^1].Hash}.</p>\n");
-        AddChain(page, history);
-        page.Append("<h2>Excluded from the sum</h2>\n");
-        AddBars(page, blocks.SelectMany(b => b.LeftOut), terms.HasPseudonyms ? [] : terms.Holders.Select(h => h.Name));
-        page.Append("<h2>Blocks written</h2>\n");
-        AddBars(page, blocks.Select(b => b.Writer), terms.Holders.Select(h => h.Name));
-        if (blocks[^1].Spent is { } spent)
-        {
-            AddLine(
-                page,
-                "Epsilon spent",
-                string.Create(CultureInfo.InvariantCulture, $"{NumberText.Trimmed(spent)} in total per example, summed over blocks"),
-                [.. blocks.Select(b => b.Spent!.Value)]
-            );
-        }
-
-        if (blocks[^1].Error is { } error)
-        {
-            string last = $"{NumberText.Percent(error)} at the last block";
-            AddLine(page, "Held-out error", last, [.. blocks.Select(b => 100 * b.Error!.Value)]);
-        }
-
-        return page.Append("</body>\n</html>\n").ToString();
+        string Counts(string name, Func<LedgerHistory.Step, int> count) => Row(name, Join(blocks, b => $"<td>{count(b)}</td>"));
+        static string Key(string kind, string mark, string meaning) => $"<li><i class=\"{kind}\">{mark}</i>{meaning}</li>";
     }
 
-    /// <summary>Draws a box per block in its writer's colour, with orphaned blocks of the same height below it.</summary>
-    private static void AddChain(StringBuilder page, LedgerHistory history)
+    private string Cell(LedgerHistory.Step block, int party)
     {
-        int first = Math.Max(0, history.Blocks.Count - MostDrawn),
-            lines = (history.Blocks.Count - first + BlocksInALine - 1) / BlocksInALine;
-        var forks = history.Forks.CountBy(f => f).ToDictionary();
-        int below = forks.Values.DefaultIfEmpty(0).Max(),
-            step = 12 * (2 + Math.Min(below, 3));
-        string note =
-            $"{(first > 0 ? $" The last {MostDrawn}." : "")}{(below > 0 ? $" Below the chain: {history.Forks.Count} orphaned blocks, which lost on proof of work or votes." : " No forks.")}";
-        page.Append(
-            CultureInfo.InvariantCulture,
-            $"<h2>The chain</h2>\n<p>A colour for each writer.{note}</p>\n<svg style=\"height:auto\" viewBox=\"0 0 {12 * BlocksInALine} {lines * step}\" role=\"img\">\n"
+        string name = history.Terms.Holders[party].Name;
+        string kind =
+            history.Terms.HasPseudonyms || !history.Terms.HasData(party) ? "other"
+            : block.Omitted.Contains(party) ? "omitted"
+            : block.LeftOut.Contains(name) ? "excluded"
+            : "used";
+        string marks = (block.Writer == party ? Wrote : "") + (_rejected.Contains((block.Height, name)) ? Invalid : "");
+        return $"<td class=\"{kind}\"{(kind == "other" ? "" : $" title=\"{kind}\"")}>{marks}</td>";
+    }
+
+    private string Tally() =>
+        Card(
+            "Tally",
+            FormattableString.Invariant($"A block earns its writer {history.Terms.Reward}, shared as a cost among its data holders."),
+            Table("tally", LedgerSummary.TallyHeader, Join(LedgerSummary.TallyRows(history.Audit), TextRow))
         );
-        string[] holders = [.. history.Terms.Holders.Select(h => h.Name)];
-        for (int i = first; i < history.Blocks.Count; i++)
-        {
-            var (block, at) = (history.Blocks[i], i - first);
-            int x = 12 * (at % BlocksInALine),
-                y = step * (at / BlocksInALine),
-                hue = 360 * Array.IndexOf(holders, block.Writer) / holders.Length;
-            string title =
-                $"block {i + 1} by {block.Writer}, {block.Vectors} vectors, excluded: {(block.LeftOut.Count == 0 ? "nobody" : string.Join(' ', block.LeftOut))}";
-            page.Append(
-                CultureInfo.InvariantCulture,
-                $"<rect x=\"{x}\" y=\"{y}\" width=\"10\" height=\"10\" style=\"fill:hsl({hue} 55% 55%)\"><title>{Text(title)}</title></rect>\n"
-            );
-            for (int fork = 0; fork < Math.Min(forks.GetValueOrDefault(i + 1), 3); fork++)
-            {
-                page.Append(
-                    CultureInfo.InvariantCulture,
-                    $"<rect class=\"open\" x=\"{x + 2}\" y=\"{y + 12 + (fork * 10)}\" width=\"6\" height=\"8\"><title>orphaned block {i + 1}</title></rect>\n"
-                );
-            }
-        }
 
-        page.Append("</svg>\n");
-    }
-
-    private static void AddBars(StringBuilder page, IEnumerable<string> happened, IEnumerable<string> all)
+    private string Rejected()
     {
-        var counts = all.ToDictionary(name => name, _ => 0, StringComparer.Ordinal);
-        foreach (string name in happened)
-        {
-            counts[name] = counts.GetValueOrDefault(name) + 1;
-        }
-
-        double most = Math.Max(1, counts.Values.DefaultIfEmpty(0).Max());
-        foreach (var (name, count) in counts.OrderByDescending(c => c.Value).ThenBy(c => c.Key, StringComparer.Ordinal).Take(MostNames))
-        {
-            page.Append(
-                CultureInfo.InvariantCulture,
-                $"<div class=\"level\"><span>{Text(name)}</span><i style=\"width:{100 * count / most:0.#}%\"></i><span>{count}</span></div>\n"
-            );
-        }
-
-        page.Append(counts.Count > MostNames ? $"<p>And {counts.Count - MostNames} more.</p>\n" : "");
+        int count = history.Rejected.Count;
+        string rows = Join(history.Rejected.TakeLast(MaxRejected), r => TextRow([r.Writer, $"{r.Height}", r.Objection]));
+        return Card(
+            "Rejected blocks",
+            $"Invalid proposals in this party's own log: {count}.{(count > MaxRejected ? $" The last {MaxRejected} are listed." : "")}",
+            count == 0 ? "" : Table("", ["writer", "block", "reason"], rows)
+        );
     }
 
-    private static void AddLine(StringBuilder page, string title, string note, double[] values)
+    private string Curves()
     {
-        double highest = Math.Max(1e-9, values.Max());
-        page.Append(
-                CultureInfo.InvariantCulture,
-                $"<h2>{Text(title)}</h2>\n<p>{Text(note)}</p>\n<svg viewBox=\"0 0 600 100\" preserveAspectRatio=\"none\" role=\"img\">\n<polyline fill=\"none\" stroke=\"var(--bar)\" stroke-width=\"2\" vector-effect=\"non-scaling-stroke\" points=\""
-            )
-            .AppendJoin(
-                ' ',
-                values.Select(
-                    (v, i) =>
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"{600.0 * i / Math.Max(1, values.Length - 1):0.##},{99 - (98 * v / highest):0.##}"
-                        )
-                )
-            )
-            .Append(
-                CultureInfo.InvariantCulture,
-                $"\"/>\n</svg>\n<div class=\"ends\"><span>block 1</span><span>highest {NumberText.Trimmed(highest)}</span><span>block {values.Length}</span></div>\n"
-            );
+        double[] errors = [.. history.Blocks.Select(b => b.Error).OfType<double>()],
+            spent = [.. history.Blocks.Select(b => history.Terms.SpentAfter(b.Height)).OfType<double>()];
+        return Curve("Held-out error", "at the last block, on the rows of --data.", errors, error => NumberText.Percent(error))
+            + Curve("Epsilon spent", "in total per example, summed over the blocks.", spent, epsilon => NumberText.Trimmed(epsilon));
     }
+
+    private static string Curve(string title, string meaning, double[] values, Func<double, string> format)
+    {
+        if (values is [])
+        {
+            return "";
+        }
+
+        double top = values.Max() > 0 ? values.Max() : 1;
+        double[] drawn = values is [var only] ? [only, only] : values;
+        string points = Join(drawn.Index(), p => string.Create(CultureInfo.InvariantCulture, $"{p.Index},{1 - (p.Item / top):0.####} "));
+        int width = drawn.Length - 1;
+        string plot = $"""
+            <div class="plot">
+            <p><span>{format(top)}</span><span>{format(top / 2)}</span><span>0</span></p>
+            <svg viewBox="0 0 {width} 1" preserveAspectRatio="none" role="img" aria-label="{title} by block">
+            <path d="M0 0H{width}M0 .5H{width}M0 1H{width}"/><polyline points="{points}"/>
+            </svg>
+            <p><span>block 1</span><span>block {values.Length}</span></p>
+            </div>
+            """;
+        return Card(title, $"{format(values[^1])} {meaning}", plot);
+    }
+
+    private static string Card(string title, string about, string body, string kind = "") =>
+        $"<section class=\"card {kind}\">\n<h2>{title}</h2>\n<p class=\"about\">{Text(about)}</p>\n{body}\n</section>\n";
+
+    private static string Table(string kind, string[] header, string rows) =>
+        $"<div class=\"scroll\" tabindex=\"0\"><table class=\"{kind}\">\n<thead><tr>{Join(header, h => $"<th>{h}</th>")}</tr></thead>\n"
+        + $"<tbody>\n{rows}</tbody></table></div>";
+
+    private static string TextRow(string[] cells) => Row(cells[0], Join(cells.Skip(1), cell => $"<td>{Text(cell)}</td>"));
+
+    private static string Row(string name, string cells) => $"<tr><th>{Text(name)}</th>{cells}</tr>\n";
+
+    private static string Join<T>(IEnumerable<T> items, Func<T, string> markup) => string.Concat(items.Select(markup));
 
     private static string Text(string text) => WebUtility.HtmlEncode(text);
 }

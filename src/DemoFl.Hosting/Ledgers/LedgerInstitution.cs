@@ -20,6 +20,10 @@ internal sealed record LedgerInstitution
 {
     public required JobValues Job { get; init; }
 
+    public required LedgerTerms Terms { get; init; }
+
+    public required StopCriterion? Stop { get; init; }
+
     public required PeerList Peers { get; init; }
 
     public required string Name { get; init; }
@@ -29,8 +33,8 @@ internal sealed record LedgerInstitution
     /// <summary>The party's training and held-out examples.</summary>
     public required TrainTest Data { get; init; }
 
-    /// <summary>Enforces the owner's policy and budgets, and writes the owner's record.</summary>
-    public required DisclosureGate Gate { get; init; }
+    /// <summary>Enforces the owner's policy and budgets, and writes the owner's record; null for a computing node.</summary>
+    public required DisclosureGate? Gate { get; init; }
 
     public required (IPAddress Address, int Port, int? HttpPort) Place { get; init; }
 
@@ -45,13 +49,14 @@ internal sealed record LedgerInstitution
     {
         // The privacy budget is checked block by block, because a resumed ledger has fewer blocks ahead.
         var others = Peers.Members.Where(m => m.Name != Name).Select(m => (m.Name, Hash256.Of(m.PublicKey.Span)));
-        Gate.AdmitLedger(JobFileFacts.Of(Job) with { Cost = null }, others);
-        var holders = LedgerMemberSettings.HoldersOf(Peers);
+        Gate?.AdmitLedger(JobFileFacts.Of(Job) with { Cost = null }, others);
+        var holders = Terms.Holders;
         var settings = new LedgerMemberSettings
         {
             Peers = Peers,
             Key = Key,
-            Terms = LedgerJob.TermsOf(Job, Data.Train, holders),
+            Terms = Terms,
+            Stop = Stop,
             Holder = new Holder(holders.Index().First(h => h.Item.Name == Name).Index, Key, Data.Train),
             Blocks = Job.Rounds,
             Folder = Folder,
@@ -61,11 +66,13 @@ internal sealed record LedgerInstitution
             Proxy = Proxy,
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
-            Charge = blocks => Gate.ChargeBlock(Job.RoundEpsilon, blocks),
-            Release = (block, own) => Gate.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
+            Charge = Gate is null ? null : new LedgerBudget(Gate, Terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
+            Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
-        await using var member = await LedgerMember.StartAsync(settings, new LedgerLines(output, json, Data.Test), ConsoleLog.At(level));
+        var lines = new LedgerLines(output, json, Data.Test);
+        var recorder = new LedgerRecorder(Folder, Terms, LedgerModel.For(Terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
+        await using var member = await LedgerMember.StartAsync(settings, recorder, ConsoleLog.At(level));
         output.WriteLine(
             json
                 ? new JsonObject
@@ -83,17 +90,19 @@ internal sealed record LedgerInstitution
         }
 
         await LedgerFailure.ExplainAsync(member.Completion);
-        string model = LedgerModel.Write(Folder, member.State, LedgerJob.TaskOf(Job));
+        var (model, stopped) = (recorder.Export(member.State), Stop?.ReasonAt(member.State));
         output.WriteLine(
             json
                 ? new JsonObject
                 {
                     ["event"] = "finished",
                     ["succeeded"] = true,
+                    ["reason"] = stopped ?? "all rounds are done",
                     ["blocks"] = member.State.Height,
                     ["checkpoint"] = model,
                     ["sha256"] = member.State.Last.ToString(),
                 }.ToJsonString()
+                : stopped is not null ? $"Stopped at block {member.State.Height}: {stopped}. Model: {model}"
                 : $"All {member.State.Height} blocks are committed. Model: {model}"
         );
         return ExitCode.Success;

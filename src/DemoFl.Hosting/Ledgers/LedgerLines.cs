@@ -51,12 +51,13 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
     }
 
     /// <summary>The model's held-out error, or null without held-out examples.</summary>
-    public double? ErrorOf(LedgerState state) => heldOut.Count > 0 ? state.Model.ErrorOn(heldOut) : null;
+    public double? ErrorOf(LedgerState state) => heldOut.Count > 0 ? state.Network.ErrorOn(heldOut) : null;
 
     private void Show(Block block, LedgerState state)
     {
         string writer = state.Terms.Holders[block.Head.Writer].Name;
         double? error = ErrorOf(state);
+        string[] omitted = [.. state.Omitted.Select(party => state.Terms.Holders[party].Name)];
         Say(
             new JsonObject
             {
@@ -64,14 +65,16 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
                 ["block"] = state.Height,
                 ["writer"] = writer,
                 ["leftOut"] = JsonOutput.ArrayOf(state.LeftOut),
+                ["omitted"] = JsonOutput.ArrayOf(omitted),
                 ["error"] = error,
                 ["epsilonSpent"] = state.Spent,
                 ["sha256"] = state.Last.ToString(),
             },
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"block {state.Height, 4}  by {writer}{(error is null ? "" : $"  error {NumberText.Percent(error.Value)}")}{(state.Spent is null ? "" : $"  epsilon spent {NumberText.Trimmed(state.Spent.Value)}")}  excluded: {(state.LeftOut.IsEmpty ? "nobody" : string.Join(' ', state.LeftOut))}"
-            )
+            string.Create(CultureInfo.InvariantCulture, $"block {state.Height, 4}  by {writer}")
+                + (error is null ? "" : $"  error {NumberText.Percent(error.Value)}")
+                + (state.Spent is null ? "" : $"  epsilon spent {NumberText.Trimmed(state.Spent.Value)}")
+                + $"  excluded: {string.Join(' ', state.LeftOut.DefaultIfEmpty("nobody"))}"
+                + (omitted is [] ? "" : $"  omitted: {string.Join(' ', omitted)}")
         );
     }
 

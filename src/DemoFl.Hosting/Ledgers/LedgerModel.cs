@@ -1,34 +1,103 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Ledger;
+using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Ledgers;
 
-/// <summary>Exports a ledger's model as an ordinary checkpoint.</summary>
-internal static class LedgerModel
+/// <summary>A ledger's model as an ordinary checkpoint: the preprocessing used in training, then the weights of one block.</summary>
+internal sealed class LedgerModel
 {
-    private const string Name = "model.safetensors";
+    public const string FileName = "model.safetensors";
 
-    /// <summary>Writes the checkpoint and returns its path.</summary>
-    /// <param name="folder">The run folder.</param>
-    /// <param name="state">The state after the last block.</param>
-    /// <param name="task">The preprocessing used in training, which the model applies to new rows; null without a schema.</param>
-    public static string Write(string folder, LedgerState state, TableTask? task)
+    private readonly string _spec;
+    private readonly Model _model;
+    private readonly float[] _fixed;
+
+    /// <param name="terms">The ledger's terms.</param>
+    /// <param name="task">The table's named columns, with a schema's bounds or the table's scales; null without names.</param>
+    /// <param name="scaling">The tensors of a <see cref="ScalingLayer"/>, for a table without column names; otherwise null.</param>
+    private LedgerModel(LedgerTerms terms, TableTask? task, float[]? scaling)
     {
-        string path = Path.Combine(folder, Name);
-        string spec = task is null ? "softmax" : Models.Prepared("softmax");
-        var facts = new Dictionary<string, string> { ["model"] = spec, ["round"] = state.Height.ToString(CultureInfo.InvariantCulture) };
-        var model = task?.Build(spec) ?? Models.Parse(spec, new InputShape(1, 1, state.Terms.Columns), state.Terms.Classes);
-        float[] parameters = model.Initialise(seed: 0);
-        if (task is not null)
+        Task = task;
+        _spec =
+            task is { IsAgreed: true } ? Models.Prepared(terms.ModelSpec)
+            : scaling is not null ? Models.Standardized(terms.ModelSpec)
+            : terms.ModelSpec;
+        _model = task?.Build(_spec) ?? Models.Parse(_spec, new InputShape(1, 1, terms.Columns), terms.Classes);
+        _fixed = scaling ?? _model.Initialise(seed: 0)[.._model.FixedLength];
+        if (task is { IsAgreed: true })
         {
-            PublicBounds.Apply(task, model, parameters);
-            facts[TableTask.Fact] = task.Text;
+            PublicBounds.Apply(task, _model, _fixed);
+        }
+    }
+
+    public TableTask? Task { get; }
+
+    /// <summary>Hash of everything that affects predictions and is not in the blocks.</summary>
+    public Hash256 Preprocessing => Hash256.Of([.. Encoding.UTF8.GetBytes(Task?.Text ?? ""), .. MemoryMarshal.AsBytes(_fixed.AsSpan())]);
+
+    /// <param name="terms">The ledger's terms.</param>
+    /// <param name="schema">The job's task; null without a schema.</param>
+    /// <param name="examples">Training examples, which carry their columns and scales.</param>
+    public static LedgerModel For(LedgerTerms terms, TableTask? schema, Dataset examples)
+    {
+        var task = schema ?? TableTask.Of(examples);
+        float[]? scaling =
+            task is null && examples.Scales is var (means, factors)
+                ? [.. means.Select(m => (float)m), .. factors.Select(f => f > 0 ? (float)(1 / f) : 0), .. means.Select(_ => 1f)]
+                : null;
+        return new LedgerModel(terms, task, scaling);
+    }
+
+    /// <summary>Reads a model file; null if its architecture or schema is not the ledger's.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public static (LedgerModel Model, long Block, float[] Values)? Read(string path, LedgerTerms terms)
+    {
+        var (layout, values, facts) = CheckpointFile.Read(path);
+        var (spec, table) = (facts.GetValueOrDefault("model", ""), facts.GetValueOrDefault(TableTask.Fact));
+        var task = table is null ? null : TableTask.Parse(table);
+        var model = new LedgerModel(terms, task, task is null && Models.IsStandardized(spec) ? [.. values.Take(3 * terms.Columns)] : null);
+        return
+            spec == model._spec
+            && Shapes(layout).SequenceEqual(Shapes(model._model.Layout))
+            && (terms.Table is null ? task is not { IsAgreed: true } : terms.Table == Hash256.Of(Encoding.UTF8.GetBytes(table ?? "")))
+            && long.TryParse(facts.GetValueOrDefault("round"), NumberStyles.None, CultureInfo.InvariantCulture, out long block)
+            ? (model, block, values)
+            : null;
+
+        static IEnumerable<(string, string)> Shapes(ParameterLayout of) => of.Tensors.Select(t => (t.Name, string.Join(',', t.Dimensions)));
+    }
+
+    public float[] ValuesAt(LedgerState state) => [.. _fixed, .. state.Network.ToTensors()];
+
+    /// <summary>Applies the file's first layer to rows that were loaded with <see cref="Task"/>.</summary>
+    public Dataset Prepare(Dataset rows)
+    {
+        if (!Models.IsStandardized(_spec))
+        {
+            return Task is { IsAgreed: true } ? PublicBounds.Prepared(Task, rows) : rows;
         }
 
-        state.Model.ToSoftmax().CopyTo(parameters.AsSpan(model.FixedLength));
-        CheckpointFile.Write(path, model.Layout, () => parameters, facts);
+        ScalingLayer.Split(_fixed, out var means, out var deviations, out _);
+        var scales = new TableScales([.. means.ToArray()], [.. deviations.ToArray().Select(d => d > 0 ? 1.0 / d : 0)]);
+        return rows.Unscaled is { } raw ? new ColumnScale(scales).Apply(raw, asked: true) : rows;
+    }
+
+    /// <summary>Writes the checkpoint into a run folder and returns its path.</summary>
+    public string Write(string folder, LedgerState state)
+    {
+        var (path, values) = (Path.Combine(folder, FileName), ValuesAt(state));
+        var facts = new Dictionary<string, string> { ["model"] = _spec, ["round"] = state.Height.ToString(CultureInfo.InvariantCulture) };
+        if (Task is not null)
+        {
+            facts[TableTask.Fact] = Task.Text;
+        }
+
+        CheckpointFile.Write(path, _model.Layout, () => values, facts);
         return path;
     }
 }

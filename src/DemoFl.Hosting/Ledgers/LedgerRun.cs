@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
@@ -21,6 +20,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
     public async Task<int> ExecuteAsync(string? report, CancellationToken cancellation)
     {
         var data = LedgerJob.Load(job);
+        var (names, stop) = (new LedgerKeys(job).LocalNames, LedgerJob.StopOf(job, () => data.Test));
         Directory.CreateDirectory(options.Folder);
         using var held = new FileStream(
             Path.Combine(options.Folder, "journal.lock"),
@@ -30,26 +30,27 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             1,
             FileOptions.DeleteOnClose
         );
-        var keys = Enumerable.Range(1, job.Parties).Select(KeyOf).ToArray();
+        var keys = Array.ConvertAll(names, KeyOf);
         try
         {
-            var terms = LedgerJob.TermsOf(
-                job,
-                data.Train,
-                [.. keys.Select((key, i) => new LedgerHolder(NameOf(i + 1), [.. key.PublicKey.Span]))]
-            );
+            var terms = LedgerJob.TermsOf(job, data.Train, [.. names.Zip(keys, (n, key) => new LedgerHolder(n, [.. key.PublicKey.Span]))]);
+            var parts = Partitioner.Split(data.Train, job.Partition, terms.DataHolders, job.Seed);
+            Holder[] holders = [.. keys.Select((key, i) => HolderOf(i, key, data.Train.Subset(terms.HasData(i) ? parts[i] : [])))];
             var start = options.Resume ? Resumed(terms) : Begun(terms);
             var lines = new LedgerLines(output, json, data.Test);
-            Holder[] holders =
-            [
-                .. Partitioner
-                    .Split(data.Train, job.Partition, job.Parties, job.Seed)
-                    .Select((rows, i) => HolderOf(i, keys[i], data.Train.Subset(rows))),
-            ];
+            var model = LedgerModel.For(terms, LedgerJob.TaskOf(job), data.Train);
+            var recorder = new LedgerRecorder(options.Folder, terms, model, keys[job.Garbage % keys.Length], lines);
+            if (recorder.Height > start.State.Height)
+            {
+                await Console.Error.WriteLineAsync(
+                    $"Warning: blocks {start.State.Height + 1} to {recorder.Height} are missing. New ones spend their epsilon again."
+                );
+            }
+
             var state = await LedgerFailure.ExplainAsync(
-                LocalLedger.RunAsync(start, holders, job.Rounds, new Keeper(_ledger, lines), cancellation)
+                LocalLedger.RunUntilAsync(stop, start, holders, job.Rounds, new Keeper(_ledger, recorder), cancellation)
             );
-            return End(state, lines, report ?? Path.Combine(options.Folder, "report.json"));
+            return End(state, stop?.ReasonAt(state), recorder.Export(state), lines, report ?? Path.Combine(options.Folder, "report.json"));
         }
         finally
         {
@@ -57,13 +58,11 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
         }
     }
 
-    private static string NameOf(int holder) => string.Create(CultureInfo.InvariantCulture, $"holder-{holder:D3}");
-
-    private IdentityKey KeyOf(int holder)
+    private IdentityKey KeyOf(string name)
     {
         string folder = Path.Combine(options.Folder, "keys");
         Directory.CreateDirectory(folder);
-        return IdentityKey.LoadOrCreate(Path.Combine(folder, $"{NameOf(holder)}.key"));
+        return IdentityKey.LoadOrCreate(Path.Combine(folder, $"{name}.key"));
     }
 
     private LedgerStart Begun(LedgerTerms terms)
@@ -75,11 +74,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
     private LedgerStart Resumed(LedgerTerms terms)
     {
         var start = _ledger.Open();
-        return start.State.Terms.Hash == terms.Hash
-            ? start
-            : throw new InvalidDataException(
-                $"{options.Folder} has a ledger with different parameters: its data or keys have changed. Put them back, or start another run."
-            );
+        return start.State.Terms.Hash == terms.Hash ? start : throw LedgerRecorder.Changed(options.Folder);
     }
 
     private Holder HolderOf(int index, IdentityKey key, Dataset examples) =>
@@ -87,15 +82,14 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
         : index >= job.Parties - job.Liars ? new LyingHolder(index, key, examples)
         : new Holder(index, key, examples);
 
-    private int End(LedgerState state, LedgerLines lines, string report)
+    private int End(LedgerState state, string? stopped, string model, LedgerLines lines, string report)
     {
-        string model = LedgerModel.Write(options.Folder, state, LedgerJob.TaskOf(job));
-        bool isDone = state.Height >= job.Rounds;
+        bool isDone = stopped is not null || state.Height >= job.Rounds;
         var facts = new JsonObject
         {
             ["job"] = new JsonObject(job.Texts.Select(j => KeyValuePair.Create(j.Key, (JsonNode?)j.Value))),
             ["succeeded"] = isDone,
-            ["reason"] = isDone ? "all rounds are done" : "interrupted",
+            ["reason"] = stopped ?? (isDone ? "all rounds are done" : "interrupted"),
             ["checkpoint"] = model,
             ["blocks"] = state.Height,
             ["refusedBlocks"] = lines.Refused,
@@ -106,18 +100,18 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
         if (!json)
         {
             output.WriteLine(
-                isDone
-                    ? $"All rounds are done. Model: {model}"
-                    : $"Interrupted. Resume with: {Output.ProgramName.Current} run ... --folder {options.Folder} --resume"
+                stopped is not null ? $"Stopped at block {state.Height}: {stopped}. Model: {model}"
+                : isDone ? $"All rounds are done. Model: {model}"
+                : $"Interrupted. Resume with: {Output.ProgramName.Current} run ... --folder {options.Folder} --resume"
             );
-            output.WriteLine($"Recompute every block with: {Output.ProgramName.Current} ledger verify {options.Folder}");
+            output.WriteLine($"Recompute every block and see the tally with: {Output.ProgramName.Current} ledger verify {options.Folder}");
         }
 
         return isDone ? ExitCode.Success : ExitCode.Interrupted;
     }
 
     /// <summary>Persists each block before reporting it.</summary>
-    private sealed class Keeper(LedgerFolder ledger, LedgerLines lines) : ILedgerObserver
+    private sealed class Keeper(LedgerFolder ledger, ILedgerObserver next) : ILedgerObserver
     {
         public void On(LedgerEvent happened)
         {
@@ -126,7 +120,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
                 ledger.Add(added.Block);
             }
 
-            lines.On(happened);
+            next.On(happened);
         }
     }
 }

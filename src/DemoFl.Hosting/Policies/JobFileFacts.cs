@@ -13,7 +13,7 @@ internal static class JobFileFacts
     public static Declaration DeclarationOf(JobValues job) =>
         job switch
         {
-            { IsLedger: true } => job.RoundEpsilon > 0 ? PeerDeclarations.NoisyLedger : PeerDeclarations.Ledger,
+            { IsLedger: true } => new LedgerKeys(job).Cost is not null ? PeerDeclarations.NoisyLedger : PeerDeclarations.Ledger,
             _ when job.Task.ConsentFor(job) is { } task => AtLevel(task, job),
             { IsPrivate: true, Model: TrainingPlan.ExternalModel } => TrainingDeclarations.PrivateTrainer,
             { IsPrivate: true } => TrainingDeclarations.Private,
@@ -26,12 +26,13 @@ internal static class JobFileFacts
     {
         if (job.IsLedger)
         {
+            var cost = new LedgerKeys(job).Cost;
             return new JobFacts
             {
                 Model = job.Model,
                 Layout = Layout.Plain,
-                HasNoise = job.RoundEpsilon > 0,
-                Cost = job.RoundEpsilon > 0 ? PrivacySpending.Pure(job.RoundEpsilon, job.Rounds) : null,
+                HasNoise = cost is not null,
+                Cost = cost,
             };
         }
 

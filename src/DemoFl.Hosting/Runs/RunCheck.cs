@@ -150,7 +150,8 @@ internal sealed class RunCheck
             if (job.IsLedger)
             {
                 job = StoredJob.ForLedger(options.Folder, job);
-                return new LedgerPlan(job, LedgerJob.Load(job).Train, options.Folder);
+                _warnings.AddRange(new LedgerKeys(job).Warnings());
+                return LedgerPlan.Of(job, options.Folder);
             }
 
             job = options.Resume ? job.WithInputsIn(options.Folder) : job;

@@ -55,6 +55,7 @@ public sealed class LedgerMember : IAsyncDisposable
                 Observer = observer,
                 Charge = settings.Charge,
                 Release = settings.Release,
+                Stop = settings.Stop,
                 Patience = 4 * settings.Heartbeat,
                 Beat = settings.Heartbeat,
             },
@@ -147,13 +148,14 @@ public sealed class LedgerMember : IAsyncDisposable
         }
     }
 
-    /// <summary>The peer handshake. The hash of the terms covers everything that must match.</summary>
+    /// <summary>The peer handshake. The terms and the stop criterion must match.</summary>
     private Greeting Greeting() =>
         new()
         {
             Run = Google.Protobuf.ByteString.CopyFrom(_settings.Terms.Hash.ToArray().AsSpan(0, 16)),
             Peers = Field.Of(_settings.Peers.Digest),
             Job =
-                $"ledger of {_settings.Terms.Columns} columns, {_settings.Terms.Classes} classes, terms {_settings.Terms.Hash.ToString()[..16]}",
+                $"ledger of {_settings.Terms.Columns} columns, {_settings.Terms.Classes} classes, "
+                + $"terms {_settings.Terms.Hash.ToString()[..16]}{(_settings.Stop is { } stop ? $", {stop.Describe()}" : "")}",
         };
 }

@@ -28,6 +28,9 @@ public sealed record LedgerMemberSettings : PeerPlace
     /// <inheritdoc cref="LedgerNodeSettings.Release"/>
     internal Action<long, Contribution>? Release { get; init; }
 
+    /// <inheritdoc cref="LedgerNodeSettings.Stop"/>
+    internal StopCriterion? Stop { get; init; }
+
     /// <summary>Optional callback with the names of the reachable peers, whenever they change.</summary>
     public Action<IReadOnlyList<string>>? Reaches { get; init; }
 

@@ -41,6 +41,7 @@ internal sealed class LedgerService(
         {
             LedgerContent.Vector => ways.Node.FindVector(hash)?.ToBytes(),
             LedgerContent.Block => ways.Node.Find(hash) is { } block ? Ledger.BlockOutline.Of(block).ToBytes() : null,
+            LedgerContent.FullBlock => ways.Node.Find(hash)?.ToBytes(),
             LedgerContent.Behind => ways.Node.Behind(hash)?.ToBytes(),
             LedgerContent.Pass => (await ways.AdmitAsync(caller, hash, Field.Bytes(request.Blinded, "blinded")))?.ToBytes(),
             _ => null,

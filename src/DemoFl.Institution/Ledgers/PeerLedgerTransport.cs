@@ -26,7 +26,7 @@ internal sealed class PeerLedgerTransport(
     CancellationToken stop
 ) : ILedgerWays
 {
-    private readonly ConcurrentDictionary<Hash256, bool> _underWay = new();
+    private readonly ConcurrentDictionary<(NodeId From, Hash256 Last, Hash256 Vector), bool> _underWay = new();
 
     /// <summary>Maximum encoded size of a vector: 10 bytes per value, plus the sender's details.</summary>
     private long MostVectorBytes => (10L * terms.Length) + 1024;
@@ -60,7 +60,7 @@ internal sealed class PeerLedgerTransport(
         else if (frame.FrameCase == LedgerFrame.FrameOneofCase.Offer)
         {
             var (last, vector) = (Field.Hash(frame.Offer.Last, "offer.last"), Field.Hash(frame.Offer.Vector, "offer.vector"));
-            if (Node.Lacks(last, vector) && _underWay.TryAdd(vector, true))
+            if (Node.Lacks(last, vector, holders.IndexOf(from)) && _underWay.TryAdd((from, last, vector), true))
             {
                 _ = TakeVectorAsync(from, last, vector);
             }
@@ -88,14 +88,13 @@ internal sealed class PeerLedgerTransport(
             vectors.Add(vector);
         }
 
-        return new Block(outline.Head, vectors.ToImmutable(), 0, outline.Signatures);
+        // An outline names no authors, so it is ambiguous when gradients are equal.
+        var assembled = new Block(outline.Head, vectors.ToImmutable(), 0, outline.Signatures);
+        return Node.IsIntact(assembled) ? assembled : await FetchFullAsync(from, LedgerContent.FullBlock, block, cancellation);
     }
 
-    public async Task<Block?> FetchBehindAsync(int from, Hash256 last, CancellationToken cancellation) =>
-        await FetchAsync(holders[from], LedgerContent.Behind, last, (MostVectorBytes * holders.Length) + (1 << 20), cancellation)
-            is { } bytes
-            ? Read(() => Block.Read(bytes, terms))
-            : null;
+    public Task<Block?> FetchBehindAsync(int from, Hash256 last, CancellationToken cancellation) =>
+        FetchFullAsync(from, LedgerContent.Behind, last, cancellation);
 
     public async Task<PassAnswer?> AskPassAsync(int issuer, Hash256 last, ReadOnlyMemory<byte> blinded, CancellationToken cancellation) =>
         holders[issuer] == self ? await AdmitAsync(self, last, blinded)
@@ -106,6 +105,11 @@ internal sealed class PeerLedgerTransport(
     public Task<PassAnswer?> AdmitAsync(NodeId holder, Hash256 last, ReadOnlyMemory<byte> blinded) =>
         Node.AdmitAsync(holders.IndexOf(holder), last, blinded);
 
+    private async Task<Block?> FetchFullAsync(int from, LedgerContent content, Hash256 hash, CancellationToken cancellation) =>
+        await FetchAsync(holders[from], content, hash, (MostVectorBytes * holders.Length) + (1 << 20), cancellation) is { } bytes
+            ? Read(() => Block.Read(bytes, terms))
+            : null;
+
     private async Task TakeVectorAsync(NodeId from, Hash256 last, Hash256 hash)
     {
         if (await FetchVectorAsync(from, hash, stop) is { } vector)
@@ -113,7 +117,7 @@ internal sealed class PeerLedgerTransport(
             Node.Take(last, vector);
         }
 
-        _underWay.TryRemove(hash, out _);
+        _underWay.TryRemove((from, last, hash), out _);
     }
 
     private async Task<Contribution?> FetchVectorAsync(NodeId from, Hash256 hash, CancellationToken cancellation) =>

@@ -17,7 +17,7 @@ public sealed record Contribution(int Holder, ImmutableArray<long> Vector, ReadO
 {
     private const string Domain = "ledger-vector";
 
-    /// <summary>The hash of the vector, and of the pseudonym.</summary>
+    /// <summary>The hash of the vector, and of the pseudonym. Parties with equal gradients have equal hashes.</summary>
     public Hash256 Hash { get; } = HashOf(Vector.AsSpan(), By);
 
     /// <summary>Whether all coordinates are within bounds. Computed right after the hash, while the vector is in cache.</summary>
@@ -38,7 +38,7 @@ public sealed record Contribution(int Holder, ImmutableArray<long> Vector, ReadO
     public bool IsSigned(LedgerTerms terms, Hash256 previous)
     {
         bool isKnown = By is null
-            ? !terms.HasPseudonyms && Holder >= 0 && Holder < terms.Holders.Length
+            ? !terms.HasPseudonyms && terms.HasData(Holder)
             : terms.HasPseudonyms && By.IsAdmitted(terms, previous);
         return isKnown
             && Identity.Signature.Verify(

@@ -8,6 +8,7 @@ public sealed class LedgerState
 {
     private readonly long[] _parameters;
     private LinearModel? _model;
+    private DenseNetwork? _network;
 
     private LedgerState(LedgerTerms terms, BlockMessage.Found title, long[] parameters) =>
         (Terms, Title, _parameters) = (terms, title, parameters);
@@ -31,11 +32,22 @@ public sealed class LedgerState
     public LinearModel Model => _model ??= new LinearModel(Terms, _parameters);
 
     /// <summary>Total epsilon per example over all blocks, by basic composition; null without noise, which gives no guarantee.</summary>
-    public double? Spent => Terms.Epsilon > 0 ? Height * Terms.Epsilon : null;
+    public double? Spent => Terms.SpentAfter(Height);
 
-    /// <summary>The genesis state, with an all-zero model.</summary>
+    internal DenseNetwork Network => _network ??= new DenseNetwork(Terms, _parameters);
+
+    /// <summary>Party index of the last block's writer.</summary>
+    internal int Writer { get; private init; }
+
+    /// <summary>Number of vectors in the last block.</summary>
+    internal int Vectors { get; private init; }
+
+    /// <summary>Indices of the data holders without a vector in the last block; empty under pseudonyms.</summary>
+    internal ImmutableArray<int> Omitted { get; private init; } = [];
+
+    /// <summary>The genesis state, with the initial model.</summary>
     public static LedgerState Begin(LedgerTerms terms) =>
-        new(terms, new BlockMessage.Found(default, 0, terms.Hash, 0, 0), new long[terms.Length]);
+        new(terms, new BlockMessage.Found(default, 0, terms.Hash, 0, 0), DenseNetwork.Initial(terms));
 
     /// <summary>Builds the next block's header from these contributions.</summary>
     /// <param name="contributions">At least one, in party order.</param>
@@ -52,8 +64,11 @@ public sealed class LedgerState
         string? objection =
             head.Height != Height + 1 || head.Previous != Last || head.Writer < 0 || head.Writer >= Terms.Holders.Length
                 ? "it does not extend the previous block"
+            : head.Height > Terms.Schedule?.Blocks ? "the total epsilon is spent"
+            : Terms.IsExtended && contributions.Count < Terms.MinVectors
+                ? $"it has {contributions.Count} gradients, and a block needs {Terms.MinVectors}"
             : contributions.Count == 0
-            || contributions.Count > Terms.Holders.Length
+            || contributions.Count > Terms.DataHolders
             || contributions.Where((c, i) => i > 0 && string.CompareOrdinal(c.Author, contributions[i - 1].Author) <= 0).Any()
                 ? "its vectors are missing, duplicated or out of order"
             : contributions.Select(c => c.By is { } by ? Convert.ToHexString(by.Round.PublicKey.Span) : "").Distinct().Count() > 1
@@ -69,9 +84,20 @@ public sealed class LedgerState
         }
 
         var (leftOut, parameters) = Step(contributions);
-        return HeadOf(contributions, head.Writer, parameters) == head with { Time = 0, Difficulty = 0, Nonce = 0 }
-            ? (new LedgerState(Terms, head.Title, parameters) { LeftOut = [.. leftOut.Select(i => NameOf(contributions[i]))] }, null)
-            : (null, "its model does not match the one recomputed from its vectors");
+        if (HeadOf(contributions, head.Writer, parameters) != head with { Time = 0, Difficulty = 0, Nonce = 0 })
+        {
+            return (null, "its model does not match the one recomputed from its vectors");
+        }
+
+        var named = Terms.HasPseudonyms ? [] : Enumerable.Range(0, Terms.Holders.Length).Where(Terms.HasData);
+        var next = new LedgerState(Terms, head.Title, parameters)
+        {
+            Writer = head.Writer,
+            Vectors = contributions.Count,
+            LeftOut = [.. leftOut.Select(i => NameOf(contributions[i]))],
+            Omitted = [.. named.Except(contributions.Select(c => c.Holder))],
+        };
+        return (next, null);
     }
 
     /// <summary>Fully validates a block and returns the state after it.</summary>

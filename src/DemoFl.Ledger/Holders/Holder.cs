@@ -1,7 +1,5 @@
-using System.Security.Cryptography;
 using DemoFl.Identity;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Ledger;
@@ -17,6 +15,9 @@ public class Holder(int place, IdentityKey key, Dataset examples)
 
     /// <summary>Computes and signs the noisy local gradient for the next block.</summary>
     public Contribution Contribute(LedgerState state) => Contribution.Of(place, VectorUnits.Of(VectorFor(state)), state.Last, key);
+
+    /// <summary>Signs an earlier vector for the block after another parent.</summary>
+    internal Contribution Repeat(Contribution earlier, Hash256 last) => Contribution.Of(place, [.. earlier.Vector], last, key);
 
     /// <summary>Certifies the blind-signing key that admits pseudonyms to the next block.</summary>
     internal RoundKey Sign(Hash256 last, ReadOnlyMemory<byte> publicKey) => RoundKey.Of(place, publicKey, last, key);
@@ -34,16 +35,5 @@ public class Holder(int place, IdentityKey key, Dataset examples)
     internal SignedWord Sign(BlockMessage message) => SignedWord.Say(place, message, key);
 
     /// <summary>The vector to contribute, before fixed-point encoding.</summary>
-    protected virtual double[] VectorFor(LedgerState state)
-    {
-        var terms = state.Terms;
-        double[] gradient = state.Model.GradientOn(examples);
-        if (terms.Epsilon > 0)
-        {
-            // Replacing one example changes the sum by at most two clipped gradients, so sensitivity is 2 * Clip.
-            new SphericalNoise(2 * terms.Clip / terms.Epsilon).AddTo(gradient, RandomNumberGenerator.Fill);
-        }
-
-        return gradient;
-    }
+    protected virtual double[] VectorFor(LedgerState state) => NoisyGradient.Of(state, examples);
 }

@@ -41,7 +41,9 @@ internal sealed class BlockFetcher(LedgerNodeSettings settings, LedgerChain chai
             .OwnFor(head.Previous)
             .Where(o => o.By is null || o.By.Round.PublicKey.Span.SequenceEqual(contributions[0].By!.Round.PublicKey.Span))
             .ToArray();
-        return own.Length > 0 && !contributions.Any(c => own.Any(o => o.Hash == c.Hash)) ? BlockVerdict.Incomplete : BlockVerdict.Right;
+        return own.Length > 0 && !contributions.Any(c => own.Any(o => o.Holder == c.Holder && o.Hash == c.Hash))
+            ? BlockVerdict.Incomplete
+            : BlockVerdict.Right;
     }
 
     /// <summary>Fetches a peer's valid successors of the local tip; null if there are none.</summary>

@@ -38,7 +38,7 @@ public sealed class BlockJudge(LedgerTerms terms)
         return validated;
     }
 
-    /// <summary>Whether a vector has the model's length and is signed for the block after the given parent.</summary>
+    /// <summary>Whether a vector has the model's length, is in range and is signed for the block after the given parent.</summary>
     internal bool IsRight(Hash256 last, Contribution vector)
     {
         if (_signed.TryGetValue(vector, out object? parent))
@@ -46,7 +46,7 @@ public sealed class BlockJudge(LedgerTerms terms)
             return parent.Equals(last);
         }
 
-        bool isRight = vector.Vector.Length == terms.Length && vector.IsSigned(terms, last);
+        bool isRight = vector.Vector.Length == terms.Length && vector.IsInRange && vector.IsSigned(terms, last);
         if (isRight)
         {
             _signed.TryAdd(vector, last);

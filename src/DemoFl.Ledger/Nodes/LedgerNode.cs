@@ -44,13 +44,17 @@ public sealed class LedgerNode
         var promise = settings.Memory.Promise;
         promise?.Proof.ToList().ForEach(_messages.Add);
         _machine = Terms.Writers.Begin(
-            new BlockRules(settings.Holder.Place, Terms.Holders.Length, settings.Patience, settings.Beat),
+            new BlockRules(settings.Holder.Place, Terms.Holders.Length, settings.Patience, settings.Beat)
+            {
+                AllVectors = Terms.DataHolders,
+                MinVectors = Terms.MinVectors,
+            },
             chain.Titles,
             promise?.Promise
         );
     }
 
-    /// <summary>Completes when the target height is reached.</summary>
+    /// <summary>Completes when the target height is reached or the stop criterion is met.</summary>
     public Task<LedgerState> Finished => _finished.Task;
 
     private LedgerTerms Terms => _settings.Terms;
@@ -108,7 +112,15 @@ public sealed class LedgerNode
     public Contribution? FindVector(Hash256 vector) => _vectors.Find(vector);
 
     /// <summary>Whether a contribution for the block after the given parent is still needed.</summary>
-    public bool Lacks(Hash256 last, Hash256 vector) => _vectors.Lacks(last, vector);
+    public bool Lacks(Hash256 last, Hash256 vector) => _vectors.Lacks(last, vector, holder: null);
+
+    /// <summary>Likewise for the contribution that a party offers as its own.</summary>
+    internal bool Lacks(Hash256 last, Hash256 vector, int from) => _vectors.Lacks(last, vector, Terms.HasPseudonyms ? null : from);
+
+    /// <summary>Whether a block has the contributions that its header names, each signed for it.</summary>
+    internal bool IsIntact(Block block) =>
+        BlockHead.HashOf(block.Contributions) == block.Head.Contributions
+        && block.Contributions.All(c => _settings.Judge.IsRight(block.Head.Previous, c));
 
     /// <summary>A block's successor in this party's chain, or null.</summary>
     public Block? Behind(Hash256 last) => _settings.Memory.Behind(last);
@@ -126,7 +138,9 @@ public sealed class LedgerNode
             await Task.WhenAny(moved.Task, Task.Delay(_settings.Beat, _settings.Clock));
         }
 
-        return Terms.HasPseudonyms && last == _chain.State.Last ? await _issuer.AnswerAsync(holder, last, blinded) : null;
+        return Terms.HasPseudonyms && Terms.HasData(holder) && last == _chain.State.Last
+            ? await _issuer.AnswerAsync(holder, last, blinded)
+            : null;
     }
 
     /// <summary>Posts without waiting, even if the mailbox is full or closed.</summary>
@@ -142,7 +156,7 @@ public sealed class LedgerNode
         var state = _chain.State;
         _messages.ForgetUpTo(state.Height);
         _vectors.Forget(state.Title.Previous);
-        if (state.Height >= _settings.Blocks)
+        if (_settings.EndsAt(state))
         {
             _finished.TrySetResult(state);
             return;
@@ -153,7 +167,7 @@ public sealed class LedgerNode
         {
             await foreach (var own in _own.MakeAsync(state, () => _generation != generation, stop))
             {
-                _vectors.Own(own);
+                _vectors.Own(state.Last, own);
                 Take(state.Last, own);
                 _settings.Ways.Offer(state.Last, own);
             }
@@ -165,7 +179,7 @@ public sealed class LedgerNode
 
     private void Count(Hash256 last)
     {
-        if (last == _chain.State.Last && _chain.State.Height < _settings.Blocks)
+        if (last == _chain.State.Last && !_settings.EndsAt(_chain.State))
         {
             Step(new BlockInput.Gathered(_vectors.For(last).Length));
         }

@@ -41,6 +41,11 @@ public sealed record LedgerNodeSettings
 
     /// <summary>Time source for all timeouts.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Ends the ledger before the target height; may be null.</summary>
+    internal StopCriterion? Stop { get; init; }
+
+    internal bool EndsAt(LedgerState state) => state.Height >= Blocks || Stop?.ReasonAt(state) is not null;
 }
 
 /// <summary>Observes a party's ledger. Calls come from its loop and must return quickly without throwing.</summary>

@@ -14,7 +14,17 @@ public static class LocalLedger
     /// <param name="observer">Receives the first honest party's events; may be null.</param>
     /// <param name="cancellation">Stops the run early.</param>
     /// <exception cref="LedgerBrokenException">More parties are Byzantine than the ledger tolerates.</exception>
-    public static async Task<LedgerState> RunAsync(
+    public static Task<LedgerState> RunAsync(
+        LedgerStart start,
+        IReadOnlyList<Holder> holders,
+        long blocks,
+        ILedgerObserver? observer,
+        CancellationToken cancellation
+    ) => RunUntilAsync(stop: null, start, holders, blocks, observer, cancellation);
+
+    /// <summary>Like <see cref="RunAsync"/>, but ends early when a criterion is met.</summary>
+    internal static async Task<LedgerState> RunUntilAsync(
+        StopCriterion? stop,
         LedgerStart start,
         IReadOnlyList<Holder> holders,
         long blocks,
@@ -40,6 +50,7 @@ public static class LocalLedger
                         Memory = memory,
                         Judge = judge,
                         Blocks = blocks,
+                        Stop = stop,
                         Observer = seen,
                         Patience = Patience,
                         Beat = Beat,

@@ -8,6 +8,9 @@ namespace DemoFl.Ledger;
 /// <summary>Computes a party's contribution once per block, because a second draw would spend privacy budget again.</summary>
 internal sealed class OwnVector(LedgerNodeSettings settings)
 {
+    private readonly Lock _gate = new();
+    private (long Height, Contribution Vector)? _highest;
+
     /// <summary>
     /// Yields the signed vector. Under pseudonyms it is re-signed with successive issuers until the block commits, because peers may not
     /// reach the same issuer.
@@ -21,21 +24,19 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        var saved = settings.Memory.FindOwn(state.Last);
-        if (saved is not null)
+        if (!settings.Terms.HasData(settings.Holder.Place))
         {
-            yield return saved;
+            yield break;
         }
 
-        var made = saved ?? Made(state);
+        var made = LoadOrMake(state);
+        if (!settings.Terms.HasPseudonyms || made.By is not null)
+        {
+            yield return made;
+        }
+
         if (!settings.Terms.HasPseudonyms)
         {
-            if (saved is null)
-            {
-                settings.Memory.SaveOwn(state.Last, made);
-                yield return made;
-            }
-
             yield break;
         }
 
@@ -45,7 +46,11 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
             var signed = await AdmitAsync((int)((state.Height + turn) % holders), state.Last, made.Vector, stop);
             if (signed is not null)
             {
-                settings.Memory.SaveOwn(state.Last, signed);
+                lock (_gate)
+                {
+                    settings.Memory.SaveOwn(state.Last, signed);
+                }
+
                 yield return signed;
                 await Task.Delay(2 * settings.Patience, settings.Clock, stop);
             }
@@ -56,8 +61,32 @@ internal sealed class OwnVector(LedgerNodeSettings settings)
         }
     }
 
-    private Contribution Made(LedgerState state)
+    private Contribution LoadOrMake(LedgerState state)
     {
+        lock (_gate)
+        {
+            if (settings.Memory.FindOwn(state.Last) is not { } own)
+            {
+                own = Make(state);
+                if (!settings.Terms.HasPseudonyms)
+                {
+                    settings.Memory.SaveOwn(state.Last, own);
+                }
+            }
+
+            _highest = _highest?.Height > state.Height ? _highest : (state.Height, own);
+            return own;
+        }
+    }
+
+    private Contribution Make(LedgerState state)
+    {
+        // A total epsilon covers one gradient per height, so after a reorganisation the party repeats a vector that is public already.
+        if (settings.Terms.Schedule is not null && _highest is var (height, vector) && height >= state.Height)
+        {
+            return settings.Holder.Repeat(vector, state.Last);
+        }
+
         settings.Charge?.Invoke(settings.Blocks - state.Height);
         var made = settings.Holder.Contribute(state);
         settings.Release?.Invoke(state.Height + 1, made);

@@ -15,7 +15,7 @@ internal sealed class VectorPool
     private readonly Lock _gate = new();
     private readonly Queue<Hash256> _past = new();
     private readonly Dictionary<string, List<(Hash256 Last, Contribution Vector)>> _vectors = new(StringComparer.Ordinal);
-    private readonly HashSet<Hash256> _own = [];
+    private readonly HashSet<(Hash256 Last, string Author)> _own = [];
 
     /// <summary>Adds a contribution; false if its author already has one for that block, or the block is committed.</summary>
     public bool Add(Hash256 last, Contribution vector)
@@ -43,11 +43,11 @@ internal sealed class VectorPool
     }
 
     /// <summary>Marks a contribution as this party's own.</summary>
-    public void Own(Contribution vector)
+    public void Own(Hash256 last, Contribution vector)
     {
         lock (_gate)
         {
-            _own.Add(vector.Hash);
+            _own.Add((last, vector.Author));
         }
     }
 
@@ -58,11 +58,7 @@ internal sealed class VectorPool
         {
             foreach (var (author, own) in _vectors.ToArray())
             {
-                foreach (var (_, vector) in own.Where(v => v.Last == last))
-                {
-                    _own.Remove(vector.Hash);
-                }
-
+                _own.Remove((last, author));
                 if (own.RemoveAll(v => v.Last == last) > 0 && own.Count == 0)
                 {
                     _vectors.Remove(author);
@@ -78,11 +74,14 @@ internal sealed class VectorPool
     }
 
     /// <summary>Whether a contribution for the block after the given parent is still needed.</summary>
-    public bool Lacks(Hash256 last, Hash256 vector)
+    /// <param name="last">The parent.</param>
+    /// <param name="vector">Its hash, which can recur with another author or parent.</param>
+    /// <param name="holder">Its author's index; null if unknown.</param>
+    public bool Lacks(Hash256 last, Hash256 vector, int? holder)
     {
         lock (_gate)
         {
-            return !_past.Contains(last) && !_vectors.Values.Any(own => own.Exists(v => v.Vector.Hash == vector));
+            return !_past.Contains(last) && !WithHash(vector).Any(v => v.Last == last && (holder is null || v.Vector.Holder == holder));
         }
     }
 
@@ -111,18 +110,21 @@ internal sealed class VectorPool
         var all = AllFor(last);
         lock (_gate)
         {
-            return [.. all.Where(c => _own.Contains(c.Hash))];
+            return [.. all.Where(c => _own.Contains((last, c.Author)))];
         }
     }
 
-    /// <summary>Finds a contribution by hash; null if absent.</summary>
+    /// <summary>Finds a contribution by hash; null if absent. Of equal ones it prefers this party's latest, which it offered.</summary>
     public Contribution? Find(Hash256 vector)
     {
         lock (_gate)
         {
-            return _vectors.Values.SelectMany(v => v).FirstOrDefault(v => v.Vector.Hash == vector).Vector;
+            return WithHash(vector).OrderBy(v => _own.Contains((v.Last, v.Vector.Author))).LastOrDefault().Vector;
         }
     }
+
+    private IEnumerable<(Hash256 Last, Contribution Vector)> WithHash(Hash256 hash) =>
+        _vectors.Values.SelectMany(v => v).Where(v => v.Vector.Hash == hash);
 
     private Contribution[] AllFor(Hash256 last)
     {

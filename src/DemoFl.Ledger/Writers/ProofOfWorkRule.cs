@@ -48,7 +48,7 @@ internal sealed record ProofOfWorkRule(TimeSpan Interval) : WriterRule
         return head.Time <= before.Title.Time || head.Difficulty != new WorkTarget(Interval).After(before.Title, head.Time)
                 ? "its timestamp or difficulty is inconsistent with the previous block"
             : !WorkTarget.IsReached(head.Hash, head.Difficulty) ? "its proof of work is invalid"
-            : block.Contributions.Length <= before.Terms.Holders.Length / 2 ? "it lacks the vectors of a majority of the parties"
+            : block.Contributions.Length <= before.Terms.DataHolders / 2 ? "it lacks the vectors of a majority of the parties"
             : block.Signatures is not [var writer]
             || writer.Holder != head.Writer
             || !new SignedWord(writer.Holder, head.Title, writer.Signature).IsGenuine(before.Terms)

@@ -5,6 +5,9 @@ namespace DemoFl.Node.Owner;
 /// <summary>The gate for a ledger. It counts as the plain layout in which every other party is a server, and a block as a round.</summary>
 internal sealed partial class DisclosureGate
 {
+    /// <summary>The disclosure log that <see cref="ChargeBlock"/> charges; null without a privacy budget.</summary>
+    public string? LogPath => spending is null ? null : Path.GetFullPath(spending.Book);
+
     /// <summary>Checks a ledger job before the party connects to anyone.</summary>
     /// <param name="job">The job's facts.</param>
     /// <param name="peers">The other parties' names and key hashes.</param>

@@ -7,6 +7,12 @@ namespace DemoFl.Protocol;
 /// <param name="Beat">Retransmission interval.</param>
 public sealed record BlockRules(int Self, int Holders, TimeSpan Patience, TimeSpan Beat)
 {
+    /// <summary>Vectors of a complete block, if some parties have no data; null for one per party.</summary>
+    public int? AllVectors { get; init; }
+
+    /// <summary>Vectors that suffice after the timeout; null for the quorum when voting, and the majority under proof of work.</summary>
+    public int? MinVectors { get; init; }
+
     /// <summary>More than half of the parties.</summary>
     public int Majority => (Holders / 2) + 1;
 

@@ -188,7 +188,7 @@ public sealed class BlockVoting : IBlockMachine
     /// </summary>
     private bool Propose(TimeSpan now)
     {
-        _enough ??= _vectors >= _rules.Quorum ? now : null;
+        _enough ??= _vectors >= (_rules.MinVectors ?? _rules.Quorum) ? now : null;
         if (!IsWriter || _cast is not null || _votes.ProposalOf(Attempt) is not null)
         {
             return false;
@@ -200,7 +200,7 @@ public sealed class BlockVoting : IBlockMachine
             return true;
         }
 
-        if (!_isWriting && (_vectors == _rules.Holders || now >= _enough + _rules.Patience))
+        if (!_isWriting && (_vectors == (_rules.AllVectors ?? _rules.Holders) || now >= _enough + _rules.Patience))
         {
             _isWriting = true;
             _outbox.Add(new BlockEffect.Write());

@@ -220,8 +220,8 @@ public sealed class BlockWork : IBlockMachine
 
     private void Write(TimeSpan now)
     {
-        _enough ??= _vectors >= _rules.Majority ? now : null;
-        if (!_isWriting && (_vectors == _rules.Holders || now >= _enough + _rules.Patience))
+        _enough ??= _vectors >= (_rules.MinVectors ?? _rules.Majority) ? now : null;
+        if (!_isWriting && (_vectors == (_rules.AllVectors ?? _rules.Holders) || now >= _enough + _rules.Patience))
         {
             _isWriting = true;
             _outbox.Add(new BlockEffect.Write());

@@ -16,9 +16,9 @@ internal static class PeerDeclarations
     {
         Subject = "ledger-dp",
         Protection = Protection.Dp,
-        Title = "Ledger with epsilon-round",
+        Title = "Ledger with noise",
         Parties = "every party's noisy gradient in every block",
-        Caveat = "Epsilon adds up over the blocks. It does not cover a party's number of rows with a target.",
+        Caveat = "An epsilon-round adds up over the blocks. Epsilon does not cover a party's number of rows with a target.",
         OwnLayout = ("ledger", "none: each party adds its own noise"),
     };
 

@@ -37,6 +37,12 @@ internal static class CasesOfInstitutions
         ["A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out."] = f => Ledger(f, "--trainer", "unix:trainer.sock"),
         ["--data has {n} columns and {n} classes, and the job's has {n} and {n}. Set schema in the job, or data to a table like those of all institutions."] = f => Ledger(f, "--data", "generated:size=4"),
         ["layout is ledger, where all institutions see this one's gradients, with their noise; give --allow-ledger to accept that."] = f => Run(f, "--name", "a", "--set", "layout=ledger"),
+        ["{name} is in computing-nodes, which have no data. Leave --data and --trainer out."] =
+            f => Ledger(f, "--set", "computing-nodes=a", "--data", "generated"),
+        ["computing-nodes is {value}, but must name institutions. Use names from the peers file."] =
+            f => Ledger(f, "--set", "computing-nodes=1"),
+        ["stop-accuracy and stop-loss need held-out examples that every party has. Set data to a shared table with a test split."] =
+            f => Ledger(f, "--set", "stop-accuracy=0.9"),
         ["garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."] = f => Ledger(f, "--set", "garbage=1"),
         ["parties is {n}, and the peers file has {n} institutions. Leave it out."] = f => Run(f, "--name", "a", "--set", "parties=8"),
         ["sites is set, and without a server the peers file names the parties. Leave it out."] =

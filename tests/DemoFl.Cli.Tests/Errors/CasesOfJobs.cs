@@ -84,7 +84,7 @@ internal static class CasesOfJobs
             f => ["run", "--dry-run", "--set", "model=trees", "--set", "max-depth=12", "--set", $"schema={f.Write("wide.json", Wide)}", "--set", "data=csv:t.csv", "--folder", f["run"]],
         ["layout is ledger, which has no server. `demofl run` runs all its parties on this machine."] =
             f => ["server", "--port", "0", "--folder", f["run"], "--set", "layout=ledger"],
-        ["model is {model}, and a ledger trains only softmax. Leave model out."] =
+        ["model is {model}, and a ledger trains softmax or mlp:UNITS. Set one of them."] =
             f => ["run", "--set", "layout=ledger", "--set", "model=cnn"],
         ["rule is {rule}, which is for secure aggregation, and layout {layout} reveals individual updates. Set rule to median."] =
             f => ["run", "--set", "rule=group-median:3", "--set", "layout=plain"],
@@ -122,6 +122,22 @@ internal static class CasesOfJobs
             f => ["run", "--set", "layout=ledger", "--set", "liars=5"],
         ["layout is ledger, and '{name}' is numeric, but a ledger supports only classification; set another layout."] =
             f => ["run", "--set", "layout=ledger", "--set", "epsilon-round=1", "--set", $"schema={f.Write("s.json", """{"fields": [{"name": "sick", "type": "boolean"}, {"name": "age", "type": "number"}], "target": "age"}""")}"],
+        ["epsilon and epsilon-round are both set. Keep the total, or the epsilon per block."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "epsilon=1", "--set", "epsilon-round=1"],
+        ["batch is set, but does not apply to a ledger. Set mini-batch instead."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "batch=8"],
+        ["{key} needs {n} or more data holders, and {n} of the {n} parties have data. Lower it, or raise parties."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "computing-nodes=10"],
+        ["The model has {n} parameters, and a ledger takes {n} at most. Choose a smaller one."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "model=mlp:20000"],
+        ["layout is ledger, where each party adds its own noise. See its epsilons with demofl run --dry-run."] =
+            f => ["privacy", "plan", "--set", "layout=ledger", "--set", "epsilon=1"],
+        ["--expect is not a SHA-256 hash. Give all 64 hexadecimal digits."] =
+            f => ["ledger", "verify", f.Path, "--expect", "abc"],
+        ["--data needs the columns and scales in the run's model file. Finish the run, or leave --data out."] =
+            f => ShowLedger(f, "t.csv"),
+        ["--data has no examples with the ledger's {n} features and {n} classes. Give data like the run's."] =
+            f => ShowLedger(f, "generated:size=2"),
         ["{folder} holds no ledger. Name the folder of a run with layout ledger."] =
             f => ["ledger", "verify", f.Path],
         ["{folder} has a ledger with different parameters: its data or keys have changed. Put them back, or start another run."] =
@@ -182,6 +198,12 @@ internal static class CasesOfJobs
     }
 
     /// <summary>A run whose keys are gone, and made anew.</summary>
+    private static string[] ShowLedger(TemporaryFolder f, string data)
+    {
+        _ = LedgerOfOthers(f);
+        return ["ledger", "show", f["run"], "--out", f["ledger.html"], "--data", data];
+    }
+
     private static string[] LedgerOfOthers(TemporaryFolder f)
     {
         using var key = Identity.IdentityKey.Create();

@@ -41,6 +41,34 @@ public sealed class LedgerPolicyTests : FolderTests
         Assert.Contains("2 unmasked gradients left this node", text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Ledger_WithAComputingNodeAndAStopCriterion_EndsAtOneBlockAndChargesItsGradients()
+    {
+        using var ports = WritePeers();
+        string rows = "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 2 * 10},{i % 2}\n"));
+        string job = Folder.Write(
+            "job.yaml",
+            $"layout: ledger\ndata: {Folder.Write("shared.csv", rows)}\ncomputing-nodes: [c]\nepsilon: 9\nrounds: 3\nstop-accuracy: 1\n"
+        );
+        using var a = Join("a", "--allow-ledger", "--data", Folder.Write("a.csv", rows));
+        using var b = Join("b", "--allow-ledger", "--data", Folder.Write("b.csv", rows + "9,1\n"));
+        using var c = Join("c");
+        foreach (var (code, output, error) in await Task.WhenAll(a.EndAsync(), b.EndAsync(), c.EndAsync()))
+        {
+            Assert.True(code == 0, error);
+            Assert.Contains("Stopped at block 1: stop-accuracy is reached", output, StringComparison.Ordinal);
+        }
+
+        Assert.Equal(File.ReadAllBytes(Folder["b", "model.safetensors"]), File.ReadAllBytes(Folder["c", "model.safetensors"]));
+        Assert.Equal(3, DemoFl.Privacy.OwnerBook.Open(Folder["a.csv.book"]).Loss().EpsilonAt(1e-9), 1e-6);
+
+        Demofl Join(string name, params string[] more) =>
+            Demofl.Start(
+                $"institution --listen 127.0.0.1 --name {name}",
+                [job, "--peers", Folder["peers.yaml"], "--keys", Folder.Path, "--folder", Folder[name], .. more]
+            );
+    }
+
     private IReadOnlyList<RecordLine> Log() => RecordReader.Read(OwnerFolder.PathOf(Folder.Path, "a")).Lines;
 
     private ReservedPorts WritePeers()

@@ -24,6 +24,8 @@ internal sealed class LedgerCircle : IAsyncDisposable
         Seen = [.. _keys.Select(_ => new Witness())];
     }
 
+    public bool HasEqualData { get; init; }
+
     public Streets Streets { get; }
 
     public IReadOnlyList<Witness> Seen { get; }
@@ -40,7 +42,7 @@ internal sealed class LedgerCircle : IAsyncDisposable
         var peers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"m{i}", Streets.AddressOf(member, i), key.PublicKey))]);
         var (holders, examples) = (
             LedgerMemberSettings.HoldersOf(peers),
-            Datasets.Load($"generated:train=200,test=50,size=4,classes=3,seed={member}").Train
+            Datasets.Load($"generated:train=200,test=50,size=4,classes=3,seed={(HasEqualData ? 0 : member)}").Train
         );
         var terms = new LedgerTerms
         {

@@ -44,6 +44,23 @@ public sealed class LedgerMemberTests
         Assert.Single(Enumerable.Range(0, 4).Select(i => circle.Member(i).State.Last).Distinct());
     }
 
+    /// <summary>With a tiny clip every gradient rounds to zero, so it also equals those of earlier blocks.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1e-12)]
+    public async Task Members_WithIdenticalGradients_CommitAllOfThem(double clip)
+    {
+        await using var circle = new LedgerCircle(institutions: 3, blocks: 3) { HasEqualData = true };
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(i => circle.StartAsync(i, Exact)));
+        var last = await circle.Seen[0].ReachesAsync(3);
+
+        Assert.Equal([0, 1, 2], last.Block.Contributions.Select(c => c.Holder));
+        Assert.Single(last.Block.Contributions.DistinctBy(c => c.Hash));
+        Assert.DoesNotContain(circle.Seen.SelectMany(s => s.Events.All), e => e is LedgerEvent.Refused);
+
+        LedgerTerms Exact(LedgerTerms terms) => terms with { Epsilon = 0, Clip = clip, MinGradients = 3 };
+    }
+
     [Fact]
     public async Task Member_WithOtherTermsThanItsFolder_SaysSo()
     {

@@ -47,6 +47,11 @@ internal static class PrivacyPlan
     private static int Run(ParseResult parsed, CancellationToken cancellation)
     {
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        if (values.IsLedger)
+        {
+            throw new CliException("layout is ledger, where each party adds its own noise. See its epsilons with demofl run --dry-run.");
+        }
+
         if (!values.IsPrivate)
         {
             throw new CliException("The job has no epsilon, and so no noise. Set it, such as --set epsilon=1.");

@@ -38,7 +38,9 @@ internal static class LedgerTargets
         );
 
     public static Target LedgerTermsFile() =>
-        new FileBytesTarget("ledger-terms", () => [Terms.ToBytes(), Hidden.ToBytes()], bytes => LedgerTerms.Read(bytes).ToBytes());
+        new FileBytesTarget("ledger-terms", () => [Terms.ToBytes(), Hidden.ToBytes(), Extended()], b => LedgerTerms.Read(b).ToBytes());
+
+    private static byte[] Extended() => (Terms with { Hidden = [3], Epsilon = 0, Schedule = new EpsilonSchedule(1, 5, true) }).ToBytes();
 
     private static IEnumerable<BlockMessage> Messages()
     {

@@ -1,0 +1,114 @@
+using DemoFl.Ledger;
+
+namespace DemoFl.Hosting.Ledgers;
+
+/// <summary>Verifies a run folder: recomputes the blocks, and compares them with the signed tip and the model file.</summary>
+/// <param name="folder">The run folder.</param>
+internal sealed class LedgerAudit(string folder)
+{
+    private (LedgerModel Model, long Block, float[] Values)? _file;
+
+    public string BlocksFolder => Path.Combine(folder, LedgerRun.FolderName);
+
+    /// <summary>The state after the last valid block; null if the terms are invalid.</summary>
+    public LedgerState? Last { get; private set; }
+
+    public LedgerTally? Tally { get; private set; }
+
+    public LedgerTip? Tip { get; private set; }
+
+    /// <summary>The model file's preprocessing; null without a file.</summary>
+    public LedgerModel? Model => _file?.Model;
+
+    /// <summary>The block whose model the file holds; null without a file.</summary>
+    public long? ModelBlock => _file?.Block;
+
+    /// <summary>Sentences on the model file and the chain's end, after a successful verification.</summary>
+    public string[] Findings =>
+        [
+            ModelBlock is null ? $"There is no {LedgerModel.FileName} to check. Resume the run to write it."
+            : ModelBlock == Last!.Height ? $"{LedgerModel.FileName} is the model of the last block, bit for bit."
+            : $"{LedgerModel.FileName} is the model of block {ModelBlock}, not of the last. Resume the run to update it.",
+            Tip is null
+                ? $"There is no signed {LedgerTip.FileName}, so later blocks may exist and scales without a schema are unchecked."
+                : $"No block is missing up to {Tip.Height}, the end that {Last!.Terms.Holders[Tip.Signer].Name} signed.",
+        ];
+
+    private string ModelFile => Path.Combine(folder, LedgerModel.FileName);
+
+    private string TipFile => Path.Combine(BlocksFolder, LedgerTip.FileName);
+
+    /// <summary>Returns the first problem, or null. Problems of blocks come first.</summary>
+    /// <param name="expected">The hexadecimal hash of a block that the chain must contain, or null.</param>
+    /// <param name="visit">Receives the state after each block.</param>
+    public string? Verify(string? expected, Action<LedgerState> visit)
+    {
+        string? problem = null;
+        try
+        {
+            foreach (var state in new LedgerFolder(BlocksFolder).States())
+            {
+                Last = state;
+                if (state.Height == 0)
+                {
+                    // Read before the blocks are listed, so that a running ledger does not seem to lack any.
+                    (Tally, problem) = (new LedgerTally(state.Terms), ReadFiles(state.Terms));
+                }
+                else
+                {
+                    Tally!.Add(state);
+                    visit(state);
+                }
+
+                problem ??= Compare(state);
+                expected = state.Last.ToString().Equals(expected, StringComparison.OrdinalIgnoreCase) ? null : expected;
+            }
+        }
+        catch (InvalidDataException e)
+        {
+            return e.Message;
+        }
+
+        return problem
+            ?? Missing(TipFile, Tip?.Height)
+            ?? Missing(ModelFile, ModelBlock)
+            ?? (expected is null ? null : $"No block has the hash {expected}: blocks are missing at the end, or this is another chain.");
+    }
+
+    /// <summary>Reads the tip and the model file; returns their problem, or null.</summary>
+    public string? ReadFiles(LedgerTerms terms)
+    {
+        try
+        {
+            Tip = LedgerTip.Read(BlocksFolder, terms);
+            if (!File.Exists(ModelFile))
+            {
+                return null;
+            }
+
+            _file = LedgerModel.Read(ModelFile, terms);
+            return _file is null ? Mismatch("its architecture or schema differs")
+                : ModelBlock < Tip?.Exported ? Mismatch($"it is from block {ModelBlock}, and block {Tip!.Exported} was exported")
+                : Tip?.Exported is not null && Tip.Preprocessing != Model!.Preprocessing ? Mismatch("its columns or scales differ")
+                : null;
+        }
+        catch (InvalidDataException e)
+        {
+            return e.Message;
+        }
+    }
+
+    private string? Compare(LedgerState state) =>
+        Tip?.Height == state.Height && Tip.Block != state.Last
+            ? $"Block {state.Height} is not the one that {TipFile} names. Copy the ledger again."
+        : _file is var (model, block, values) && block == state.Height && !values.AsSpan().SequenceEqual(model.ValuesAt(state))
+            ? Mismatch($"its weights differ from those of block {block}")
+        : null;
+
+    private string Mismatch(string reason) => $"{ModelFile} is not this ledger's model: {reason}. Resume the run to write it again.";
+
+    private string? Missing(string witness, long? height) =>
+        height > Last!.Height
+            ? $"Blocks are missing at the end: the last is {Last.Height}, and {witness} names block {height}. Copy them from another party."
+            : null;
+}

@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Text;
+using DemoFl.Ledger;
+using DemoFl.Node.Owner;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Ledgers;
+
+/// <summary>
+/// Charges a party's gradients at its gate. A decaying schedule is charged once, in advance: its first block costs half of the total
+/// anyway, and the accountant would round each of its distinct epsilons up, beyond the total.
+/// </summary>
+/// <param name="gate">The owner's gate.</param>
+/// <param name="terms">The ledger's terms.</param>
+/// <param name="blocks">The target height.</param>
+/// <param name="receipt">The file that records an advance charge and the last block that used it.</param>
+internal sealed class LedgerBudget(DisclosureGate gate, LedgerTerms terms, long blocks, string receipt)
+{
+    /// <summary>Charges the next gradient, or throws if it must not be computed.</summary>
+    /// <param name="remaining">The remaining blocks, including the gradient's.</param>
+    public void Charge(long remaining)
+    {
+        long block = blocks - remaining + 1;
+        if (terms.Schedule is not { Decays: true } schedule)
+        {
+            gate.ChargeBlock(terms.EpsilonAt(block), remaining);
+            return;
+        }
+
+        string account = $"{terms.Hash} {gate.LogPath}";
+        long used =
+            File.Exists(receipt)
+            && File.ReadAllText(receipt).Split(' ', 2) is [var last, var charged]
+            && charged == account
+            && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
+                ? number
+                : 0;
+
+        // A second gradient for a block is not covered by the advance.
+        double epsilon =
+            used == 0 ? schedule.SpentAfter(blocks) - schedule.SpentAfter(block - 1)
+            : block <= used ? schedule.At(block)
+            : 0;
+        gate.ChargeBlock(epsilon, blocks: 1);
+        DurableFile.Write(receipt, stream => stream.Write(Encoding.UTF8.GetBytes($"{Math.Max(used, block)} {account}")));
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace DemoFl.Ledger;
+
+/// <summary>The invalid blocks that a party has rejected, one JSON line each. It is a local record and proves nothing.</summary>
+/// <param name="folder">The ledger's folder.</param>
+internal sealed class RejectionLog(string folder)
+{
+    private readonly string _path = Path.Combine(folder, "rejected.jsonl");
+
+    public void Add(LedgerEvent.Refused block)
+    {
+        var line = new JsonObject
+        {
+            ["block"] = block.Height,
+            ["writer"] = block.Writer,
+            ["reason"] = block.Objection,
+        };
+        File.AppendAllText(_path, line.ToJsonString() + "\n");
+    }
+
+    /// <summary>All entries, except lines that a crash has torn.</summary>
+    public LedgerEvent.Refused[] Read() => File.Exists(_path) ? [.. File.ReadLines(_path).Select(Parse).OfType<LedgerEvent.Refused>()] : [];
+
+    private static LedgerEvent.Refused? Parse(string line)
+    {
+        try
+        {
+            var json = JsonNode.Parse(line);
+            return ((long?)json?["block"], (string?)json?["writer"], (string?)json?["reason"]) is ({ } block, { } writer, { } reason)
+                ? new LedgerEvent.Refused(block, writer, reason)
+                : null;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

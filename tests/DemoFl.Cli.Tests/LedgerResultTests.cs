@@ -1,0 +1,135 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Hosting.Ledgers;
+using DemoFl.Ledger;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Cli.Tests;
+
+/// <summary>A ledger's model file, end, tally and privacy cost can be trusted.</summary>
+[Collection(nameof(ConsoleCollection))]
+public sealed class LedgerResultTests : FolderTests
+{
+    private string Model => Folder["run", "model.safetensors"];
+
+    private string Tip => Folder["run", "ledger", "tip.json"];
+
+    /// <summary>Standardised by their own mean, half of the high doses would be called low.</summary>
+    [Theory]
+    [InlineData(true, "softmax")]
+    [InlineData(false, "softmax")]
+    [InlineData(true, "mlp:8")]
+    public async Task Model_WithoutASchema_KeepsItsScales(bool hasHeader, string model)
+    {
+        await RunAsync($"rounds=6 lr=0.05 model={model}", hasHeader);
+        string high = Table("high.csv", [6, 7, 8, 9, 10], hasHeader);
+
+        Assert.Equal(1, (double)(await JsonAsync("model", "evaluate", Model, "--data", high))["accuracy"]!);
+        await JsonAsync("ledger", "show", Folder["run"], "--out", Folder["page.html"], "--data", high);
+        Assert.Contains($">{NumberText.Percent(0)} at the last block", File.ReadAllText(Folder["page.html"]), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("weight", "its weights differ from those of block 2")]
+    [InlineData("scales", "its columns or scales differ")]
+    [InlineData("spec", "its architecture or schema differs")]
+    [InlineData("earlier", "it is from block 1, and block 2 was exported")]
+    [InlineData("last-block", "tip.json names block 2")]
+    [InlineData("last-block no-model", "tip.json names block 2")]
+    [InlineData("last-block no-tip", "model.safetensors names block 2")]
+    [InlineData("last-block no-model no-tip", "No block has the hash")]
+    [InlineData("last-block no-model lower-tip", "tip.json has an invalid signature")]
+    public async Task Verify_ChangedFolder_SaysWhatIsWrong(string changes, string complaint)
+    {
+        await RunAsync("rounds=2");
+        string[] verify = ["ledger", "verify", Folder["run"], "--expect", (await VerifyAsync())["sha256"]!.ToString()];
+        await JsonAsync(verify);
+        var (layout, values, facts) = CheckpointFile.Read(Model);
+        var edits = new Dictionary<string, Action>
+        {
+            ["weight"] = () => CheckpointFile.Write(Model, layout, () => (float[])[.. values[..^1], MathF.BitIncrement(values[^1])], facts),
+            ["scales"] = () => Rewrite("table", facts["table"].Replace("\"means\":[", "\"means\":[1", StringComparison.Ordinal)),
+            ["spec"] = () => Rewrite("model", "mlp:2"),
+            ["earlier"] = () => Rewrite("round", "1"),
+            ["last-block"] = () => File.Delete(Folder["run", "ledger", "00000002.block"]),
+            ["no-model"] = () => File.Delete(Model),
+            ["no-tip"] = () => File.Delete(Tip),
+            ["lower-tip"] = () => File.WriteAllText(Tip, File.ReadAllText(Tip).Replace(":2,", ":1,", StringComparison.Ordinal)),
+        };
+        Array.ForEach(changes.Split(' '), change => edits[change]());
+
+        var (code, output, error) = await ConsoleRun.InvokeAsync(verify);
+        Assert.Equal((ExitCode.Failed, ""), (code, output));
+        Assert.Contains(complaint, error, StringComparison.Ordinal);
+
+        void Rewrite(string key, string text) =>
+            CheckpointFile.Write(Model, layout, () => values, new Dictionary<string, string>(facts) { [key] = text });
+    }
+
+    /// <summary>The guide's example, with computing nodes. Garbage in three dimensions is rarely short enough to pass.</summary>
+    [Fact]
+    public async Task Run_GarbageAndComputingNodes_AreExcludedAndPaid()
+    {
+        await RunAsync("parties=7 computing-nodes=2 block-reward=5 rounds=7 epsilon=70 mini-batch=20 rule=multi-krum:1 garbage=1 liars=1");
+        var verified = await VerifyAsync();
+        var tally = verified["tally"]!.AsArray();
+
+        Assert.Equal(70, (double)verified["epsilonSpent"]!);
+        Assert.InRange((int)tally[0]!["excluded"]!, 5, 7);
+        Assert.Equal([10, 5, 5, 5, 5, 5, 0], tally.Select(party => (double)party!["earned"]!));
+        Assert.Equal([7, 7, 7, 7, 7, 0, 0], tally.Select(party => Math.Round((double)party!["owes"]!, 9)));
+    }
+
+    [Fact]
+    public async Task Run_StopLoss_EndsAtTheFirstBlockThatReachesIt()
+    {
+        await RunAsync("rounds=30 stop-loss=0.45");
+        long blocks = (long)(await VerifyAsync())["blocks"]!;
+        Assert.InRange(blocks, 2, 29);
+        Assert.InRange(await LossAsync(), 0, 0.45);
+
+        Directory.Delete(Folder["run"], recursive: true);
+        await RunAsync($"rounds={blocks - 1}");
+        Assert.InRange(await LossAsync(), 0.45, 1);
+
+        async Task<double> LossAsync() =>
+            (double)(await JsonAsync("model", "evaluate", Model, "--data", $"csv:{Folder["t.csv"]}"))["loss"]!;
+    }
+
+    [Theory]
+    [InlineData(false, 0.3)]
+    [InlineData(true, 0.3 * 5 / 6)]
+    public void Charge_ScheduleAcrossRestarts_CostsItsTotalAndARepeatCostsMore(bool decays, double total)
+    {
+        var terms = new LedgerTerms { Holders = [], Columns = 1, Classes = 2, Schedule = new EpsilonSchedule(0.3, 5, decays) };
+        var gate = new DisclosureGate(null, null, new SpendingRule(Folder["t.book"], new PrivacyBudget(total, 1e-9)));
+        void Charge(int remaining) => new LedgerBudget(gate, terms, 5, Folder["charged"]).Charge(remaining);
+        Array.ForEach([5, 4, 3, 2, 1], Charge);
+
+        Assert.Equal(total, OwnerBook.Open(Folder["t.book"]).Loss().EpsilonAt(1e-9), 1e-6);
+        Assert.Throws<BookRefusalException>(() => Charge(1));
+    }
+
+    private static async Task<JsonNode> JsonAsync(params string[] arguments)
+    {
+        var (code, output, error) = await ConsoleRun.InvokeAsync([.. arguments, "--json"]);
+        Assert.True(code == ExitCode.Success, error);
+        return JsonNode.Parse(arguments[0] == "run" ? output.Split('\n')[0] : output)!;
+    }
+
+    private Task<JsonNode> VerifyAsync() => JsonAsync("ledger", "verify", Folder["run"]);
+
+    private Task<JsonNode> RunAsync(string settings, bool hasHeader = true)
+    {
+        string table = Table("t.csv", Enumerable.Range(0, 168).Select(i => (i % 21) - 10), hasHeader);
+        string[] all = ["layout=ledger", "parties=4", $"data={table}", .. settings.Split(' ')];
+        return JsonAsync(["run", "--folder", Folder["run"], .. all.SelectMany(setting => new[] { "--set", setting })]);
+    }
+
+    private string Table(string name, IEnumerable<int> doses, bool hasHeader) =>
+        Folder.Write(
+            name,
+            (hasHeader ? "dose,age,ill\n" : "") + string.Concat(doses.Select((d, i) => $"{d + 50},{40 + (i % 5)},{(d > 0 ? 1 : 0)}\n"))
+        );
+}
