@@ -51,6 +51,7 @@ internal static class BenchCommand
         new TreeRoundsSuite(),
         new JointTreesSuite(),
         new LedgerSuite(),
+        new LedgerScheduleSuite(),
         new LedgerSizeSuite(),
         new RulesSuite(),
         new RulesCostSuite(),

@@ -14,6 +14,9 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
     /// <summary>Epsilon per example and block.</summary>
     public double Epsilon { get; init; }
 
+    /// <summary>A total epsilon in place of <see cref="Epsilon"/>, or null.</summary>
+    public EpsilonSchedule? Schedule { get; init; }
+
     /// <summary>The learning rate of the first block.</summary>
     public double LearningRate { get; init; } = 0.02;
 
@@ -45,6 +48,7 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
             Clip = Clip,
             LearningRate = LearningRate,
             Epsilon = Epsilon,
+            Schedule = Schedule,
             Rule = Rule,
         };
         var parts = Partitioner.Split(Data.Train, "iid", Holders, seed: 1);
