@@ -40,7 +40,7 @@ public sealed record ServerSettings
     /// <summary>Lets in only clients with a TLS certificate of this authority; null asks no client for one.</summary>
     public FederationTrust? ClientAuthority { get; init; }
 
-    /// <summary>The keys of clients that are let in, by TLS 1.3 alone; null asks no client for a certificate.</summary>
+    /// <summary>The keys of clients that are let in; null asks no client for a certificate.</summary>
     public PinnedKeys? ClientKeys { get; init; }
 
     /// <summary>Plaintext beyond loopback, said in so many words.</summary>

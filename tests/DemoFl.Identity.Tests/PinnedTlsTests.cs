@@ -28,6 +28,13 @@ public sealed class PinnedTlsTests : IDisposable
         await Assert.ThrowsAsync<AuthenticationException>(() => ShakeHandsAsync(server: _alice, client: _stranger));
     }
 
+    [Fact]
+    public async Task Handshake_WithKeysReimportedAsOnWindows_Succeeds()
+    {
+        await ShakeHandsAsync(server: _alice, client: _bob, TlsKeyStorage.Reimport);
+        Assert.Equal(_bob.PublicKey.ToArray(), _seenByServer.ToArray());
+    }
+
     public void Dispose()
     {
         _stranger.Dispose();
@@ -35,16 +42,17 @@ public sealed class PinnedTlsTests : IDisposable
         _alice.Dispose();
     }
 
-    private async Task ShakeHandsAsync(IdentityKey server, IdentityKey client)
+    private async Task ShakeHandsAsync(IdentityKey server, IdentityKey client, Func<X509Certificate2, X509Certificate2>? copy = null)
     {
         var peers = new PinnedKeys([_alice.PublicKey, _bob.PublicKey]);
         using X509Certificate2 serverCertificate = server.CertifySelf("server", DateTimeOffset.UtcNow);
         using X509Certificate2 clientCertificate = client.CertifySelf("client", DateTimeOffset.UtcNow);
+        using X509Certificate2? serverCopy = copy?.Invoke(serverCertificate), clientCopy = copy?.Invoke(clientCertificate);
         await LoopbackTls.ShakeHandsAsync(
             new SslServerAuthenticationOptions
             {
                 EnabledSslProtocols = SslProtocols.Tls13,
-                ServerCertificate = serverCertificate,
+                ServerCertificate = serverCopy ?? serverCertificate,
                 ClientCertificateRequired = true,
                 RemoteCertificateValidationCallback = (_, shown, _, _) => peers.TryFind((X509Certificate2?)shown, out _seenByServer),
             },
@@ -52,7 +60,7 @@ public sealed class PinnedTlsTests : IDisposable
             {
                 EnabledSslProtocols = SslProtocols.Tls13,
                 TargetHost = "server",
-                ClientCertificates = [clientCertificate],
+                ClientCertificates = [clientCopy ?? clientCertificate],
                 RemoteCertificateValidationCallback = (_, shown, _, _) => peers.TryFind((X509Certificate2?)shown, out _seenByClient),
             });
     }

@@ -9,14 +9,16 @@ namespace DemoFl.Identity;
 /// </summary>
 public sealed class OwnCertificate : IDisposable
 {
+    private readonly X509Certificate2 _given;
+
     /// <param name="certificate">The certificate with its private key. This instance takes ownership.</param>
     /// <param name="others">Candidate intermediates in any order, or null. Unneeded ones are ignored.</param>
     public OwnCertificate(X509Certificate2 certificate, X509Certificate2Collection? others = null)
     {
-        Certificate = certificate;
+        (_given, Certificate) = (certificate, TlsKeyStorage.Usable(certificate));
 
         // Offline, because otherwise this blocks on downloading issuers from the certificate's AIA URLs.
-        Context = SslStreamCertificateContext.Create(certificate, others, offline: true);
+        Context = SslStreamCertificateContext.Create(Certificate, others, offline: true);
     }
 
     /// <summary>The certificate.</summary>
@@ -51,5 +53,9 @@ public sealed class OwnCertificate : IDisposable
     public bool IsSameAs(OwnCertificate other) => Encoded.AsSpan().SequenceEqual(other.Encoded);
 
     /// <inheritdoc/>
-    public void Dispose() => Certificate.Dispose();
+    public void Dispose()
+    {
+        Certificate.Dispose();
+        _given.Dispose();
+    }
 }

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using DemoFl.Identity;
+using DemoFl.Node.Connections;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Peers;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -24,7 +25,7 @@ internal sealed class ServerHandshake(ServerSettings settings, CertificateWatch 
         var options = new SslServerAuthenticationOptions { ServerCertificateContext = served.Context };
         if (settings.ClientKeys is not null || settings.ClientAuthority is not null)
         {
-            options.EnabledSslProtocols = settings.ClientKeys is null ? SslProtocols.None : SslProtocols.Tls13;
+            options.EnabledSslProtocols = settings.ClientKeys is null ? SslProtocols.None : PeerTls.Protocols;
             options.ClientCertificateRequired = true;
 
             // A session that is taken up again brings the client's certificate, and not those of its authorities.

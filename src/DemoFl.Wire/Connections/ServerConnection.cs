@@ -38,12 +38,12 @@ public sealed class ServerConnection : IDisposable
             SslProtocols.None
         ) { }
 
-    /// <summary>Prepares connections to an institution: TLS 1.3 only, with identity keys pinned at both ends.</summary>
+    /// <summary>Prepares connections to an institution: mutual TLS, with identity keys pinned at both ends.</summary>
     /// <param name="server">The institution's https address.</param>
     /// <param name="key">Its identity key, encoded (<see cref="IdentityPublicKey"/>).</param>
     /// <param name="own">The client certificate with its key (<see cref="IdentityKey.CertifySelf"/>); owned by the caller.</param>
     public ServerConnection(Uri server, ReadOnlyMemory<byte> key, X509Certificate2 own)
-        : this(server, new PinnedServer(server, key), own, SslProtocols.Tls13) { }
+        : this(server, new PinnedServer(server, key), own, PeerTls.Protocols) { }
 
     private ServerConnection(Uri server, IServerCertificateValidator validator, X509Certificate2? own, SslProtocols protocols)
     {
