@@ -37,7 +37,7 @@ class Watcher:
 
     def __init__(self, progress: bool, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None) -> None:
         self._progress, self._on_event = progress, on_event
-        self._callbacks = [callbacks] if callable(callbacks) else list(callbacks)
+        self._callbacks: Sequence[Any] = [callbacks] if callable(callbacks) else list(callbacks)
         self._history = History()
 
     @contextlib.contextmanager

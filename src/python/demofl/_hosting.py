@@ -86,6 +86,10 @@ class Host(contextlib.ExitStack):
         for message, error in self._failures:
             raise Error(message) from error
 
+    def __exit__(self, *failure: Any) -> None:  # type: ignore[override]
+        """A trainer's own ``__exit__`` cannot suppress a run's failure."""
+        super().__exit__(*failure)
+
     def _stop(self, server: Server, turn: Any) -> None:
         server.stop()
         # A cancelled call keeps changing the model until its next plan.check().

@@ -111,7 +111,7 @@ class Service:
 
 
 class RemoteJob:
-    """A job in a service's queue."""
+    """A job in a service's queue, from :meth:`Service.submit` or :meth:`Service.job`."""
 
     number: int
     """The job's number, as ``demofl job list`` shows it."""

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DemoFl.Cli.Tests.Python;
 
 namespace DemoFl.Cli.Tests.Deployment;
 
@@ -13,8 +14,10 @@ public sealed class PublishTests : FolderTests
     public async Task Publish_BothForms_RunFromAnEmptyFolder()
     {
         string release = Folder["release"];
+        bool hasPython = new PythonFactAttribute("tomllib", "pip", "grpc", "google.protobuf", "torch").Skip is null;
         var (exitCode, output, error) = await Programs.RunAsync(
-            [Path.Combine(Repository.Root, "scripts", "publish"), "--out", release], with: start => start.Environment["PublishReadyToRun"] = "false");
+            [Path.Combine(Repository.Root, "scripts", "publish"), "--out", release, .. hasPython ? ["--wheel"] : Array.Empty<string>()],
+            with: start => (start.Environment["PublishReadyToRun"], start.Environment["PYTHON"]) = ("false", Interpreter.Path));
         Assert.True(exitCode == 0, output + error);
         Assert.Empty(error);
         Assert.Equal(["demofl"], Directory.EnumerateFileSystemEntries(Path.Combine(release, "linux-x64")).Select(Path.GetFileName));
@@ -29,6 +32,13 @@ public sealed class PublishTests : FolderTests
         }
 
         await AssertExportsTelemetryAsync(Path.Combine(release, "linux-x64", "demofl"));
+        if (hasPython)
+        {
+            var environment = new VirtualEnvironment(Folder);
+            await environment.InstallAsync(Assert.Single(Directory.GetFiles(Path.Combine(release, "wheels"), "*-manylinux_*_x86_64.whl")));
+            Assert.Contains("keys", await environment.ShellAsync("demofl --help").SucceededAsync(), StringComparison.Ordinal);
+            await environment.AssertReadmeTrainsAsync();
+        }
     }
 
     private async Task AssertExportsTelemetryAsync(string program)

@@ -24,12 +24,21 @@ public sealed class InstallationTests : FolderTests
         await InstallAndTrainAsync(Assert.Single(Directory.GetFiles(Folder["wheels"], "demofl-*-py3-none-any.whl")));
     }
 
-    [PythonFact("pip", "grpc", "google.protobuf", "sklearn")]
+    [PythonFact("pip", "grpc", "google.protobuf", "torch")]
     public async Task GitAddress_InstalledElsewhere_TrainsTheExample()
     {
         await MakeRepositoryAsync();
+        var environment = new VirtualEnvironment(Folder);
 
-        await InstallAndTrainAsync($"git+file://{Folder["repository"]}#subdirectory=src/python");
+        await environment.InstallAsync($"git+file://{Folder["repository"]}#subdirectory=src/python");
+
+        var withoutProgram = await environment.ShellAsync("python -c 'import demofl; demofl.run()'");
+        Assert.Contains("scripts/publish --wheel", withoutProgram.Error, StringComparison.Ordinal);
+        string program = Path.Combine(Directory.CreateDirectory(environment.ProgramFolder).FullName, "demofl");
+        string path = Environment.GetEnvironmentVariable("PATH")!;
+        File.WriteAllText(program, $"#!/bin/sh\nPATH='{path}'\nexec dotnet '{TestedProgram.Path}' \"$@\"\n");
+        await RunAsync("chmod", "+x", program);
+        await environment.AssertReadmeTrainsAsync();
     }
 
     /// <summary>Copies the package without git-ignored files, because building leaves files next to the source.</summary>
@@ -55,10 +64,8 @@ public sealed class InstallationTests : FolderTests
 
     private async Task InstallAndTrainAsync(string package)
     {
-        // Dependencies come from Debian here; users get them from PyPI.
-        await RunAsync(Interpreter.Path, "-m", "venv", "--system-site-packages", "--without-pip", Folder["venv"]);
+        await new VirtualEnvironment(Folder).InstallAsync(package);
         string python = Folder["venv/bin/python"];
-        await RunAsync(python, "-m", "pip", "install", package);
         string examples = Folder["examples"];
         Directory.Move(Folder["repository/src/python/examples"], examples);
         ExampleTests.WriteHospitals(Folder["data.csv"]);

@@ -43,7 +43,7 @@ def signature(name: str, function: ast.FunctionDef) -> str:
     result = f" -> {ast.unparse(function.returns)}" if function.returns and function.name != "__init__" else ""
     if len(name + arguments + result) > WIDTH:
         arguments = "\n" + "".join(f"    {argument},\n" for argument in re.split(r", (?=\*|\w+:)", arguments))
-    is_property = any(ast.unparse(decorator) == "property" for decorator in function.decorator_list)
+    is_property = any(ast.unparse(decorator).endswith("property") for decorator in function.decorator_list)
     return f"```python\n{name}{'' if is_property else f'({arguments})'}{result}\n```"
 
 
@@ -67,8 +67,9 @@ def describe(node: Definition, owner: str = "") -> Iterator[str]:
         return
     if node.bases:
         yield "Derives from " + ", ".join(f"`{ast.unparse(base)}`" for base in node.bases) + "."
+    # A class that comes "from" a function is not constructed by users.
     for member in node.body:
-        if isinstance(member, ast.FunctionDef) and member.name == "__init__":
+        if isinstance(member, ast.FunctionDef) and member.name == "__init__" and ", from :" not in (ast.get_docstring(node) or ""):
             yield from (signature(node.name, member), markdown(ast.get_docstring(member)))
     yield from (markdown(ast.get_docstring(node)), attributes(node.body))
     for method in public(node.body):
@@ -80,7 +81,7 @@ def page() -> Iterator[str]:
     merged = [node.module for node in package.body if isinstance(node, ast.ImportFrom) and node.module]
     modules = sorted(path.stem for path in PACKAGE.glob("[a-z]*.py") if path.stem not in merged)
     yield "# Python API"
-    yield "For examples, see [your own model](../guides/own-model.md) and [PyTorch](../guides/pytorch.md)."
+    yield "For examples, see [From Python](../guides/python.md) and [your own model](../guides/own-model.md)."
     yield "Modules: [demofl](#demofl), " + ", ".join(f"[demofl.{module}](#demofl{module})" for module in modules) + "."
     for module in ["__init__", *modules]:
         yield "## demofl" if module == "__init__" else f"## demofl.{module}"
