@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
 
@@ -9,11 +10,12 @@ namespace DemoFl.Hosting.Runs;
 internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
 {
     private const string Ready = "demofl trainer at ";
+    private const string Failed = "demofl trainer failed ";
 
     private readonly List<ChildProcess> _processes = [];
     private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes when a trainer's process ends.</summary>
+    /// <summary>Completes when a trainer raises an exception, or its process ends.</summary>
     public Task<CliException> Failure => _failure.Task;
 
     /// <summary>Returns the parties with their trainers' addresses, once all are listening.</summary>
@@ -51,6 +53,8 @@ internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
     private static CliException NoPython(string interpreter) =>
         new($"--trainer needs the Python package demofl, and {interpreter} is missing or lacks it. Install it, or set DEMOFL_PYTHON.");
 
+    private static CliException FailureOf(string party, string why, int exitCode) => new($"The trainer of {party} failed: {why}", exitCode);
+
     private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -75,6 +79,10 @@ internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
             {
                 ready.TrySetResult(party with { Data = DataSettings.TrainerPrefix + line[Ready.Length..] });
             }
+            else if (line.StartsWith(Failed, StringComparison.Ordinal))
+            {
+                _failure.TrySetResult(FailureOf(party.Name, $"{JsonNode.Parse(line[Failed.Length..])}", ExitCode.Failed));
+            }
             else if (line.Length > 0)
             {
                 messages.WriteLine($"{party.Name}: {line}");
@@ -89,7 +97,7 @@ internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
         _failure.TrySetResult(
             why.Contains("demofl._party", StringComparison.Ordinal) && why.Contains("No module named", StringComparison.Ordinal)
                 ? NoPython(interpreter)
-                : new CliException($"The trainer of {process.Name} failed: {why}", ready.IsCompleted ? ExitCode.Failed : ExitCode.Usage)
+                : FailureOf(process.Name, why, ready.IsCompleted ? ExitCode.Failed : ExitCode.Usage)
         );
     }
 }

@@ -124,4 +124,8 @@ class _HostedService(TrainerService):
             super()._fail(context, what, error)
         else:
             self._record(what, error)
+            # The caller now stops the run. An answer would let the round commit without this party, or be repeated.
+            ended = threading.Event()
+            if context.add_callback(ended.set):
+                ended.wait()
             context.abort(grpc.StatusCode.INTERNAL, f"{what}: {type(error).__name__}")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import json
 import logging
 import os
 import signal
@@ -70,15 +71,22 @@ def main(spec: str, start: str) -> None:
             Path(start).parent.mkdir(parents=True, exist_ok=True)
             trainer.save_start(start)
         os.write(1, f"\ndemofl trainer at {address}\n".encode())
-        while not closed.wait(POLL_SECONDS):
-            host.check()
+        try:
+            while not closed.wait(POLL_SECONDS):
+                host.check()
+        except Error as error:
+            os.write(1, f"\ndemofl trainer failed {json.dumps(_explain(error))}\n".encode())
+            closed.wait()
+
+
+def _explain(failure: BaseException) -> str:
+    cause = failure.__cause__ if isinstance(failure, Error) else failure
+    return "".join(traceback.format_exception(type(cause), cause, cause.__traceback__, limit=-5)).rstrip() if cause else str(failure)
 
 
 if __name__ == "__main__":
     try:
         main(*sys.argv[1:])
     except (Exception, SystemExit) as failure:
-        cause = failure.__cause__ if isinstance(failure, Error) else failure
-        lines = traceback.format_exception(type(cause), cause, cause.__traceback__, limit=-5) if cause else [str(failure)]
-        print("".join(lines).rstrip(), file=sys.__stderr__)
+        print(_explain(failure), file=sys.__stderr__)
         sys.exit(1)

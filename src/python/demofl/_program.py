@@ -112,7 +112,8 @@ class Process:
         if code == 0:
             return
         lines = list(self._messages)
-        if self._reason not in ("", "interrupted"):
+        # After a node's failure, `demofl run` itself asks the server to stop.
+        if self._reason and not (lines and self._arguments[0] == "run" and self._reason == "stopped on request"):
             lines.append(f"The run failed: {reason or self._reason}.")
         message = "\n".join(lines) or f"The program demofl ended with exit code {code}."
         if any(option in message for option in FOLLOW):

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import select
+import shutil
 import signal
 import subprocess
 import sys
@@ -104,8 +105,13 @@ def test_killed_caller_takes_the_federation_with_it(tmp_path):
             assert select.select([process], [], [], 60)[0]
 
 
-def test_command_starts_a_trainer_per_party():
-    _program.ask("run", f"--trainer={parties.__file__}:Stepper", "--set=rounds=1", "--folder=run")
+def test_command_starts_a_trainer_per_party_and_stops_at_its_exception():
+    Path("own").mkdir()
+    shutil.copy(parties.__file__, "own")
+    Path("own/party.py").write_text("from parties import Stepper\ndef trainer(party): return Stepper(party, lambda p: 1 / (2 - p.index))")
+
+    with pytest.raises(demofl.Error, match="ZeroDivisionError: division by zero$"):
+        _program.ask("run", "--trainer=own/party.py", "--folder=run")
 
     assert demofl.Result(Path("run").rename("moved")).model["w"] == pytest.approx([STEP] * 2, abs=1e-5)
 
