@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
@@ -12,9 +13,13 @@ public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes
     /// <summary>The sum's values as signed integers, exact as long as it stays within the ring.</summary>
     /// <exception cref="InvalidOperationException">The answers came as float32.</exception>
     public long[] Integers() =>
-        Vector is { } vector
-            ? [.. Enumerable.Range(0, vector.Length).Select(vector.SignedAt)]
-            : throw new InvalidOperationException("The answers are not integers.");
+        Vector switch
+        {
+            null => throw new InvalidOperationException("The answers are not integers."),
+            { Ring: RingWidth.Bits64 } vector when BitConverter.IsLittleEndian && !LargeVectors.IsLarge(vector.Length) =>
+                MemoryMarshal.Cast<byte, long>(vector.Bytes).ToArray(),
+            var vector => [.. Enumerable.Range(0, vector.Length).Select(vector.SignedAt)],
+        };
 }
 
 /// <summary>A party's unmasked answer.</summary>
