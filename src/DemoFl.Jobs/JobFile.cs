@@ -78,7 +78,11 @@ public static class JobFile
         Follow(texts, TaskRegistry.Key, task => TaskRegistry.Find(task) is QueryTask, s => s.InQuery);
         Follow(texts, JobSettings.Mode, mode => mode == JobSettings.Sofl, s => s.InSofl);
         Follow(texts, "model", model => model == TreesModel.Name, s => s.InTrees);
-        Follow(texts, PrivateJob.Key, PrivateJob.IsSet, s => PrivateTrainerJob.DefaultOf(s, texts["model"].Text, texts["unit"].Text));
+        Follow(texts, PrivateJob.Key, PrivateJob.IsSet, s =>
+            s.Key == "model" && texts["model"].Text == TreesModel.Name
+                ? null
+                : PrivateTrainerJob.DefaultOf(s, texts["model"].Text, texts["unit"].Text)
+        );
         Follow(texts, "layout", layout => layout == LedgerLayout.Name, s => s.InLedger);
         Follow(texts, "layout", layout => layout == TreesModel.Coopetitive, s => s.InCoopetitive);
         Follow(texts, SolverKey.Key, solver => solver == SolverKey.Lbfgs, s => s.InLbfgs);
