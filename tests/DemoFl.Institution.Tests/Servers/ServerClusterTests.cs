@@ -142,8 +142,13 @@ public sealed class ServerClusterTests
         async Task RejoinAsync()
         {
             await cluster.StartAsync(index);
-            await server.AgreesOnAsync(coordinator.Events.All.OfType<ClusterEvent.RoundAgreed>().Max(e => e.Round.Value) + 2);
+            await FollowAsync();
+
+            // One batch can bring all those rounds, and a rollback shows only if the coordinator has had an acknowledgement.
+            await FollowAsync();
         }
+
+        Task FollowAsync() => server.AgreesOnAsync(coordinator.Events.All.OfType<ClusterEvent.RoundAgreed>().Max(e => e.Round.Value) + 2);
     }
 
     [Fact]
