@@ -17,7 +17,9 @@ internal static class ModelSizeLimit
                 : (RoundSpec.MaxDimension, "for any job");
         if (model.Length > limit)
         {
-            throw new SettingsException($"The model has {model.Length} parameters, and the limit {kind} is {limit}. Train a smaller model.");
+            throw new SettingsException(
+                $"The model has {model.Length} parameters, and the limit {kind} is {limit}. Train a smaller model."
+            );
         }
     }
 }

@@ -55,7 +55,9 @@ public sealed partial class RingVector
     /// <see cref="BlocksToWrite"/> overwrites values of that block or of earlier ones, never of later ones.
     /// </summary>
     internal static RingVector InPlaceOf(RingWidth ring, float[] first, float[] second) =>
-        ring == RingWidth.Bits64 ? new(first, second) { Overlaid = [first, second] } : new(ring, first.Length, first) { Overlaid = [first] };
+        ring == RingWidth.Bits64
+            ? new(first, second) { Overlaid = [first, second] }
+            : new(ring, first.Length, first) { Overlaid = [first] };
 
     /// <summary>The bytes from an offset to the end of its chunk.</summary>
     internal Memory<byte> ChunkFrom(long offset) =>

@@ -34,7 +34,7 @@ internal sealed unsafe class MappedMemory : MemoryManager<float>
     /// <summary>Maps a file that may be deleted or renamed over, but is never rewritten in place.</summary>
     public static ReadOnlyMemory<float> Of(FileStream file) => new MappedMemory(file, MemoryMappedFileAccess.Read).Memory;
 
-    /// <summary>Zeros in a deleted file of the first folder with room, or else on the heap. Not for secrets: pages reach the disk.</summary>
+    /// <summary>Zeros in a deleted file of the first folder with room, or else on the heap. Not for secrets.</summary>
     public static Memory<float> Scratch(int length, IEnumerable<string> folders)
     {
         var options = new FileStreamOptions

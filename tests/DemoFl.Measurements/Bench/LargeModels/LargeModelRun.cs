@@ -142,7 +142,7 @@ internal sealed class LargeModelRun(LargeModelCase plan) : IDisposable
         {
             return File.ReadLines($"/proc/{process}/status")
                 .Select(line => line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
-                .Sum(words => words is ["RssAnon:" or "RssShmem:", var kib, _] ? long.Parse(kib, CultureInfo.InvariantCulture) * 1024e-6 : 0);
+                .Sum(row => row is ["RssAnon:" or "RssShmem:", var kib, _] ? long.Parse(kib, CultureInfo.InvariantCulture) * 1024e-6 : 0);
         }
         catch (IOException)
         {

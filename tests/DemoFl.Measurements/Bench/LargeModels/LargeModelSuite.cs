@@ -36,7 +36,7 @@ internal sealed class LargeModelSuite(string name, Budget? time, params LargeMod
             var budget = reference is null ? null : time;
             rows.Add(Row.Compare($"{plan.Name}-round", "s", run.Seconds, reference ??= [.. run.Seconds], budget));
             double most = (2.0 * sizeof(float) * plan.Parameters / Million) + 300;
-            rows.AddRange(run.Peaks.OrderBy(peak => peak.Key).Select(peak => Row.AtMost($"{plan.Name}-{peak.Key}", "MB", most, peak.Value)));
+            rows.AddRange(run.Peaks.OrderBy(p => p.Key).Select(peak => Row.AtMost($"{plan.Name}-{peak.Key}", "MB", most, peak.Value)));
         }
 
         return rows;

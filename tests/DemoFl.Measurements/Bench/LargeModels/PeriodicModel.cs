@@ -26,7 +26,8 @@ internal sealed class PeriodicModel(int parameters, int parties)
     }
 
     /// <summary>The oracle: one period of the weighted mean after a round, or of the start for round 0.</summary>
-    public byte[] Mean(int round) => PeriodOf(i => Enumerable.Range(0, parties).Sum(p => CountOf(p) * ValueOf(p, round, i)) / (1L << parties));
+    public byte[] Mean(int round) =>
+        PeriodOf(i => Enumerable.Range(0, parties).Sum(p => CountOf(p) * ValueOf(p, round, i)) / (1L << parties));
 
     public IEnumerable<ReadOnlyMemory<byte>> Repeat(byte[] period)
     {
