@@ -6,6 +6,7 @@ import ipaddress
 import os
 import signal
 import threading
+import time
 from concurrent import futures
 from typing import Union
 from urllib.parse import urlsplit
@@ -88,7 +89,9 @@ def serve(trainer: Union[Trainer, Strategy], address: str) -> None:
     try:
         print(f"strategy ready: demofl server --set strategy={server.address}" if _is_strategy(trainer)
               else f"trainer ready: demofl node --trainer {server.address}", flush=True)
-        ended.wait()
+        # An endless wait would miss a signal that arrives just before it, or in one of gRPC's threads.
+        while not ended.is_set():
+            time.sleep(0.1)
     finally:
         for number, handler in earlier.items():
             signal.signal(number, handler)

@@ -184,6 +184,15 @@ def test_the_command_serves_a_file_until_it_is_told_to_stop(tmp_path):
         assert process.wait(60) == 0
 
 
+def test_serve_stops_at_a_signal_that_another_thread_receives():
+    script = (
+        "import demofl, signal, threading\n"
+        "stop = threading.Timer(0.1, lambda: signal.pthread_kill(threading.get_ident(), signal.SIGTERM))\n"
+        "demofl.serving.print = lambda *_, **__: stop.start()\n"
+        "demofl.serve(object(), 'http://127.0.0.1:0')")
+    subprocess.run([sys.executable, "-c", script], check=True, timeout=60)
+
+
 def test_the_command_says_what_is_wrong_with_a_file(tmp_path):
     command = [sys.executable, "-m", "demofl", f"{tmp_path}/none.py", "--listen", f"unix:{tmp_path}/s"]
     result = subprocess.run(command, capture_output=True, text=True)
