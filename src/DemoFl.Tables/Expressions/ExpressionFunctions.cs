@@ -1,0 +1,110 @@
+using System.Globalization;
+
+namespace DemoFl.Tables.Expressions;
+
+/// <summary>The functions that an expression can call.</summary>
+internal static class ExpressionFunctions
+{
+    private const int MaxLevels = 50;
+
+    private static readonly Dictionary<string, Func<double, double>> Numeric = new()
+    {
+        ["log"] = Math.Log,
+        ["log2"] = Math.Log2,
+        ["log10"] = Math.Log10,
+        ["log1p"] = double.LogP1,
+        ["exp"] = Math.Exp,
+        ["sqrt"] = Math.Sqrt,
+        ["abs"] = Math.Abs,
+        ["floor"] = Math.Floor,
+    };
+
+    public static RowExpression Bind(ExpressionScope scope, Syntax call) =>
+        (call.Value, call.Operands) switch
+        {
+            (var name, [var x]) when Numeric.TryGetValue(name, out var function) => ExpressionOperators.Map(
+                FieldType.Number,
+                scope.Bind(x).RequireNumber(),
+                function
+            ),
+            ("missing" or "is.na" or "isna", [var x]) => Missing(scope.Bind(x)),
+            ("ifelse", [var condition, var yes, var no]) => IfElse(
+                scope.Bind(condition).RequireCondition(),
+                scope.Bind(yes).RequireNumber(),
+                scope.Bind(no).RequireNumber()
+            ),
+            ("cut", [var x, _, ..]) => Cut(scope, call, scope.Bind(x).RequireNumber()),
+            ("factor" or "C", [var x]) => Factor(call, scope.Bind(x)),
+            _ => throw call.Error(
+                $"known functions are {string.Join(", ", Numeric.Keys.Select(name => $"{name}(x)"))}, "
+                    + "missing(x), ifelse(condition, a, b), cut(x, [edges]) and factor(x)"
+            ),
+        };
+
+    private static RowExpression Missing(RowExpression x) => new(FieldType.YesNo, row => double.IsNaN(x.Evaluate(row)) ? 1 : 0);
+
+    private static RowExpression IfElse(RowExpression condition, RowExpression yes, RowExpression no) =>
+        new(FieldType.Number, row => condition.Evaluate(row) switch
+            {
+                1 => yes.Evaluate(row),
+                0 => no.Evaluate(row),
+                _ => double.NaN,
+            });
+
+    /// <summary>As in R and pandas: intervals are closed on the right by default, and a value outside them is missing.</summary>
+    private static RowExpression Cut(ExpressionScope scope, Syntax call, RowExpression x)
+    {
+        var right = call.Operands[^1].Argument("right");
+        bool isRightClosed = right is null || scope.Constant(right) != 0;
+        var breaks = call.Operands.Skip(1).SkipLast(right is null ? 0 : 1).SelectMany(list => (list.Argument("breaks") ?? list).Items);
+        double[] edges = [.. breaks.Select(edge => EdgeOf(scope, edge))];
+        if (edges.Length is < 3 or > MaxLevels + 1 || edges.Zip(edges.Skip(1)).Any(pair => pair.First >= pair.Second))
+        {
+            throw call.Error($"cut needs 3 to {MaxLevels + 1} ascending edges, such as cut(age, [0, 50, 65, inf])");
+        }
+
+        var labels = edges.Zip(edges.Skip(1), (a, b) => isRightClosed ? $"({Text(a)}, {Text(b)}]" : $"[{Text(a)}, {Text(b)})");
+        var interval = ExpressionOperators.Map(FieldType.Category, x, value =>
+        {
+            int found = Array.BinarySearch(edges, value);
+            int level =
+                found < 0 ? ~found - 1
+                : isRightClosed ? found - 1
+                : found;
+            return level >= 0 && level < edges.Length - 1 ? level : double.NaN;
+        });
+        return interval with { Levels = [.. labels] };
+    }
+
+    private static double EdgeOf(ExpressionScope scope, Syntax edge) =>
+        edge switch
+        {
+            { Kind: SyntaxKind.Name, Value: "inf" or "Inf" or "np.inf" } => double.PositiveInfinity,
+            { Kind: SyntaxKind.Operator, Value: "-", Operands: [var positive] } => -EdgeOf(scope, positive),
+            _ => scope.Constant(edge),
+        };
+
+    /// <summary>The categories of an integer come from the schema's bounds, because the values that occur are not public.</summary>
+    private static RowExpression Factor(Syntax call, RowExpression x)
+    {
+        if (x.HasLevels)
+        {
+            return x;
+        }
+
+        if (
+            x.Column is not { Type: FieldType.Integer, Minimum: { } minimum, Maximum: { } maximum }
+            || maximum - minimum is < 1 or >= MaxLevels
+        )
+        {
+            throw call.Error($"factor needs an integer column whose bounds in the schema allow 2 to {MaxLevels} values; otherwise use cut");
+        }
+
+        double first = Math.Ceiling(minimum);
+        var level = ExpressionOperators.Map(FieldType.Category, x, v => v >= first && v <= maximum ? Math.Floor(v - first) : double.NaN);
+        return level with { Levels = [.. Enumerable.Range(0, (int)(maximum - first) + 1).Select(i => Text(first + i))] };
+    }
+
+    private static string Text(double edge) =>
+        edge.ToString(CultureInfo.InvariantCulture).Replace("Infinity", "inf", StringComparison.Ordinal);
+}

@@ -1,0 +1,176 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Tables.Expressions;
+
+/// <summary>Parses expressions and model formulas by precedence climbing. Accepts the spellings of R and Python.</summary>
+internal sealed partial class ExpressionParser
+{
+    public const int MaxLength = 2_000;
+    public const int MaxDepth = 100;
+
+    private const int NotPrecedence = 4;
+    private const int Comparison = 5;
+    private const int Power = 9;
+
+    private readonly string _text;
+    private readonly bool _defines;
+    private Match _token;
+    private int _end;
+    private int _nesting;
+
+    private ExpressionParser(string text, bool defines) => (_text, _defines, _token) = (text, defines, Token().Match(text));
+
+    private string Symbol =>
+        _token.Groups["token"].Value switch
+        {
+            "&" or "&&" or "AND" => "and",
+            "|" or "||" or "OR" => "or",
+            "!" or "NOT" => "not",
+            "%in%" or "IN" => "in",
+            "**" => "^",
+            "<>" => "!=",
+            var other => other,
+        };
+
+    private int Start => _token.Success ? _token.Groups["token"].Index : _text.Length;
+
+    /// <exception cref="ExpressionException">The text is not one expression.</exception>
+    public static Syntax Parse(string text) =>
+        ParseList(text) is [var one] ? one : throw new ExpressionException(text, "expected one expression");
+
+    /// <summary>Parses expressions separated by commas or semicolons.</summary>
+    /// <param name="text">The list.</param>
+    /// <param name="defines">Whether a leading <c>name =</c> takes the whole rest of an item, rather than being a comparison.</param>
+    /// <exception cref="ExpressionException">The text is malformed, too long or too deeply nested.</exception>
+    public static Syntax[] ParseList(string text, bool defines = false) =>
+        text.Length <= MaxLength
+            ? new ExpressionParser(text, defines).ListUntil("")
+            : throw new ExpressionException(text, $"it is longer than {MaxLength} characters");
+
+    private static int PrecedenceOf(string symbol) =>
+        symbol switch
+        {
+            "~" => 1,
+            "or" => 2,
+            "and" => 3,
+            "=" or "==" or "!=" or "<" or "<=" or ">" or ">=" or "in" or "not" => Comparison,
+            "+" or "-" => 6,
+            "*" or "/" => 7,
+            ":" => 8,
+            "^" => Power,
+            _ => 0,
+        };
+
+    [GeneratedRegex(
+        """
+            \G\s*(?<token>
+                (?<number>([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?)
+              | (?<name>[\p{L}_][\w.]*) | `(?<name>[^`]+)`
+              | "(?<text>[^"]*)" | '(?<text>[^']*)'
+              | [<>=!]= | <> | && | \|\| | \*\* | %in% | \S)
+            """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
+    )]
+    private static partial Regex Token();
+
+    private Syntax[] ListUntil(string closing)
+    {
+        var items = new List<Syntax>();
+        do
+        {
+            items.Add(closing == "" && IsDefinition() ? Definition() : Expression(1));
+        } while (Take(",") || Take(";"));
+        return Take(closing)
+            ? [.. items]
+            : throw Expected(closing == "" ? "an operator (put a name with spaces in `backticks`)" : $"'{closing}'");
+    }
+
+    private bool IsDefinition() => _defines && _token.Groups["name"].Success && _token.NextMatch().Groups["token"].Value == "=";
+
+    private Syntax Definition()
+    {
+        int start = Start;
+        var name = Operand();
+        Advance();
+        return Node(SyntaxKind.Operator, "=", start, name, Expression(1));
+    }
+
+    private Syntax Expression(int lowest)
+    {
+        if (++_nesting > MaxDepth)
+        {
+            throw TooDeep();
+        }
+
+        int start = Start;
+        var left = Operand();
+        while (Symbol is var symbol && PrecedenceOf(symbol) is var precedence && precedence >= lowest)
+        {
+            Advance();
+            if (symbol == "not" && !Take("in"))
+            {
+                throw Expected("'in'");
+            }
+
+            var right = Expression(precedence == Power ? Power : precedence + 1);
+            left = Node(SyntaxKind.Operator, symbol == "not" ? "not in" : symbol, start, left, right);
+            if (precedence == Comparison && PrecedenceOf(Symbol) == Comparison)
+            {
+                throw Expected("'and' or 'or' between two comparisons");
+            }
+        }
+
+        _nesting--;
+        return left;
+    }
+
+    private Syntax Operand()
+    {
+        var (start, symbol, groups) = (Start, Symbol, _token.Groups);
+        if (Take("not") || Take("-"))
+        {
+            return Node(SyntaxKind.Operator, symbol, start, Expression(symbol == "-" ? Power : NotPrecedence));
+        }
+
+        if (Take("(") || Take("["))
+        {
+            var items = ListUntil(symbol == "(" ? ")" : "]");
+            return symbol == "(" && items is [var one] ? one : Node(SyntaxKind.Call, "c", start, items);
+        }
+
+        var (number, text, name) = (groups["number"], groups["text"], groups["name"]);
+        if (!(number.Success || text.Success || name.Success) || PrecedenceOf(symbol) > 0)
+        {
+            throw Expected("a column, a number or a text in quotes");
+        }
+
+        Advance();
+        var invariant = CultureInfo.InvariantCulture;
+        return number.Success ? Node(SyntaxKind.Number, double.Parse(number.Value, invariant).ToString(invariant), start)
+            : text.Success ? Node(SyntaxKind.Text, text.Value, start)
+            : Take("(") ? Node(SyntaxKind.Call, name.Value.Replace("np.", "", StringComparison.Ordinal), start, ListUntil(")"))
+            : Node(SyntaxKind.Name, name.Value, start);
+    }
+
+    private Syntax Node(SyntaxKind kind, string value, int start, params Syntax[] operands) =>
+        new Syntax(kind, value, _text[start.._end], operands) is { Depth: <= MaxDepth } node ? node : throw TooDeep();
+
+    private bool Take(string symbol)
+    {
+        bool isNext = Symbol == symbol;
+        if (isNext)
+        {
+            Advance();
+        }
+
+        return isNext;
+    }
+
+    private void Advance() => (_end, _token) = (_token.Index + _token.Length, _token.NextMatch());
+
+    private ExpressionException Expected(string what) =>
+        new(_text, $"expected {what} {(_token.Success ? $"at character {Start + 1}" : "at the end")}");
+
+    private ExpressionException TooDeep() => new(_text, $"it is nested more than {MaxDepth} deep");
+}

@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+
+namespace DemoFl.Tables.Expressions;
+
+/// <summary>A typed function of one row. Values are encoded as in <see cref="SchemaRows"/>, with NaN for missing.</summary>
+/// <param name="Type">Never text.</param>
+/// <param name="Evaluate">Takes the row's values by schema field. Never throws, and never returns an infinity.</param>
+internal sealed record RowExpression(FieldType Type, Func<double[], double> Evaluate)
+{
+    public static readonly RowExpression One = new(FieldType.Integer, _ => 1);
+
+    /// <summary>The text as the analyst wrote it.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>Equal for expressions that differ only in spelling, or in naming a derived column rather than repeating it.</summary>
+    public string Key { get; init; } = "";
+
+    /// <summary>The schema fields that it reads.</summary>
+    public ImmutableSortedSet<int> Fields { get; init; } = [];
+
+    /// <summary>The schema's column, if the expression is nothing more.</summary>
+    public SchemaField? Column { get; init; }
+
+    /// <summary>The categories by index; empty for numbers and dates.</summary>
+    public ImmutableArray<string> Levels { get; init; } = Type == FieldType.YesNo ? ["false", "true"] : [];
+
+    public bool HasLevels => !Levels.IsEmpty;
+
+    /// <summary>Whether arithmetic applies. Yes and no count as 1 and 0.</summary>
+    public bool IsNumeric => Type is FieldType.Number or FieldType.Integer or FieldType.YesNo;
+
+    /// <summary>The index of the category that a literal names.</summary>
+    /// <exception cref="ExpressionException">There is no such category.</exception>
+    public int LevelOf(Syntax literal)
+    {
+        int exact = Levels.IndexOf(literal.Value);
+        int level = exact >= 0 ? exact : Levels.IndexOf(literal.Value, StringComparer.OrdinalIgnoreCase);
+        return level >= 0 && literal.Kind is SyntaxKind.Text or SyntaxKind.Number
+            ? level
+            : throw literal.Error($"'{Name}' has the categories {string.Join(", ", Levels.Select(l => $"\"{l}\""))}");
+    }
+
+    /// <exception cref="ExpressionException">It is a category or a date.</exception>
+    public RowExpression RequireNumber() =>
+        IsNumeric ? this : throw new ExpressionException(Name, $"expected a number, not a {(HasLevels ? "category" : "date")}");
+
+    /// <exception cref="ExpressionException">It is not yes or no.</exception>
+    public RowExpression RequireCondition() =>
+        Type == FieldType.YesNo ? this : throw new ExpressionException(Name, "expected a condition; compare it with a value");
+
+    /// <exception cref="ExpressionException">It is a number or a date.</exception>
+    public RowExpression RequireGroups() =>
+        HasLevels ? this : throw new ExpressionException(Name, "groups need categories; use a comparison, cut(x, [edges]) or factor(x)");
+}
