@@ -12,7 +12,7 @@ internal sealed class NodeLines(TextWriter output) : INodeObserver
     {
         NodeEvent.SlotTaken m => $"holds slot {m.Slot} in term {m.Term}",
         NodeEvent.KeysEstablished m => $"has keys with all leaders of term {m.Term}{(m.Classical.IsEmpty ? "" : $", from P-256 alone with slot {string.Join(", ", m.Classical)}: earlier releases know no ML-KEM")}",
-        NodeEvent.RoundJoined m => $"round {m.Round}: training",
+        NodeEvent.RoundJoined m => $"round {m.Round}: computing",
         NodeEvent.Declined m => $"round {m.Round}: sits out: {m.Reason}",
         NodeEvent.LeaderReplaced m => $"round {m.Round}: slot {m.Slot} has a new leader in term {m.Term}",
         NodeEvent.Resealed m => $"round {m.Round}: resealed to the new leader of term {m.Term}, without training again",

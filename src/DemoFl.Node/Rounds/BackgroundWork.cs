@@ -47,7 +47,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         {
             // Whatever went wrong is this round's loss, not the node's.
             Log.WorkFailed(logger, name, what, number, e is RpcException rpc ? rpc.Status.Detail : e.Message);
-            await post(failed(number, $"{what} failed: {Outward(e)}"));
+            await post(failed(number, e is NoAnswerException ? e.Message : $"{what} failed: {Outward(e)}"));
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         RpcException rpc => rpc.Status.Detail,
         RecordException => Unrecorded,
         TrainerException => "the trainer did not deliver; this node's log says why",
-        NoAnswerException or NonFiniteUpdateException or TrainingDivergedException or WireFormatException => e.Message,
+        NonFiniteUpdateException or TrainingDivergedException or WireFormatException => e.Message,
         _ => $"{e.GetType().Name}; this node's log says more",
     };
 }

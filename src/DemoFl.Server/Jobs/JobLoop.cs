@@ -126,7 +126,7 @@ internal sealed class JobLoop(
                 return outcome.Succeeded ? (JobState.Succeeded, outcome)
                     : outcome.IsStopped || stop.IsCancellationRequested ? (JobState.Stopped, outcome)
                     : outcome.IsSuspended && verdict is var (state, reason) ? (state, outcome with { Reason = reason })
-                    : (JobState.Failed, outcome with { Reason = outcome.Reason + turn.Refusals });
+                    : (JobState.Failed, outcome with { Reason = turn.Explain(outcome.Reason) });
             }
             finally
             {

@@ -21,8 +21,13 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private volatile bool _hasAdvanced;
     private long _lastProgress = clock.GetTimestamp();
 
-    /// <summary>The refusals that the run has heard since its last commit, as clauses to append to a reason.</summary>
-    public string Refusals => Clauses(_refusals);
+    /// <summary>Adds the refusals since the last commit to a failure's reason. One that ended the run replaces the reason.</summary>
+    public string Explain(string reason)
+    {
+        var refusals = _refusals.ToLookup(refusal => reason.EndsWith(refusal.Value, StringComparison.Ordinal));
+        string[] names = [.. refusals[true].Select(refusal => refusal.Key).Order(StringComparer.Ordinal)];
+        return (names is [] ? reason : $"{Some(names)} {refusals[true].First().Value}") + Clauses(refusals[false]);
+    }
 
     public void On(RoundReport report) => next.On(report);
 
