@@ -1,14 +1,9 @@
 namespace DemoFl.Cli.Commands;
 
-/// <summary>
-/// Synthetic patients of four hospitals, each exported in its own way. The manual quotes results on these rows, so the generator uses
-/// only integers and a fixed random sequence (Park and Miller's MINSTD).
-/// </summary>
-internal sealed class HospitalTables
+/// <summary>Synthetic patients of four hospitals, each exported in its own way.</summary>
+internal sealed class HospitalTables : ExampleTables
 {
     private const string Features = "patient,age,sex,Temperature (°C),cholesterol,smoker";
-
-    private long _state = 1;
 
     public static (string Name, int Rows, string Text)[] Generate()
     {
@@ -53,15 +48,6 @@ internal sealed class HospitalTables
         int noise = Bell(241) - 360;
         return new Patient(id, age, isMale, celsius, cholesterol, smokes, IsIll: risk + noise > 120, IsUntested: Uniform(15) == 0);
     }
-
-    private int Uniform(int count)
-    {
-        _state = _state * 48_271 % int.MaxValue;
-        return (int)(_state % count);
-    }
-
-    /// <summary>A sum of three uniform draws, which is roughly Gaussian.</summary>
-    private int Bell(int count) => Uniform(count) + Uniform(count) + Uniform(count);
 
     /// <summary>One row. Temperatures are in tenths of a degree.</summary>
     private sealed record Patient(string Id, int Age, bool IsMale, int Celsius, int Cholesterol, bool Smokes, bool IsIll, bool IsUntested)
