@@ -28,10 +28,10 @@ internal static class JobGuide
             page.Append($"\n## {title}\n\nSee [{Path.GetFileNameWithoutExtension(guide).Replace('-', ' ')}](../{guide}).\n\n");
             if (TaskRegistry.Queries.FirstOrDefault(task => task.Settings == settings) is { SharedKeys.Count: > 0 } query)
             {
-                page.Append($"It also takes {string.Join(", ", query.SharedKeys.Select(key => $"`{key}`"))}.\n\n");
+                page.Append($"It {(settings.Any() ? "also " : "")}takes {string.Join(", ", query.SharedKeys.Select(key => $"`{key}`"))}.\n\n");
             }
 
-            page.Append("| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n");
+            page.Append(settings.Any() ? "| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n" : "");
             foreach (var s in settings)
             {
                 string defaults = $"`{s.Default}`{string.Concat(s.OtherDefaults.Select(d => $" ({d.Label}: `{d.Default}`)"))}";

@@ -72,6 +72,7 @@ internal static class JobSettings
         .. PrivateJob.Settings,
         .. TreesModel.Settings,
         .. LedgerLayout.Settings,
+        .. CohortKeys.Settings,
         .. TaskRegistry.Queries.SelectMany(task => task.Settings),
     ];
 

@@ -26,6 +26,7 @@ internal static class JobTopics
         ("Every task", "guides/jobs.md", Named("task level data parties processes")),
         .. Training,
         ("Boosted trees", "guides/trees.md", TreesModel.Settings),
+        ("Filters and cohorts", "guides/cohorts.md", CohortKeys.Settings),
         .. TaskRegistry.Queries.Select(task => ($"Task {task.Name}", task.Guide, task.Settings.AsEnumerable())),
         ("Ledger", "guides/ledger.md", LedgerLayout.Settings),
         ("Sites and queue", "operate/job-queue.md", QueueKeys.Settings),

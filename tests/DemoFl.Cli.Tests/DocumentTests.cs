@@ -70,7 +70,7 @@ public sealed partial class DocumentTests
     [MemberData(nameof(Documents))]
     public void Document_EveryCommandLine_IsOneOfTheProgram(string document) =>
         Assert.All(CommandsOf(document), line =>
-            Assert.Empty(CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line)]).Errors.Select(e => e.Message))
+            Assert.Empty(CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"'))]).Errors.Select(e => e.Message))
         );
 
     [Theory]

@@ -12,7 +12,7 @@ internal static class TargetList
         () => new JobFileTarget(), () => new PolicyFileTarget(), () => new PeersFileTarget(), RunFileTargets.LastReport, RunFileTargets.BegunWith, RunFileTargets.RoundCount,
         () => new OwnerRecordTarget(), IdentityTargets.Roster, IdentityTargets.Tokens, IdentityTargets.RedeemedTokens, IdentityTargets.CertificateFile,
         IdentityTargets.KeyFile, IdentityTargets.ShownCertificate, () => new ModelSpecTarget(), () => new SealedTarget(), () => new KeyAnswerTarget(), () => new NodeMachineTarget(),
-        () => new CoordinatorMachineTarget(),
+        () => new CoordinatorMachineTarget(), () => new ExpressionTarget(),
         WireTargets.ConsensusMessages, () => new ConsensusRecordsTarget(),
         LedgerTargets.LedgerWords, LedgerTargets.LedgerBlocks, LedgerTargets.LedgerVectors, LedgerTargets.LedgerOutlines, LedgerTargets.LedgerTermsFile,
     ];

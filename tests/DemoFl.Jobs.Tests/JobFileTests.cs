@@ -152,7 +152,10 @@ public sealed class JobFileTests : FolderTests
     [Fact]
     public void Ranges_OfThisTest_CoverEveryKeyButThoseOfQueries() =>
         Assert.Equal(
-            JobSettings.All.Except(TaskRegistry.Queries.SelectMany(t => t.Settings)).Select(s => s.Key).Order(StringComparer.Ordinal),
+            JobSettings
+                .All.Except([.. CohortKeys.Settings, .. TaskRegistry.Queries.SelectMany(t => t.Settings)])
+                .Select(s => s.Key)
+                .Order(StringComparer.Ordinal),
             Ranges.Select(r => (string)r[0]).Order(StringComparer.Ordinal)
         );
 

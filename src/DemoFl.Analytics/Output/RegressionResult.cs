@@ -10,7 +10,7 @@ internal static class RegressionResult
         var regression = Regression.Of(plan);
         string dropped =
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
-            + "answer covered nearly the same rows. To use all rows, ask at level audited.";
+            + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question.";
         var coefficients = new ResultTable(
             "coefficients",
             "Coefficients",

@@ -7,9 +7,10 @@ namespace DemoFl.Cli.Commands;
 internal static class PrivacyCommand
 {
     public static Command Create() =>
-        new("privacy", "Plan differential privacy for a job, and show the privacy budget a dataset has spent.")
+        new("privacy", "Plan differential privacy for a job, show what a dataset has disclosed, and approve cohorts.")
         {
             PrivacyPlan.Create(),
             PrivacyBook.Create(),
+            PrivacyCohort.Create(),
         };
 }

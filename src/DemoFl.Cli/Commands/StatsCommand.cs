@@ -11,6 +11,10 @@ internal static class StatsCommand
         {
             StatsHistogram.Create(),
             StatsTables.Create(),
-            StatsRegression.Create(),
+            StudyCommands.TableOne(),
+            StudyCommands.Regression(),
+            StudyCommands.Survival(),
+            StudyCommands.Cox(),
+            StatsReport.Create(),
         };
 }

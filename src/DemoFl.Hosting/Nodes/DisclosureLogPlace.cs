@@ -42,6 +42,9 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
             );
     }
 
+    /// <summary>The path that the node last wrote to, or else would. The caller's permissions may differ from the node's.</summary>
+    public string InUse() => ((string[])[Beside, InState]).Where(File.Exists).MaxBy(File.GetLastWriteTimeUtc) ?? Prepare();
+
     /// <summary>Returns the path to write to, after bringing the newest copy there.</summary>
     /// <inheritdoc cref="Newest" path="/exception"/>
     public string Prepare() => Prepare(IsWritable(Path.GetDirectoryName(Beside)!));

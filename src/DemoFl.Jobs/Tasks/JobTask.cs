@@ -12,6 +12,9 @@ internal abstract class JobTask
     /// <summary>The keys that this task introduces. Other tasks accept them only at their defaults, unless they share them.</summary>
     public abstract IReadOnlyList<JobSetting> Settings { get; }
 
+    /// <summary>Keys of other tasks that apply to this one, too.</summary>
+    public virtual IReadOnlyList<string> SharedKeys => [];
+
     /// <summary>The party's side of each kind of round.</summary>
     public abstract IEnumerable<PartyHandler> Handlers { get; }
 

@@ -13,8 +13,7 @@ internal abstract class QueryTask : JobTask
     /// <summary>The task's page in the manual.</summary>
     public virtual string Guide => "guides/statistics.md";
 
-    /// <summary>Keys of other tasks that apply to this one, too.</summary>
-    public virtual IReadOnlyList<string> SharedKeys => ["schema", "min-rows"];
+    public override IReadOnlyList<string> SharedKeys => ["schema", "min-rows"];
 
     /// <summary>Keys that a job must set.</summary>
     public virtual IReadOnlyList<string> RequiredKeys => ["schema"];

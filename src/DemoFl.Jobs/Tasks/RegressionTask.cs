@@ -1,12 +1,13 @@
 using DemoFl.Analytics.Output;
+using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
 
-/// <summary>A generalised linear model.</summary>
-internal sealed class RegressionTask : QueryTask
+/// <summary>A generalised linear model. Without a formula or cohort it keeps the rounds and the result fields of release 2.</summary>
+internal sealed class RegressionTask : StudyTask
 {
     public override string Name => "regression";
 
@@ -21,13 +22,38 @@ internal sealed class RegressionTask : QueryTask
             "binomial",
             "poisson"
         ),
+        QueryKey.Text("formula", "OUTCOME ~ TERMS", "the model as in R; for the tasks survival and cox, the outcome is Surv(time, event)"),
+        QueryKey.Text("weights", "COLUMN or EXPRESSION", "positive case weights"),
+        QueryKey.Choice("robust", "sandwich standard errors", "false", "true"),
     ];
 
     public override IEnumerable<PartyHandler> Handlers =>
-        HandlersByLevel((_, dataset) => new RegressionParty(dataset.LoggedSource, dataset.MinRows));
+        base.Handlers.UnionBy(HandlersByLevel((_, dataset) => new RegressionParty(dataset.LoggedSource, dataset.MinRows)), h => h.Subject);
+
+    protected override string Method => GlmAnalysis.Name;
+
+    public override string? Objection(JobValues values) =>
+        values.TextOf("formula") is not null && values.TextOf("columns") is not null
+            ? "formula and columns are both set. Leave columns out: the formula names the predictors."
+            : null;
+
+    public override StudyQuestion QuestionOf(JobValues values) =>
+        base.QuestionOf(values) with
+        {
+            Formula = values.TextOf("formula") ?? FormulaOf(values),
+            Columns = null,
+        };
 
     public override Job Create(JobValues values)
     {
+        if (
+            values.TextOf("robust") == "true"
+            || CohortKeys.Settings.Select(s => s.Key).Concat(["formula", "weights"]).Any(key => values.TextOf(key) is not null)
+        )
+        {
+            return base.Create(values);
+        }
+
         var schema = values.ReadSchema(values.Schema);
         var columns = values.TextOf("columns") is { } list ? ColumnList.Names(schema, list) : null;
         RegressionFamily? family = Enum.TryParse(values.TextOf("family"), ignoreCase: true, out RegressionFamily named) ? named : null;
@@ -38,5 +64,20 @@ internal sealed class RegressionTask : QueryTask
     }
 
     public override TaskResult Result(string checkpoint) =>
-        RegressionResult.Of(new RegressionPlan(RegressionState.In(File.ReadAllBytes(checkpoint))));
+        File.ReadAllBytes(checkpoint) is var state && StudyState.Find(state) is null
+            ? RegressionResult.Of(new RegressionPlan(RegressionState.In(state)))
+            : base.Result(checkpoint);
+
+    /// <summary>The schema's target on the listed columns, or on all inputs.</summary>
+    private static string FormulaOf(JobValues values)
+    {
+        var schema = values.ReadSchema(values.Schema);
+        var inputs = values.TextOf("columns")?.Split(',', StringSplitOptions.TrimEntries)
+            ?? schema.Inputs.Select(i => schema.Fields[i].Name);
+        return schema.Target is { } target
+            ? $"{Quoted(schema.Fields[target].Name)} ~ {string.Join(" + ", inputs.Select(Quoted))}"
+            : throw new SettingsException("The schema has no target. Set formula, for example to 'died ~ age + sex'.");
+
+        static string Quoted(string name) => name.All(char.IsAsciiLetter) ? name : $"`{name}`";
+    }
 }

@@ -14,6 +14,9 @@ internal static class TaskRegistry
         new StatisticsTask(),
         new HistogramTask(),
         new RegressionTask(),
+        new TableOneTask(),
+        new SurvivalTask(),
+        new CoxTask(),
     ];
 
     public static IEnumerable<QueryTask> Queries => All.OfType<QueryTask>();
@@ -51,7 +54,8 @@ internal static class TaskRegistry
 
         // Training and trees share many keys, and have their own rules for those.
         var foreign = (query is null ? Queries : All.AsEnumerable()).Where(task => task != values.Task).SelectMany(task => task.Settings);
-        return foreign.FirstOrDefault(s => query?.SharedKeys.Contains(s.Key) != true && !s.IsDefaultIn(values)) is { } odd
+        return foreign.Concat(CohortKeys.Settings).FirstOrDefault(s => !values.Task.SharedKeys.Contains(s.Key) && !s.IsDefaultIn(values))
+                is { } odd
                 ? $"{odd.Key} is set, but does not apply to task {values.Task.Name}. Leave it out, or set another task."
             : query is not null && values.IsLedger ? $"layout is ledger, which only trains, and task is {query.Name}. Leave layout out."
             : query?.RequiredKeys.FirstOrDefault(key => values.Texts.GetValueOrDefault(key) == QueryKey.None) is { } missing

@@ -14,6 +14,7 @@ internal static class Declarations
         .. TrainingDeclarations.All,
         .. PreparationDeclarations.All,
         .. AnalyticsDeclarations.All,
+        .. StudyDeclarations.All,
         .. TreeDeclarations.All,
         .. PeerDeclarations.All,
     ];

@@ -5,19 +5,40 @@ namespace DemoFl.Reporting;
 /// <summary>Shared head of generated HTML pages: self-contained, without scripts, with light and dark themes.</summary>
 internal static class PageHead
 {
+    private const string Policy = "default-src 'none'; style-src 'unsafe-inline'";
+
     private const string Style = """
-        :root { color-scheme: light dark; --bar: light-dark(#2f6fb0, #7db1e8); --line: light-dark(#d8dce2, #3a3f47); --dim: light-dark(#5b6470, #a2abb6); }
+        :root { color-scheme: light dark; --bar: light-dark(#2f6fb0, #7db1e8);
+          --line: light-dark(#d8dce2, #3a3f47); --dim: light-dark(#5b6470, #a2abb6); }
         body { font: 15px/1.45 system-ui, sans-serif; max-width: 76rem; margin: 2rem auto; padding: 0 1rem; }
-        h1 { font-size: 1.5rem; } h2 { font-size: 1.15rem; margin: 2.2rem 0 .6rem; } h3 { font-size: 1rem; margin: 0; overflow-wrap: anywhere; }
+        h1 { font-size: 1.5rem; } h2 { font-size: 1.15rem; margin: 2.2rem 0 .6rem; }
+        h3 { font-size: 1rem; margin: 0; overflow-wrap: anywhere; }
         .columns { display: grid; grid-template-columns: repeat(auto-fill, minmax(20rem, 1fr)); gap: 1.2rem; }
         section { border: 1px solid var(--line); border-radius: 6px; padding: .8rem 1rem; }
-        p { margin: .2rem 0; color: var(--dim); } svg { display: block; width: 100%; height: 7rem; margin-top: .5rem; } rect { fill: var(--bar); } rect.open { opacity: .45; }
+        p { margin: .2rem 0; color: var(--dim); } svg { display: block; width: 100%; height: 7rem; margin-top: .5rem; }
+        rect { fill: var(--bar); } rect.open { opacity: .45; }
+        svg.figure { height: auto; max-width: 50rem; } td { white-space: pre; } .scroll + p { margin-top: .8rem; }
+        * + h1 { margin-top: 3.5rem; } header { font-size: 2rem; font-weight: 700; }
         .ends { display: flex; justify-content: space-between; color: var(--dim); font-size: .85rem; }
         .scroll { overflow-x: auto; } table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
-        th, td { padding: .2rem .6rem; text-align: right; border-bottom: 1px solid var(--line); } th:first-child, td:first-child { text-align: left; }
-        .level { display: grid; grid-template-columns: minmax(3rem, 30%) 1fr 4rem; gap: .6rem; align-items: center; margin-top: .3rem; } .level span:first-child { overflow-wrap: anywhere; }
-        .level i { display: block; height: .8rem; background: var(--bar); border-radius: 2px; } .level span:last-child { text-align: right; }
+        th, td { padding: .2rem .6rem; text-align: right; border-bottom: 1px solid var(--line); }
+        th:first-child, td:first-child { text-align: left; }
+        .level { display: grid; grid-template-columns: minmax(3rem, 30%) 1fr 4rem; gap: .6rem; align-items: center; margin-top: .3rem; }
+        .level span:first-child { overflow-wrap: anywhere; }
+        .level i { display: block; height: .8rem; background: var(--bar); border-radius: 2px; }
+        .level span:last-child { text-align: right; }
         """;
+
+    /// <summary>The contents of a page that has this head; null for any other text.</summary>
+    public static string? BodyOf(string page) =>
+        page.Split(["<body>", "</body>"], StringSplitOptions.None) is [var head, var body, _]
+        && head.Contains(Policy, StringComparison.Ordinal)
+            ? body
+            : null;
+
+    /// <summary>One page with the contents of several.</summary>
+    public static string Join(string title, IEnumerable<string> bodies) =>
+        $"{Of(title)}<header>{WebUtility.HtmlEncode(title)}</header>{string.Concat(bodies)}</body>\n</html>\n";
 
     /// <summary>The markup up to and including the opening body tag.</summary>
     public static string Of(string title) =>
@@ -27,7 +48,7 @@ internal static class PageHead
             <head>
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
-            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+            <meta http-equiv="Content-Security-Policy" content="{Policy}">
             <title>{WebUtility.HtmlEncode(title)}</title>
             <style>
             {Style}

@@ -39,7 +39,7 @@ internal sealed record ResultTable(string Name, string Title, IReadOnlyList<stri
             null => null,
             string text => text,
             bool truth => truth,
-            double number => double.IsFinite(number) ? JsonValue.Create(number) : null,
+            double number => JsonOutput.Number(number),
             _ => Convert.ToInt64(cell, CultureInfo.InvariantCulture),
         };
 }

@@ -31,6 +31,9 @@ internal static class SampleJobs
         new("statistics") { ExactColumns = ["mean", "sd"] },
         new("histogram", "schema=none", "column=age", "bins=2", "range=0,100"),
         new("regression", "columns=age,arm"),
+        new("table-one", "by=arm", "columns=age") { ExactColumns = ["mean", "sd", "p"] },
+        new("survival", "formula=Surv(days, died) ~ arm") { ExactColumns = ["statistic"] },
+        new("cox", "formula=Surv(days, died) ~ arm"),
         new("trees", "layout=coopetitive", "rounds=1", "max-depth=1", "max-bin=4") { Leaders = 3 },
     ];
 

@@ -20,6 +20,7 @@ internal sealed class Hospitals
         """;
 
     private readonly TemporaryFolder _folder;
+    private readonly string _header = "age,load,job,sex,y";
     private RunId _run;
 
     public Hospitals(TemporaryFolder folder, int sites = 3, int rows = 150)
@@ -30,6 +31,13 @@ internal sealed class Hospitals
             FormattableString.Invariant($"{random.Next(2000, 8000) / 100.0},,{jobs[i % 3]},{"fm"[i % 2]},{random.Next(1, 99)}");
         (_folder, Rows) = (folder, [.. Enumerable.Range(0, sites).Select(_ => Enumerable.Range(0, rows).Select(Row).ToList())]);
         folder.Write("schema.json", Schema);
+    }
+
+    /// <summary>Sites with other tables, each with its header.</summary>
+    public Hospitals(TemporaryFolder folder, string schema, string[][] tables)
+    {
+        (_folder, _header, Rows) = (folder, tables[0][0], [.. tables.Select(lines => lines[1..].ToList())]);
+        folder.Write("schema.json", schema);
     }
 
     /// <summary>Each site's lines. The column load is empty, and nobody is a mayor.</summary>
@@ -49,16 +57,22 @@ internal sealed class Hospitals
 
     public OwnerTableSource SourceOf(int site)
     {
-        string path = _folder.Write($"{site}.csv", $"age,load,job,sex,y\n{string.Join('\n', Rows[site])}\n");
+        string path = _folder.Write($"{site}.csv", $"{_header}\n{string.Join('\n', Rows[site])}\n");
         return Datasets.TableOf($"csv:{path}", DatasetLimits.None);
     }
 
     public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));
 
     public JobValues ValuesOf(string job) =>
-        JobFile.Read(null, [.. $"task={job}".Split(' '), $"schema={(job.StartsWith('h') ? "none" : _folder["schema.json"])}"]);
+        JobFile.Read(
+            null,
+            [
+                .. $"task={job}".Split(job.Contains('|', StringComparison.Ordinal) ? " | " : " "),
+                $"schema={(job.StartsWith('h') ? "none" : _folder["schema.json"])}",
+            ]
+        );
 
-    /// <param name="job">The task, then settings.</param>
+    /// <param name="job">The task, then settings, separated by spaces or else by bars.</param>
     /// <param name="subject">Replaces the name in the round requests.</param>
     public async Task<TaskResult> AskAsync(string job, string? subject = null)
     {
@@ -116,7 +130,7 @@ internal sealed class Hospitals
 
     private Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source) =>
         TaskRegistry.HandlersFor(
-            ["statistics", "regression", "histogram"],
+            TaskRegistry.Queries.Select(task => task.Name),
             new PartyDataset(name => Datasets.LoadColumn($"csv:{source.Path}", name, DatasetLimits.None), () => source, 10, KeepsBooks)
             {
                 Author = "analyst",

@@ -83,7 +83,8 @@ public sealed class StrictLevelTests : FolderTests
         Sites.Rows[0].Add("50,,cook,,50");
         await Sites.AskAsync("regression columns=age");
         Assert.Matches(
-            @"^WARNING: \d0 of 450 rows were dropped at random.*To use all rows, ask at level audited\.\r?\n",
+            @"^WARNING: \d0 of 450 rows were dropped at random.*To use all rows, ask at level audited, "
+                + @"or fix a cohort before the first question\.\r?\n",
             (await Sites.AskAsync("regression columns=age,sex")).ToText()
         );
     }

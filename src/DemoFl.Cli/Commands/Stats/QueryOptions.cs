@@ -45,7 +45,10 @@ internal sealed class QueryOptions(string task)
     }
 
     /// <summary>Runs the query and prints its result. Keys without a value keep their defaults.</summary>
-    public Task<int> RunAsync(ParseResult parsed, params (string Key, object? Value)[] keys)
+    public Task<int> RunAsync(ParseResult parsed, params (string Key, object? Value)[] keys) => RunFileAsync(parsed, path: null, keys);
+
+    /// <summary>The same, with the keys added to a job file.</summary>
+    public Task<int> RunFileAsync(ParseResult parsed, string? path, (string Key, object? Value)[] keys)
     {
         bool IsGiven(Option option) => parsed.GetResult(option) is { Implicit: false };
         bool isRemote = Service.HasServer(parsed);
@@ -58,7 +61,7 @@ internal sealed class QueryOptions(string task)
         keys = [.. keys, (LevelKey.Key, parsed.GetValue(_level)), (PrivateJob.Key, parsed.GetValue(_epsilon))];
         var settings = keys.Where(k => k.Value is not (null or ""))
             .Select(k => string.Create(CultureInfo.InvariantCulture, $"{k.Key}={k.Value}"));
-        var values = JobFile.Read(path: null, [.. settings, .. parsed.GetValue(_set)!]);
+        var values = JobFile.Read(path, [.. settings, .. parsed.GetValue(_set)!]);
 
         if (isRemote)
         {

@@ -5,7 +5,7 @@ namespace DemoFl.Cli.Commands.Stats;
 /// <summary><c>demofl stats tables</c>: descriptive statistics over all parties' datasets.</summary>
 internal static class StatsTables
 {
-    private static readonly TableQueryOptions Question = new("statistics", schema: "", minRows: "an exact statistic");
+    private static readonly TableQueryOptions Question = new("statistics", minRows: "an exact statistic");
     private static readonly Option<string[]> Cross = new("--cross")
     {
         HelpName = "COLUMN,COLUMN",

@@ -28,7 +28,7 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
         var measured = new TreeProcesses(0, 0, 0, Path.Combine(run, "model.json"));
         string[] all =
         [
-            "model=trees",
+            "task=trees",
             $"schema={Path.Combine(folder, "schema.json")}",
             $"parties={owners.Count}",
             "election-window=0ms",

@@ -1,0 +1,69 @@
+using System.Text;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// A statistical method, written as one sequential procedure that awaits sums over all sites. <see cref="Study"/> replays it from the
+/// stored sums, so it must be deterministic and await nothing else.
+/// </summary>
+internal abstract class Analysis
+{
+    protected Analysis(StudyQuestion question)
+    {
+        (Question, Schema) = (question, TableSchema.Parse(Encoding.UTF8.GetBytes(question.Schema)));
+        Scope = new ExpressionScope(Schema);
+        if (question.Derive is { } definitions)
+        {
+            Scope.Define(definitions);
+        }
+    }
+
+    public StudyQuestion Question { get; }
+
+    public TableSchema Schema { get; }
+
+    public ExpressionScope Scope { get; }
+
+    /// <summary>Every value that the method reads from a row.</summary>
+    public abstract IEnumerable<RowExpression> Variables { get; }
+
+    /// <summary>The variables without which a row is left out.</summary>
+    public virtual IEnumerable<RowExpression> Required => Variables;
+
+    /// <summary>Weights and offsets. They can single out a row even if they are plain columns.</summary>
+    public virtual IEnumerable<RowExpression> Multipliers => [];
+
+    /// <summary>The variables whose groups the log compares with other questions: a computed category can act as a filter.</summary>
+    public virtual IEnumerable<RowExpression> Groupings => Variables.Where(variable => variable is { HasLevels: true, Column: null });
+
+    /// <summary>A site sorts its rows by this variable, descending; null to keep their order.</summary>
+    public virtual RowExpression? SortedBy => null;
+
+    /// <summary>An upper bound on the numbers that a round asks for.</summary>
+    public abstract long MaxValues { get; }
+
+    /// <exception cref="ExpressionException">The question does not fit its schema.</exception>
+    public static Analysis Of(StudyQuestion question) =>
+        question.Task switch
+        {
+            TableOne.Name => new TableOne(question),
+            GlmAnalysis.Name => new GlmAnalysis(question),
+            SurvivalAnalysis.Name => new SurvivalAnalysis(question),
+            CoxAnalysis.Name => new CoxAnalysis(question),
+            _ => throw StudyState.Invalid(),
+        };
+
+    /// <exception cref="StudyRefusal">The data do not allow an answer.</exception>
+    public abstract Task<TaskResult> RunAsync(Study study);
+
+    /// <summary>Binds a comma-separated list.</summary>
+    public RowExpression[] ListOf(string list) =>
+        list.Split(',', StringSplitOptions.TrimEntries) is var names && names.All(name => Schema.Fields.Any(field => field.Name == name))
+            ? Array.ConvertAll(names, Scope.Bind)
+            : Array.ConvertAll(ExpressionParser.ParseList(list), Scope.Bind);
+}
+
+/// <summary>Ends a question without a result. The message gives the cause and a way out.</summary>
+internal sealed class StudyRefusal(string message) : Exception(message);

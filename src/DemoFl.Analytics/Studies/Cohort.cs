@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using System.Text;
+using DemoFl.Protocol;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// The rows that a question covers: those that pass the filter and have every required value. At level strict, the cohort also fixes
+/// the expressions that a question may use.
+/// </summary>
+internal sealed class Cohort
+{
+    /// <exception cref="ExpressionException">At level strict, the question uses a variable that the cohort does not list.</exception>
+    public Cohort(Analysis analysis)
+    {
+        var question = analysis.Question;
+        var listed = question.Complete is { } list ? analysis.ListOf(list) : [];
+        Filter = question.Where is { } where ? analysis.Scope.Bind(where).RequireCondition() : null;
+        SortedBy = analysis.SortedBy;
+        Required = question.IsStrict ? [.. listed, .. analysis.Scope.Derived, .. analysis.Variables] : [.. listed, .. analysis.Required];
+        Fields = [.. Required.Concat(analysis.Variables).SelectMany(v => v.Fields).Union(Filter?.Fields ?? []).Order()];
+        if (question.IsStrict)
+        {
+            RequireListed(analysis, listed);
+        }
+    }
+
+    public RowExpression? Filter { get; }
+
+    /// <inheritdoc cref="Analysis.SortedBy"/>
+    public RowExpression? SortedBy { get; }
+
+    public RowExpression[] Required { get; }
+
+    /// <summary>The schema fields to read.</summary>
+    public ImmutableArray<int> Fields { get; }
+
+    private static void RequireListed(Analysis analysis, RowExpression[] listed)
+    {
+        var derived = analysis.Scope.Derived.Select(column => column.Key).ToHashSet();
+        var computed = analysis.Variables.Concat(listed).Where(variable => variable.Column is null).Concat(analysis.Multipliers);
+        if (computed.FirstOrDefault(variable => !derived.Contains(variable.Key)) is { } unlisted)
+        {
+            throw new ExpressionException(
+                unlisted.Name,
+                "at level strict, a derived column, weight or offset must be listed in the cohort; "
+                    + "add it to derive, or ask at level audited"
+            );
+        }
+
+        var known = derived.Concat(listed.Select(column => column.Key)).ToHashSet();
+        if (listed.Length > 0 && analysis.Variables.FirstOrDefault(variable => !known.Contains(variable.Key)) is { } column)
+        {
+            throw new ExpressionException(column.Name, "the cohort does not list this column; add it to complete");
+        }
+    }
+
+    /// <summary>
+    /// The text that owners approve at level strict; null if the question has only plain columns. The schema is part of it, because its
+    /// categories and missing-value markers also select rows.
+    /// </summary>
+    public static string? TermsOf(StudyQuestion question)
+    {
+        (string Key, string? Value)[] terms =
+        [
+            ("where", question.Where),
+            ("derive", question.Derive),
+            ("complete", question.Complete),
+            ("step", question.Step),
+            ("schema", Hash256.Of(Encoding.UTF8.GetBytes(question.Schema)).ToString()),
+        ];
+        return question is { Where: null, Derive: null, Step: null }
+            ? null
+            : string.Concat(
+                terms.Where(term => term.Value is not null).Select(term => $"{term.Key}: {TextTable.Printable(term.Value!)}\n")
+            );
+    }
+}

@@ -1,0 +1,92 @@
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Baseline characteristics by group, with standardised differences and tests.</summary>
+internal sealed class TableOne : Analysis
+{
+    public const string Name = "table-one";
+
+    /// <summary>The grouping variable, if any.</summary>
+    private readonly RowExpression[] _by;
+
+    private readonly RowExpression[] _columns;
+
+    public TableOne(StudyQuestion question)
+        : base(question)
+    {
+        _by = question.By is { } by ? [Scope.Bind(by).RequireGroups()] : [];
+        var all = question.Complete is { } complete
+            ? ListOf(complete)
+            : Schema
+                .Fields.Where((f, i) => i != Schema.Identifier && f.Type != FieldType.Text)
+                .Select(f => Scope.Bind(f.Name))
+                .Concat(Scope.Derived);
+        _columns = question.Columns is { } list
+            ? [.. ListOf(list).Select(column => column.HasLevels ? column : column.RequireNumber()).DistinctBy(column => column.Key)]
+            : [.. all.Where(column => column.Type != FieldType.Date).ExceptBy(_by.Select(group => group.Key), column => column.Key)];
+    }
+
+    public override IEnumerable<RowExpression> Variables => [.. _by, .. _columns];
+
+    public override IEnumerable<RowExpression> Required => _by;
+
+    public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
+
+    public override long MaxValues =>
+        (1L + _by.Sum(by => by.Levels.Length)) * (1 + _columns.Sum(c => c.HasLevels ? c.Levels.Length : QuartileSearch.MaxCounts));
+
+    public override async Task<TaskResult> RunAsync(Study study)
+    {
+        var by = await RareCategories.MergeAsync(study, _by);
+        var groups = Tabulation.Of(by);
+        var merged = new Queue<RowExpression?>(await RareCategories.MergeWithinAsync(study, [.. _columns.Where(c => c.HasLevels)], by));
+        var varying = new Queue<bool>(await study.HaveEnoughAsync([.. _columns.Where(c => !c.HasLevels).Select(groups.Varying)]));
+        var shown = Array.ConvertAll(_columns, c => c.HasLevels ? merged.Dequeue()
+            : varying.Dequeue() ? c
+            : null);
+        RowExpression[] factors = [.. shown.OfType<RowExpression>().Where(c => c.HasLevels)];
+        RowExpression[] numbers = [.. shown.OfType<RowExpression>().Where(c => !c.HasLevels)];
+
+        long[][] cells = await study.CountAsync([groups, .. factors.Select(factor => Tabulation.Of([.. by, factor]))]);
+        var moments = await GroupMoments.OfAsync(study, numbers, groups);
+        QuartileSearch?[][] quartiles = [.. numbers.Zip(moments, (number, ofGroups) => SearchesOf(study, number, by, ofGroups))];
+        await QuartileSearch.RunAsync(study, [.. quartiles.SelectMany(searches => searches).OfType<QuartileSearch>()]);
+
+        var table = new TableOneLayout(by.SingleOrDefault(), cells[0]);
+        foreach (var (asked, column) in _columns.Zip(shown))
+        {
+            if (column is null)
+            {
+                study.Warnings.Add(
+                    $"'{asked.Name}' is suppressed: in some group, too few rows have a value or differ from the rest ({study.Minimum})."
+                );
+            }
+            else if (column.HasLevels)
+            {
+                table.Add(column, [.. cells[1 + Array.IndexOf(factors, column)].Chunk(column.Levels.Length)]);
+            }
+            else
+            {
+                table.Add(column, moments[Array.IndexOf(numbers, column)], quartiles[Array.IndexOf(numbers, column)]);
+            }
+        }
+
+        return table.ToResult(study);
+    }
+
+    /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>
+    private static QuartileSearch?[] SearchesOf(Study study, RowExpression number, RowExpression[] by, GroupMoments[] moments)
+    {
+        var groups = by.SelectMany(b =>
+            b.Levels.Select((label, level) => (Rows: Tabulation.Of().Where(b, label, x => x == level), Moments: moments[level]))
+        );
+        return
+        [
+            .. groups
+                .Prepend((Rows: Tabulation.Of(), Moments: GroupMoments.Pool(moments)))
+                .Select(group => group.Moments.Count >= 4L * study.MinRows ? new QuartileSearch(number, group.Rows, group.Moments) : null),
+        ];
+    }
+}

@@ -1,0 +1,124 @@
+using System.Globalization;
+using DemoFl.Protocol;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Collects Table 1 as a paper prints it, and as tidy tables for programs.</summary>
+/// <param name="by">The grouping variable, or null.</param>
+/// <param name="sizes">The rows of each group.</param>
+internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
+{
+    private readonly (string Name, long Rows)[] _groups = [("Overall", sizes.Sum()), .. (by?.Levels ?? []).Zip(sizes)];
+    private readonly List<object?[]> _lines = [];
+    private readonly List<object?[]> _numbers = [];
+    private readonly List<object?[]> _categories = [];
+    private readonly List<object?[]> _tests = [];
+
+    public void Add(RowExpression number, GroupMoments[] groups, QuartileSearch?[] searches)
+    {
+        GroupMoments[] all = by is null ? groups : [GroupMoments.Pool(groups), .. groups];
+        foreach (var (group, m, search) in _groups.Zip(all, searches))
+        {
+            double[]? q = search?.Quartiles;
+            _numbers.Add([
+                number.Name,
+                group.Name,
+                m.Count,
+                group.Rows - m.Count,
+                m.Mean,
+                m.StandardDeviation,
+                q?[0],
+                q?[1],
+                q?[2],
+                search?.Step,
+            ]);
+        }
+
+        // Two significant digits of the standard deviation, and at least one decimal.
+        string format = $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all[0].StandardDeviation)), 1, 15)}";
+        AddLine($"{number.Name}, mean (SD)", all.Select(m => $"{Fixed(m.Mean)} ({Fixed(m.StandardDeviation)})"));
+        Compare(number, () => (Inference.Smd(groups), Inference.OfMeans(groups)));
+        AddLine("  median [Q1, Q3]", searches.Select(s => s?.Quartiles is { } q ? $"{Exact(q[1])} [{Exact(q[0])}, {Exact(q[2])}]" : "-"));
+        AddMissing([.. all.Select(m => m.Count)]);
+
+        string Fixed(double value) => value.ToString(format, CultureInfo.InvariantCulture);
+        static string Exact(double value) => NumberText.Trimmed(value, 10);
+    }
+
+    public void Add(RowExpression factor, long[][] groups)
+    {
+        long[][] all = by is null
+            ? groups
+            :
+            [
+                [.. factor.Levels.Select((_, level) => groups.Sum(group => group[level]))],
+                .. groups,
+            ];
+        AddLine($"{factor.Name}, n (%)", all.Select(_ => ""));
+        Compare(factor, () => (Inference.Smd(groups), Inference.OfCounts(groups)));
+        foreach (var (level, label) in factor.Levels.Index())
+        {
+            _categories.AddRange(
+                _groups.Zip(all, (group, n) => new object?[] { factor.Name, label, group.Name, n[level], Percent(n), group.Rows - n.Sum() })
+            );
+            AddLine($"  {label}", all.Select(n => n.Sum() == 0 ? "0" : $"{n[level]} ({Percent(n):0.0})"));
+
+            double Percent(long[] counts) => 100.0 * counts[level] / counts.Sum();
+        }
+
+        AddMissing([.. all.Select(counts => counts.Sum())]);
+    }
+
+    public TaskResult ToResult(Study study)
+    {
+        var printed = new ResultTable(
+            "summary",
+            "Characteristics",
+            ["variable", .. _groups.Select(group => $"{group.Name} (n = {group.Rows})"), .. by is null ? [] : (string[])["SMD", "p"]],
+            _lines
+        );
+        ResultTable[] tables =
+        [
+            printed,
+            new(
+                "numbers",
+                "Numeric variables",
+                ["variable", "group", "n", "missing", "mean", "sd", "q1", "median", "q3", "grid step"],
+                _numbers
+            ),
+            new("categories", "Categorical variables", ["variable", "category", "group", "n", "percent", "missing"], _categories),
+            new("tests", "Tests", ["variable", "smd", .. TestResult.Columns], _tests),
+        ];
+        string quartiles =
+            $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, and need {4L * study.MinRows} values.";
+        string tests =
+            $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
+        return new TaskResult(by is null ? "Table 1" : $"Table 1 by {by.Name}", tables)
+        {
+            Shown = [printed],
+            Notes = by is null ? [quartiles] : [tests, quartiles],
+        };
+    }
+
+    private void AddLine(string label, IEnumerable<string> cells) => _lines.Add([label, .. cells, .. by is null ? [] : (string[])["", ""]]);
+
+    private void AddMissing(long[] known)
+    {
+        if (known[0] < _groups[0].Rows)
+        {
+            AddLine("  missing", _groups.Zip(known, (group, n) => $"{group.Rows - n}"));
+        }
+    }
+
+    /// <summary>Completes the last line.</summary>
+    private void Compare(RowExpression variable, Func<(double Smd, TestResult Test)> compare)
+    {
+        if (by is not null)
+        {
+            var (smd, test) = compare();
+            _tests.Add([variable.Name, smd, .. test.Cells]);
+            (_lines[^1][^2], _lines[^1][^1]) = (double.IsNaN(smd) ? "" : $"{smd:0.000}", TestResult.TextOf(test.P));
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using DemoFl.Learning;
+using MathNet.Numerics;
+using MathNet.Numerics.LinearAlgebra;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Tests and effect sizes that compare groups, from their sufficient statistics.</summary>
+internal static class Inference
+{
+    /// <summary>The 97.5 % quantile of the standard normal distribution.</summary>
+    public const double Z = 1.959963984540054;
+
+    /// <summary>Welch's t-test for two groups, one-way ANOVA for more.</summary>
+    public static TestResult OfMeans(GroupMoments[] groups)
+    {
+        if (groups is [var a, var b])
+        {
+            var (u, v) = (a.Variance / a.Count, b.Variance / b.Count);
+            double t = (a.Mean - b.Mean) / Math.Sqrt(u + v);
+            double freedom = (u + v) * (u + v) / ((u * u / (a.Count - 1)) + (v * v / (b.Count - 1)));
+            return new TestResult("Welch's t", t, freedom, new StudentDistribution(freedom).Tails(t));
+        }
+
+        var all = GroupMoments.Pool(groups);
+        var (between, within) = (groups.Length - 1.0, (double)all.Count - groups.Length);
+        double unexplained = groups.Sum(group => group.Squares) / all.Squares;
+        double p = SpecialFunctions.BetaRegularized(within / 2, between / 2, Math.Clamp(unexplained, 0, 1));
+        return new TestResult("ANOVA", (1 - unexplained) / between / (unexplained / within), between, p);
+    }
+
+    /// <summary>Pearson's test of independence, without continuity correction. The counts are by group and then by category.</summary>
+    public static TestResult OfCounts(long[][] groups)
+    {
+        double total = groups.Sum(group => group.Sum());
+        var terms =
+            from row in groups
+            from cell in row.Index()
+            let expected = row.Sum() / total * groups.Sum(other => other[cell.Index])
+            select Math.Pow(cell.Item - expected, 2) / expected;
+        return TestResult.ChiSquared("chi-squared", terms.Sum(), (groups.Length - 1) * (groups[0].Length - 1));
+    }
+
+    /// <summary>The absolute standardised mean difference, averaged over all pairs of groups as in R's tableone.</summary>
+    public static double Smd(GroupMoments[] groups) =>
+        OverPairs(groups, (a, b) => Math.Abs(a.Mean - b.Mean) / Math.Sqrt((a.Variance + b.Variance) / 2));
+
+    /// <summary>Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335).</summary>
+    public static double Smd(long[][] groups)
+    {
+        if (groups[0].Length < 2 || groups.Any(group => group.Sum() == 0))
+        {
+            return double.NaN;
+        }
+
+        var shares = Array.ConvertAll(groups, group => CreateVector.DenseOfEnumerable(group.Skip(1).Select(n => (double)n)) / group.Sum());
+        return OverPairs(shares, (p, q) =>
+        {
+            var covariance = (CreateMatrix.DenseOfDiagonalVector(p + q) - p.OuterProduct(p) - q.OuterProduct(q)) / 2;
+            double distance = Math.Sqrt((p - q) * covariance.PseudoInverse() * (p - q));
+            return distance == 0 && !p.Equals(q) ? double.NaN : distance;
+        });
+    }
+
+    private static double OverPairs<T>(T[] groups, Func<T, T, double> measure) =>
+        groups.SelectMany((_, i) => groups.Skip(i + 1), measure).Average();
+}

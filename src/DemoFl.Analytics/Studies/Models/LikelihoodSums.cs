@@ -1,0 +1,45 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A model's deviance, score and information at some coefficients, packed into one vector for aggregation.</summary>
+/// <param name="width">The number of coefficients.</param>
+/// <param name="values">The deviance, the score, and the information's lower triangle by rows; null for zeros.</param>
+internal sealed class LikelihoodSums(int width, double[]? values = null)
+{
+    public double[] Values { get; } = values ?? new double[LengthOf(width)];
+
+    /// <summary>Minus twice the log-likelihood, up to a constant.</summary>
+    public ref double Deviance => ref Values[0];
+
+    public Span<double> Score => Values.AsSpan(1, width);
+
+    /// <summary>The full symmetric matrix, by rows.</summary>
+    public double[][] Information =>
+        [.. Enumerable.Range(0, width).Select(i => Enumerable.Range(0, width).Select(j => At(Math.Max(i, j), Math.Min(i, j))).ToArray())];
+
+    public static int LengthOf(int width) => 1 + width + (width * (width + 1) / 2);
+
+    /// <summary>Adds <paramref name="factor"/> times x to a vector.</summary>
+    public static void AddTo(Span<double> sum, double factor, ReadOnlySpan<double> x)
+    {
+        for (int i = 0; i < x.Length; i++)
+        {
+            sum[i] += factor * x[i];
+        }
+    }
+
+    /// <summary>Adds <paramref name="factor"/> times x x' to the information.</summary>
+    public void AddOuter(double factor, ReadOnlySpan<double> x)
+    {
+        var triangle = Values.AsSpan(1 + width);
+        for (int i = 0, at = 0; i < x.Length; i++)
+        {
+            double scaled = factor * x[i];
+            for (int j = 0; j <= i; j++)
+            {
+                triangle[at++] += scaled * x[j];
+            }
+        }
+    }
+
+    private double At(int row, int column) => Values[1 + width + (row * (row + 1) / 2) + column];
+}

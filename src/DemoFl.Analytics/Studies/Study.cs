@@ -1,0 +1,175 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Replays an <see cref="Analysis"/> from a state, up to the first sum that the state lacks. Coordinator and parties both do so, and a
+/// party therefore answers only rounds that follow from the question and the published sums.
+/// </summary>
+internal sealed class Study
+{
+    /// <summary>The most numbers that a round may ask for.</summary>
+    public const int MaxValues = 200_000;
+
+    private readonly SmallestCount _smallest;
+    private int _replayed;
+
+    public Study(StudyState state)
+    {
+        (State, Analysis) = (state, Analysis.Of(state.Question));
+        (Cohort, _smallest) = (new Cohort(Analysis), new SmallestCount(MinRows, Math.Max(1, state.Parties.Length)));
+        if (Analysis.MaxValues > MaxValues)
+        {
+            throw new ExpressionException(
+                $"{state.Question}",
+                $"a round may need over {MaxValues:N0} sums; use fewer columns or categories"
+            );
+        }
+
+        try
+        {
+            var run = RunAsync();
+            Result = run.IsCompleted ? run.GetAwaiter().GetResult() : null;
+        }
+        catch (StudyRefusal refusal)
+        {
+            Refusal = refusal.Message;
+        }
+    }
+
+    public StudyState State { get; }
+
+    public Analysis Analysis { get; }
+
+    public Cohort Cohort { get; }
+
+    /// <summary>Exactly one of the next round, the result and the refusal is not null.</summary>
+    public StudyRound? Next { get; private set; }
+
+    public TaskResult? Result { get; }
+
+    public string? Refusal { get; }
+
+    /// <summary>The cohort's rows at all sites.</summary>
+    public long Rows { get; private set; }
+
+    public List<string> Warnings { get; } = [];
+
+    public bool IsStrict => State.Question.IsStrict;
+
+    public int MinRows => State.Question.MinRows;
+
+    /// <summary>States the minimum, for messages.</summary>
+    public string Minimum =>
+        IsStrict ? $"a noisy count must reach {_smallest.Threshold()} to ensure {MinRows}" : $"at least {MinRows} are required";
+
+    /// <summary>Whether a count of <see cref="ScreenAsync"/>, or the sum of several, shows at least m rows.</summary>
+    public bool IsEnough(long count, int cells = 1) => count >= MinRows && (!IsStrict || _smallest.IsReachedBy(count, cells));
+
+    /// <summary>Counts cells that may be small: with noise at level strict, otherwise exactly.</summary>
+    public Task<long[][]> ScreenAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: IsStrict);
+
+    /// <summary>Whether every cell of each table has at least m rows. The counts themselves are not kept.</summary>
+    public async Task<bool[]> HaveEnoughAsync(params Tabulation[] tables)
+    {
+        long[][] flags = await ScreenAsync([.. tables.Select(table => table with { Redact = Flag })]);
+        return Array.ConvertAll(flags, cells => !cells.Contains(0));
+
+        long[] Flag(long[] counts) => Array.ConvertAll(counts, count => IsEnough(count) ? 1L : 0);
+    }
+
+    /// <summary>Counts cells exactly. At level strict they must have been screened.</summary>
+    public Task<long[][]> CountAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: false);
+
+    /// <summary>Sums real numbers over the sites.</summary>
+    public async Task<double[]> SumAsync(int values, Func<StudyRows, double[]> sum) =>
+        values == 0 ? [] : await TrySumAsync(values, sum) ?? throw new StudyRefusal("a site sent an invalid answer; ask again");
+
+    /// <summary>Sums real numbers; null if the function returned null at any site.</summary>
+    public async Task<double[]?> TrySumAsync(int values, Func<StudyRows, double[]?> sum) =>
+        await AskAsync(new StudyRound.Reals(values, sum)) is { Length: > 0 } sums ? sums : null;
+
+    private async Task<long[][]> TabulateAsync(Tabulation[] tables, bool withNoise)
+    {
+        int cells = tables.Sum(table => table.Labels.Length);
+        var round = new StudyRound.Counts(cells, !withNoise, rows => tables.SelectMany(table => rows.Tabulate(table, withNoise)))
+        {
+            Redact = sum => [.. tables.Zip(Split(sum)).SelectMany(table => table.First.Redact(table.Second))],
+        };
+        return Split(cells == 0 ? [] : Array.ConvertAll(await AskAsync(round), count => (long)count));
+
+        long[][] Split(long[] counts)
+        {
+            int end = 0;
+            return Array.ConvertAll(tables, table => counts[end..(end += table.Labels.Length)]);
+        }
+    }
+
+    /// <summary>Returns the stored sum. If there is none, the task never completes, which ends the replay.</summary>
+    private Task<double[]> AskAsync(StudyRound round)
+    {
+        if (_replayed == State.Sums.Length)
+        {
+            Next = round;
+            return new TaskCompletionSource<double[]>().Task;
+        }
+
+        return State.Sums[_replayed++] is { } sums && (sums.Length == round.Values || (sums is [] && round is StudyRound.Reals))
+            ? Task.FromResult(sums)
+            : throw StudyState.Invalid();
+    }
+
+    private async Task<TaskResult> RunAsync()
+    {
+        // A blank round finds every owner's refusal before anybody has answered.
+        await AskAsync(new StudyRound.Counts(1, IsExact: false, _ => [0]));
+        if (await HaveEnoughAsync(Tabulation.Of()) is [false])
+        {
+            throw new StudyRefusal($"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns");
+        }
+
+        double[] sizes = await AskAsync(
+            new StudyRound.Counts(3, IsExact: true, rows =>
+                [rows.Count, IsStrict ? rows.NoisyMissing : rows.Missing, Math.Sign(rows.Count)]
+            )
+        );
+        var (missing, sites) = (new RowCount(Math.Max(0, (long)sizes[1]), !IsStrict), State.Parties.Length);
+        Rows = (long)sizes[0];
+        if (sizes[2] < Math.Min(2, sites))
+        {
+            throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
+        }
+
+        return WithProvenance(await Analysis.RunAsync(this), missing, sites);
+    }
+
+    private TaskResult WithProvenance(TaskResult result, RowCount missing, int sites)
+    {
+        var (details, question) = (result.Details, State.Question);
+        (details["rows"], details["missing"], details["missingIsExact"]) = (Rows, missing.Rows, missing.IsExact);
+        (details["sites"], details["level"], details["where"]) = (sites, question.Level, question.Where);
+        string rowsUsed = $"{Rows:N0} rows used{(question.Where is { } where ? $" where {where}" : "")}";
+        return result with
+        {
+            // A CSV file or DataFrame travels without the notes.
+            Tables =
+            [
+                .. result.Tables.Select(table =>
+                    table with
+                    {
+                        Columns = [.. table.Columns, "rows used", "rows missing", "sites", "level"],
+                        Rows = [.. table.Rows.Select(row => (object?[])[.. row, Rows, missing.Rows, sites, question.Level])],
+                    }
+                ),
+            ],
+            Warnings = Warnings,
+            Notes =
+            [
+                .. result.Notes,
+                $"{rowsUsed}; {missing} left out for missing values; {sites} sites; protection level {question.Level}.",
+            ],
+        };
+    }
+}

@@ -1,0 +1,104 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The party's side of <see cref="StudyRun"/>. Reads the dataset once per question, and logs before it answers.</summary>
+/// <param name="source">The party's dataset.</param>
+/// <param name="minRows">The owner's minimum row count.</param>
+internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : IPartySubject
+{
+    /// <summary>An aborted round may still be computing when the next one begins.</summary>
+    private readonly Lock _turn = new();
+
+    private Snapshot? _snapshot;
+
+    public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
+
+    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
+    {
+        var state = StudyState.In(await content.BytesAsync(cancellation));
+        return await HeavyWork.OnThreadOfItsOwn(() =>
+        {
+            lock (_turn)
+            {
+                return Answer((SubjectOrder)order, Replay(state), cancellation);
+            }
+        });
+    }
+
+    public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    private static Study Replay(StudyState state)
+    {
+        try
+        {
+            return new Study(state);
+        }
+        catch (FormatException invalid)
+        {
+            throw new NoAnswerException(invalid.Message, invalid);
+        }
+    }
+
+    private PartyAnswer Answer(SubjectOrder order, Study study, CancellationToken cancellation)
+    {
+        var (question, isDryRun) = (study.State.Question, study.State.Sums is []);
+        var round = study.Next ?? throw new NoAnswerException(study.Refusal ?? "the question has been answered");
+        if (order.Terms.Subject != question.Subject || order.Length != round.Words)
+        {
+            // The gate has checked only the request.
+            throw new NoAnswerException($"the round request for {order.Terms.Subject} contradicts its question");
+        }
+
+        ExactGroup.Require(order, isDryRun ? QueryLevels.PartiesOf(order) : study.State.Parties, question.MinRows, minRows);
+        var (_, log, rows, query) = _snapshot = _snapshot?.Question == question ? _snapshot : Read(study, cancellation);
+        ulong digest = rows.DigestOf($"{question}", study.Cohort.Fields);
+        rows.Cancellation = cancellation;
+        if (isDryRun)
+        {
+            log.Check(order, query, digest);
+            return log.Blank;
+        }
+
+        if (round.IsExact)
+        {
+            log.Record(order, query);
+        }
+        else
+        {
+            log.RecordNoisy(digest);
+        }
+
+        return log.Answer(round.Answer(rows));
+    }
+
+    private Snapshot Read(Study study, CancellationToken cancellation)
+    {
+        var (dataset, question, cohort) = (source(), study.State.Question, study.Cohort);
+        var log = new QueryLog(dataset);
+        if (
+            question.IsStrict
+            && dataset.KeepsBook
+            && Cohort.TermsOf(question) is { } terms
+            && !new CohortApprovals(dataset.Book).Request(terms)
+        )
+        {
+            throw new NoAnswerException(
+                "at level strict its owner must approve the cohort, "
+                    + $"with `demofl privacy cohort TABLE --approve {CohortApprovals.IdOf(terms)}`"
+            );
+        }
+
+        var rows = new StudyRows(log.Read(study.Analysis.Schema, cohort.Fields, cancellation), cohort, log.Noise);
+        var level = question.IsStrict ? ProtectionLevel.Strict : ProtectionLevel.Audited;
+        var query = new TableQuery(level, $"{question}", question.MinRows, rows.Table, cohort.Fields, rows.Used)
+        {
+            Subsets = [.. study.Analysis.Groupings.SelectMany(rows.GroupsOf)],
+        };
+        return new Snapshot(question, log, rows, query);
+    }
+
+    private sealed record Snapshot(StudyQuestion Question, QueryLog Log, StudyRows Rows, TableQuery Query);
+}

@@ -1,0 +1,47 @@
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>An analyst's question, as parties receive it. The members are the job keys of the same names.</summary>
+/// <param name="Task">Selects the <see cref="Analysis"/>.</param>
+/// <param name="Schema">The schema's canonical JSON.</param>
+/// <param name="IsStrict">Whether the level is strict, rather than audited.</param>
+/// <param name="MinRows">The minimum row count m.</param>
+internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, int MinRows)
+{
+    public string? Where { get; init; }
+    public string? Derive { get; init; }
+    public string? Complete { get; init; }
+    public string? Formula { get; init; }
+    public string? Family { get; init; }
+    public string? Weights { get; init; }
+    public bool Robust { get; init; }
+    public string? Columns { get; init; }
+    public string? By { get; init; }
+    public string? Step { get; init; }
+
+    [JsonIgnore]
+    public string Level => IsStrict ? "strict" : "audited";
+
+    /// <summary>The name in round requests.</summary>
+    [JsonIgnore]
+    public string Subject => SubjectOf(Task, IsStrict);
+
+    public static string SubjectOf(string task, bool isStrict) => $"{task}-{(isStrict ? "strict" : "audited")}";
+
+    /// <summary>The question in one line, for the owner's log.</summary>
+    public override string ToString()
+    {
+        (string Key, string? Value)[] parts =
+        [
+            (Task == GlmAnalysis.Name ? "regression" : Task, Formula ?? Columns ?? "of all columns"),
+            ("by", By),
+            ("weights", Weights),
+            ("step", Step),
+            ("where", Where),
+            ("derive", Derive),
+            ("complete", Complete),
+        ];
+        return string.Join("; ", parts.Where(part => part.Value is not null).Select(part => $"{part.Key} {part.Value}"));
+    }
+}

@@ -1,0 +1,63 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The sum that an analysis is waiting for.</summary>
+/// <param name="Values">The number of values.</param>
+/// <param name="IsExact">False if the values have noise, or do not depend on the data.</param>
+internal abstract record StudyRound(int Values, bool IsExact)
+{
+    /// <summary>The length of an answer in 64-bit words.</summary>
+    public abstract int Words { get; }
+
+    public abstract long[] Answer(StudyRows rows);
+
+    public abstract double[] Decode(long[] sum);
+
+    public sealed record Counts(int Values, bool IsExact, Func<StudyRows, IEnumerable<long>> Count) : StudyRound(Values, IsExact)
+    {
+        /// <inheritdoc cref="Tabulation.Redact"/>
+        public Func<long[], long[]> Redact { get; init; } = counts => counts;
+
+        public override int Words => Values;
+
+        public override long[] Answer(StudyRows rows) => [.. Count(rows)];
+
+        public override double[] Decode(long[] sum) => Array.ConvertAll(Redact(sum), count => (double)count);
+    }
+
+    /// <summary>
+    /// Real numbers. A site that must withhold its values sends random words, the first of which flags that. Zeros would reveal the
+    /// other sites' sum, and so its own by comparison with the next round.
+    /// </summary>
+    public sealed record Reals(int Values, Func<StudyRows, double[]?> Sum) : StudyRound(Values, IsExact: true)
+    {
+        public override int Words => 1 + (Values * ExactSum.Words);
+
+        public override long[] Answer(StudyRows rows)
+        {
+            long[] words = new long[Words];
+            if (Sum(rows) is not { } values)
+            {
+                RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(words.AsSpan()));
+                return words;
+            }
+
+            foreach (var (index, value) in values.Index())
+            {
+                var sum = default(ExactSum);
+                sum.Add(value);
+                sum.Write(words.AsSpan(1 + (index * ExactSum.Words)));
+            }
+
+            return words;
+        }
+
+        public override double[] Decode(long[] sum) =>
+            sum[0] != 0
+                ? []
+                : [.. sum.Skip(1).Chunk(ExactSum.Words).Select(words => ExactSum.Ratio(ExactSum.Read(words), ExactSum.Whole(1)))];
+    }
+}

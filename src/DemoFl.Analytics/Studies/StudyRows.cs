@@ -1,0 +1,116 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A site's rows in a cohort, with the values of expressions computed on demand. Not thread-safe.</summary>
+internal sealed class StudyRows
+{
+    private readonly Dictionary<string, double[]> _columns = [];
+    private readonly CountNoise _noise;
+    private readonly ulong _digest;
+
+    public StudyRows(OwnerTable table, Cohort cohort, CountNoise noise)
+    {
+        (Table, _noise, Used) = (table, noise, [.. Enumerable.Range(0, table.Rows)]);
+        if (cohort.Filter is { } filter)
+        {
+            // A row whose filter is unknown counts as missing, below.
+            Keep(filter, value => value != 0);
+        }
+
+        int eligible = Count;
+        foreach (var variable in cohort.Required.Append(cohort.Filter).OfType<RowExpression>().DistinctBy(v => v.Key))
+        {
+            Keep(variable, value => !double.IsNaN(value));
+        }
+
+        if (cohort.SortedBy is { } key)
+        {
+            Array.Sort(Array.ConvertAll(Evaluate(key), value => -value), Used);
+        }
+
+        (Missing, _digest) = (eligible - Count, table.RowHashesOf(Used));
+    }
+
+    public OwnerTable Table { get; }
+
+    /// <summary>The indices in <see cref="Table"/>.</summary>
+    public int[] Used { get; private set; }
+
+    public int Count => Used.Length;
+
+    /// <summary>The rows left out for a missing value.</summary>
+    public int Missing { get; }
+
+    /// <summary>The same with noise.</summary>
+    public long NoisyMissing => Missing + _noise.Of(_digest, 1, _digest);
+
+    /// <summary>Cancelled when the current round ends. Checked whenever a column is taken.</summary>
+    public CancellationToken Cancellation { get; set; }
+
+    public double[] this[RowExpression variable]
+    {
+        get
+        {
+            Cancellation.ThrowIfCancellationRequested();
+            return _columns.TryGetValue(variable.Key, out double[]? known) ? known : _columns[variable.Key] = Evaluate(variable);
+        }
+    }
+
+    /// <summary>The table's row indices in each category.</summary>
+    public IEnumerable<int[]> GroupsOf(RowExpression factor) =>
+        Used.Zip(this[factor])
+            .Where(row => !double.IsNaN(row.Second))
+            .GroupBy(row => row.Second, row => row.First, (_, rows) => rows.ToArray());
+
+    public IEnumerable<long> Tabulate(Tabulation tabulation, bool withNoise)
+    {
+        var (cells, cellOf) = (new CellTally[tabulation.Labels.Length], tabulation.Classify(this));
+        for (int row = 0; row < Count; row++)
+        {
+            if (cellOf(row) is >= 0 and int cell)
+            {
+                cells[cell].Add(Table.RowHashes[Used[row]]);
+            }
+        }
+
+        ulong columns = tabulation
+            .Variables.SelectMany(v => v.Fields)
+            .Distinct()
+            .Aggregate(Mixing.Of(_digest), (sum, f) => sum + Table.DigestOf(f));
+        return cells.Zip(tabulation.Labels, (cell, label) => cell.Count + (withNoise ? _noise.Of(columns, HashOf(label), cell.Rows) : 0));
+    }
+
+    /// <summary>A digest of a question and the data that it reads.</summary>
+    public ulong DigestOf(string question, IEnumerable<int> fields) =>
+        fields.Aggregate(HashOf(question) + _digest, (sum, f) => sum + Table.DigestOf(f));
+
+    /// <summary>Ignores case and spacing, as the matching of columns and categories does.</summary>
+    private static ulong HashOf(string text) =>
+        text.ToUpperInvariant()
+            .Where(letter => !char.IsWhiteSpace(letter) && letter != '_')
+            .Aggregate(0UL, (hash, letter) => Mixing.Of(hash ^ letter));
+
+    private void Keep(RowExpression variable, Func<double, bool> holds)
+    {
+        double[] values = Evaluate(variable);
+        Used = [.. Used.Where((_, i) => holds(values[i]))];
+    }
+
+    private double[] Evaluate(RowExpression variable)
+    {
+        var sources = variable.Fields.Select(field => (Field: field, Values: Table[field])).ToArray();
+        double[] row = new double[variable.Fields.Max + 1];
+        return Array.ConvertAll(Used, index =>
+        {
+            foreach (var (field, values) in sources)
+            {
+                row[field] = values[index];
+            }
+
+            return variable.Evaluate(row);
+        });
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A question and the aggregates of its rounds so far. Stored and sent as JSON.</summary>
+/// <param name="Format">The version of the rounds. An analysis that asks for other sums needs a new one.</param>
+/// <param name="Question">The question.</param>
+/// <param name="Parties">The ids of those who answered the first round.</param>
+/// <param name="Sums">One aggregate per round; empty if a party withheld it.</param>
+internal sealed record StudyState(int Format, StudyQuestion Question, string[] Parties, double[][] Sums)
+{
+    private const int Current = 1;
+
+    public static StudyState Of(StudyQuestion question) => new(Current, question, [], []);
+
+    /// <summary>Parses a state; null if the content is something else.</summary>
+    public static StudyState? Find(ReadOnlyMemory<byte> content)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.StudyState) is { Format: Current } state ? state : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <exception cref="InvalidDataException">The content is not a state of this release.</exception>
+    public static StudyState In(ReadOnlyMemory<byte> content) => Find(content) ?? throw Invalid();
+
+    public static InvalidDataException Invalid() => new("The study query is invalid, or of a later release.");
+
+    public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, StudyJson.Default.StudyState));
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(StudyState))]
+internal sealed partial class StudyJson : JsonSerializerContext;

@@ -1,0 +1,63 @@
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A request to count the cohort's rows by cell.</summary>
+/// <param name="Variables">The values that decide a row's cell.</param>
+/// <param name="Labels">One per cell. They key the noise, so that asking again in another order does not redraw it.</param>
+/// <param name="Classify">Prepares the function from a row's index to its cell, or to -1 for none.</param>
+internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Func<StudyRows, Func<int, int>> Classify)
+{
+    /// <summary>
+    /// Reduces the summed counts to as many numbers that may be stored and sent to the parties. Only the coordinator sees its input.
+    /// </summary>
+    public Func<long[], long[]> Redact { get; init; } = counts => counts;
+
+    /// <summary>The cross table of categorical variables, the last varying fastest. Without variables, one cell of all rows.</summary>
+    public static Tabulation Of(params RowExpression[] factors)
+    {
+        IEnumerable<string> labels = [""];
+        labels = factors.Aggregate(labels, (before, f) =>
+            before.SelectMany(_ => f.Levels, (a, level) => $"{a} {f.Name}={level}".TrimStart())
+        );
+        return new Tabulation(factors, [.. labels], rows =>
+        {
+            double[][] columns = Array.ConvertAll(factors, factor => rows[factor]);
+            return row =>
+            {
+                double cell = 0;
+                for (int i = 0; i < columns.Length; i++)
+                {
+                    cell = (cell * factors[i].Levels.Length) + columns[i][row];
+                }
+
+                return double.IsNaN(cell) ? -1 : (int)cell;
+            };
+        });
+    }
+
+    /// <summary>Counts only rows whose value meets a condition.</summary>
+    public Tabulation Where(RowExpression variable, string condition, Func<double, bool> holds) =>
+        new([.. Variables, variable], Array.ConvertAll(Labels, label => $"{label} {condition}"), rows =>
+        {
+            var (cellOf, values) = (Classify(rows), rows[variable]);
+            return row => holds(values[row]) ? cellOf(row) : -1;
+        });
+
+    /// <summary>
+    /// Counts only rows whose value differs from the site's most frequent one in their cell. If those are few, a sum gives them away.
+    /// </summary>
+    public Tabulation Varying(RowExpression number) =>
+        new([.. Variables, number], Array.ConvertAll(Labels, label => $"{label} varying"), rows =>
+        {
+            var (cellOf, values) = (Classify(rows), rows[number]);
+            var modes = Enumerable
+                .Range(0, rows.Count)
+                .Where(row => !double.IsNaN(values[row]))
+                .GroupBy(cellOf, row => values[row])
+                .ToDictionary(cell => cell.Key, Mode);
+            return row => double.IsNaN(values[row]) || values[row] == modes[cellOf(row)] ? -1 : cellOf(row);
+        });
+
+    private static double Mode(IEnumerable<double> values) => values.CountBy(value => value).MaxBy(value => value.Value).Key;
+}

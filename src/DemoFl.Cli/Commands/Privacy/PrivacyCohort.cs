@@ -1,0 +1,87 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Commands.Privacy;
+
+/// <summary><c>demofl privacy cohort</c>: shows an owner the cohorts of a dataset, and records a decision.</summary>
+internal static class PrivacyCohort
+{
+    private static readonly Argument<FileInfo> Table = new("TABLE") { Description = "The file that a node answers from." };
+    private static readonly Option<string?> Approve = new("--approve")
+    {
+        HelpName = "ID|FILE",
+        Description = "Approve a requested cohort, or the analyst's cohort file in advance.",
+    };
+    private static readonly Option<string?> Revoke = new("--revoke") { HelpName = "ID", Description = "Withdraw an approval." };
+    private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
+    private static readonly Option<bool> Json = Facts.JsonOption();
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "cohort",
+            """
+            List, approve or revoke the cohorts of a dataset. At level strict, a node uses filters and derived columns only with its
+            owner's approval. Do not approve an expression that could single out a person, such as (nodes == 51) * time.
+
+            Examples:
+              demofl privacy cohort patients.csv
+              demofl privacy cohort patients.csv --approve cohort.yaml
+            """
+        )
+        {
+            Table,
+            Approve,
+            Revoke,
+            State,
+            Json,
+        };
+        command.SetRefusingAction((parsed, _) => Run(parsed));
+        return command;
+    }
+
+    private static void Run(ParseResult parsed)
+    {
+        string table = Path.TrimEndingDirectorySeparator(parsed.GetValue(Table)!.FullName);
+        string book = Path.Exists(table)
+            ? OwnerTableSource.BookOf(table, parts: 1, part: 0)
+            : throw new CliException($"There is no {table}. Give the path of a node's dataset.");
+        var approvals = new CohortApprovals(new DisclosureLogPlace(book, parsed.GetValue(State)!.FullName).InUse());
+        Decide(approvals, parsed.GetValue(Approve), approve: true);
+        Decide(approvals, parsed.GetValue(Revoke), approve: false);
+
+        var cohorts = approvals.All.ToList();
+        var listed = cohorts.Select(c => new JsonObject
+        {
+            ["id"] = c.Id,
+            ["approved"] = c.IsApproved,
+            ["terms"] = c.Terms,
+        });
+        var texts = cohorts.Select(c =>
+            $"{c.Id}: {(c.IsApproved ? "approved" : "not approved")}\n{c.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
+        );
+        Facts.Write(parsed, Json, new JsonObject { ["cohorts"] = new JsonArray([.. listed]) }, output =>
+            output.WriteLine(string.Join("\n\n", texts.DefaultIfEmpty("No cohort has been requested.")))
+        );
+    }
+
+    private static void Decide(CohortApprovals approvals, string? cohort, bool approve)
+    {
+        if (File.Exists(cohort))
+        {
+            string terms = new CohortFile(cohort).Terms()
+                ?? throw new CliException($"{cohort} has no filter or derived column. Ask without an approval.");
+            approvals.Request(terms);
+            cohort = CohortApprovals.IdOf(terms);
+        }
+
+        if (cohort is not null && !approvals.Decide(cohort, approve))
+        {
+            throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.CommandLine;
+using DemoFl.Learning;
+
+namespace DemoFl.Cli.Commands.Stats;
+
+/// <summary>The <c>demofl stats</c> commands that take a cohort. Each of their own options sets the job key of its name.</summary>
+internal static class StudyCommands
+{
+    public static Command TableOne() =>
+        Create(
+            "table-one",
+            """
+            Describe a cohort by group: means, quartiles, counts, missing values, standardised differences and tests.
+            Each node must allow the task table-one.
+
+            Example:
+              demofl stats table-one --schema schema.json --by arm --columns age,sex,stage
+            """,
+            "a cell",
+            Text("--by", "The groups to compare: a categorical column, or an expression such as 'age >= 65'."),
+            Text("--columns", "The variables, e.g. age,sex. Default: those of --complete, or else all.")
+        );
+
+    public static Command Regression() =>
+        Create(
+            "regression",
+            """
+            Fit a generalised linear model (GLM) over all parties' datasets: coefficients, standard errors, p-values, confidence intervals.
+            The result equals an unpenalised fit on the pooled complete rows. Each node must allow the task regression.
+            With --formula you also get odds or rate ratios and likelihood-ratio tests.
+
+            Examples:
+              demofl stats regression --schema schema.json --formula 'died ~ arm * sex + age' --parties 4 --roster roster.txt
+              demofl stats regression --schema schema.json --columns age,sex --family poisson
+              demofl node --server http://127.0.0.1:7070 --name alice --data patients.csv,mapping=mapping.json --allow regression
+            """,
+            "a category's coefficient",
+            Text("--formula", "The model as in R, e.g. 'died ~ arm * sex + log(marker)'. Default: the schema's target on --columns."),
+            Text("--columns", "Predictor columns, e.g. age,sex. Default: all inputs of the schema."),
+            new Option<RegressionFamily?>("--family")
+            {
+                Description =
+                    "GLM family: gaussian (numbers), binomial (two categories) or poisson (counts). Default: by the outcome's type.",
+            },
+            Weights(),
+            Robust()
+        );
+
+    public static Command Survival() =>
+        Create(
+            "survival",
+            """
+            Estimate Kaplan-Meier curves by group on a time grid, and compare them by a log-rank test stratified by site.
+            Each node must allow the task survival.
+
+            Example:
+              demofl stats survival --schema schema.json --formula 'Surv(days, died) ~ arm' --page curves.html
+            """,
+            "a point of a curve",
+            Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve.", isRequired: true),
+            Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a round number that fits the data.")
+        );
+
+    public static Command Cox() =>
+        Create(
+            "cox",
+            """
+            Fit a Cox proportional hazards model, stratified by site and with Efron's method for ties: hazard ratios and tests.
+            Each node must allow the task cox.
+
+            Example:
+              demofl stats cox --schema schema.json --formula 'Surv(days, died) ~ arm + age + stage'
+            """,
+            "a category's coefficient",
+            Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true),
+            Weights(),
+            Robust()
+        );
+
+    private static Option<string?> Weights() => Text("--weights", "A column or expression of positive case weights.");
+
+    private static Option<bool> Robust() => new("--robust") { Description = "Report robust (sandwich) standard errors." };
+
+    private static Option<string?> Text(string name, string description, bool isRequired = false) =>
+        new(name) { Description = description, Required = isRequired };
+
+    private static Command Create(string task, string description, string minRows, params Option[] own)
+    {
+        var (command, question) = (new Command(task, description), new TableQueryOptions(task, minRows) { Cohort = new() });
+        Array.ForEach(own, command.Options.Add);
+        question.AddTo(command);
+        command.SetAction((parsed, _) => question.RunAsync(parsed, [.. own.Select(option => (option.Name[2..], ValueOf(parsed, option)))]));
+        return command;
+    }
+
+    private static object? ValueOf(ParseResult parsed, Option option) =>
+        parsed.GetResult(option) is { Implicit: false } given ? given.GetValueOrDefault<object>() : null;
+}

@@ -1,0 +1,15 @@
+using DemoFl.Analytics.Studies;
+
+namespace DemoFl.Jobs;
+
+/// <summary>Cox regression, stratified by site.</summary>
+internal sealed class CoxTask : StudyTask
+{
+    public override string Name => CoxAnalysis.Name;
+
+    public override IReadOnlyList<JobSetting> Settings { get; } = [];
+
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, "formula", "weights", "robust"];
+
+    public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, "formula"];
+}

@@ -1,0 +1,48 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Privacy;
+using DemoFl.Relay;
+using DemoFl.Reporting;
+
+namespace DemoFl.Jobs;
+
+/// <summary>A question about a cohort, answered by an <see cref="Analysis"/>.</summary>
+internal abstract class StudyTask : QueryTask
+{
+    public override string Guide => "guides/studies.md";
+
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key)];
+
+    public override IEnumerable<PartyHandler> Handlers =>
+        ((bool[])[false, true]).Select(isStrict => new PartyHandler(
+            Name,
+            StudyQuestion.SubjectOf(Method, isStrict),
+            dataset => new StudyParty(dataset.LoggedSource, dataset.MinRows)
+        ));
+
+    /// <summary>Selects the analysis.</summary>
+    protected virtual string Method => Name;
+
+    public virtual StudyQuestion QuestionOf(JobValues values) =>
+        new(Method, values.ReadSchema(values.Schema).ToJson(), values.Level() == ProtectionLevel.Strict, values.IntegerOf("min-rows"))
+        {
+            Where = values.TextOf(CohortKeys.Where),
+            Derive = values.TextOf(CohortKeys.Derive),
+            Complete = values.TextOf(CohortKeys.Complete),
+            Formula = values.TextOf("formula"),
+            Family = values.TextOf("family"),
+            Weights = values.TextOf("weights"),
+            Robust = values.TextOf("robust") == "true",
+            Columns = values.TextOf("columns"),
+            By = values.TextOf("by"),
+            Step = values.TextOf("step"),
+        };
+
+    public override Job Create(JobValues values)
+    {
+        var run = new StudyRun(QuestionOf(values));
+        return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name, Attempts);
+    }
+
+    public override TaskResult Result(string checkpoint) =>
+        new Study(StudyState.In(File.ReadAllBytes(checkpoint))).Result ?? throw StudyState.Invalid();
+}

@@ -1,0 +1,65 @@
+using System.Text;
+using DemoFl.Analytics.Studies;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Fuzz;
+
+/// <summary>Derived columns and formulas, as servers send them: refused, or total functions that never read the key column.</summary>
+internal sealed class ExpressionTarget() : Target("expressions", InputForm.Text)
+{
+    private static readonly TableSchema Schema = TableSchema.Parse(
+        """
+        {"primaryKey": "id", "fields": [
+          {"name": "id", "type": "string"}, {"name": "n", "type": "integer", "constraints": {"minimum": 1, "maximum": 4}},
+          {"name": "x", "type": "number"}, {"name": "g", "type": "string", "categories": ["a", "b"]}, {"name": "d", "type": "date"}]}
+        """u8.ToArray()
+    );
+
+    private static readonly double[][] Rows =
+    [
+        [0, 1, 0, 0, 0],
+        [0, 9, -1e308, 1, 1e5],
+        [.. Enumerable.Repeat(double.NaN, 5)],
+    ];
+
+    public override IReadOnlyList<string> Words { get; } =
+        "id|n|x|g|d|(|)|[|]|,|;|=|==|<|-|+|*|^|:|~| and | not | in |'a'|`|1e308|inf|true|log(|cut(|C(|I(|offset(|ifelse(".Split('|');
+
+    public override int MaxInputBytes => 2 * ExpressionParser.MaxLength;
+
+    public override IEnumerable<byte[]> Seeds() =>
+        (
+            (string[])
+                [
+                    "a = n >= 2 and not (g in ['a', 'b'] or missing(x)); b = ifelse(a, log(x + 1), -x^2)",
+                    "a = cut(d - '2020-01-31', [-inf, 0, 365 / 12], right = false); b = factor(n) == 3",
+                    "x ~ (n + x + C(g, Treatment('b')))^2 - 1 + g:I(x / 2) * factor(n) + offset(sqrt(x))",
+                ]
+        ).Select(Encoding.UTF8.GetBytes);
+
+    public override string Read(byte[] input)
+    {
+        var (text, scope) = (Encoding.UTF8.GetString(input), new ExpressionScope(Schema));
+        var formula = text.Contains('~', StringComparison.Ordinal) ? new ModelFormula(scope, text) : null;
+        if (formula is null)
+        {
+            scope.Define(text);
+        }
+
+        RowExpression[] bound = [.. formula?.Variables.Select(formula.Releveled).Concat(formula.Offsets) ?? scope.Derived];
+        foreach (var expression in bound)
+        {
+            BrokenPromiseException.Unless(!expression.Fields.Contains(0), "the key column is read");
+            foreach (double value in Rows.Select(expression.Evaluate).Where(value => !double.IsNaN(value)))
+            {
+                bool isCategory = double.IsInteger(value) && value >= 0 && value < expression.Levels.Length;
+                BrokenPromiseException.Unless(expression.HasLevels ? isCategory : double.IsFinite(value), "a value is outside its type");
+            }
+        }
+
+        return string.Join(' ', bound.Take(4).Select(expression => $"{expression.Type}{Shape.Order((ulong)expression.Key.Length)}"));
+    }
+
+    public override bool IsRefusal(Exception e) => e is ExpressionException;
+}

@@ -1,0 +1,110 @@
+# Writes a synthetic trial (trial.csv) and R's answers on its pooled rows (expected.txt). Run it in this folder; it needs the packages
+# survival and sandwich. In expected.txt, a job's settings are followed by lines of table | column | values.
+library(survival)
+library(sandwich)
+set.seed(1)
+n <- 450
+d <- data.frame(site = rep(0:2, each = n / 3), id = 1:n, arm = sample(c("a", "b"), n, TRUE), stage = sample(c("I", "II", "III"), n, TRUE),
+                age = sample(30:80, n, TRUE), marker = round(rlnorm(n, 2), 2), w = sample(1:3, n, TRUE),
+                entry = as.Date("2020-01-01") + sample(700, n, TRUE))
+risk <- with(d, -0.5 * (arm == "b") + 0.4 * (stage == "III") + 0.02 * (age - 55) + 0.2 * site)
+onset <- rexp(n, exp(risk) / 20)
+end <- runif(n, 5, 40)
+d$time <- ceiling(pmin(onset, end))
+d$died <- as.integer(onset < end)
+d$exit <- d$entry + d$time
+d$visits <- rpois(n, d$time * exp(risk) / 4)
+d$score <- round(1e4 + 5 * risk + rnorm(n, sd = d$age / 20), 2)
+d$marker[sample(n, 15)] <- NA
+d$age[7] <- 99
+write.csv(d[-1], "trial.csv", row.names = FALSE, quote = FALSE, na = "")
+
+sink("expected.txt")
+job <- function(...) cat("\n", paste(..., sep = " | "), "\n", sep = "")
+line <- function(table, column, values) cat(table, " | ", column, " | ", paste(signif(values, 10), collapse = " "), "\n", sep = "")
+estimates <- function(fit, covariance = vcov(fit)) {
+  line("coefficients", "coefficient", coef(fit))
+  line("coefficients", "std. error", sqrt(diag(covariance)))
+}
+ratio_tests <- function(fit, null) {
+  reduced <- c(list(null), lapply(setdiff(drop.scope(fit), "strata(site)"), function(term) update(fit, paste(". ~ . -", term))))
+  line("tests", "chi-squared", sapply(reduced, function(other) 2 * (logLik(fit) - logLik(other))))
+}
+tight <- glm.control(epsilon = 1e-14)
+known <- d[!is.na(d$marker), ]
+
+job("regression", "formula=score ~ arm * age + I(age^2) + stage")
+fit <- lm(score ~ arm * age + I(age^2) + stage, d)
+estimates(fit)
+line("coefficients", "p", coef(summary(fit))[, 4])
+line("coefficients", "low", confint(fit)[, 1])
+ratio_tests(fit, lm(score ~ 1, d))
+
+job("regression", "formula=score ~ 0 + stage + arm:age + offset(time)", "weights=1 / age")
+estimates(lm(score ~ 0 + stage + arm:age + offset(time), d, weights = 1 / age))
+
+job("regression", "formula=score ~ arm + cut(age, [0, 45, 60, inf])", "weights=w", "robust=true")
+fit <- lm(score ~ arm + cut(age, c(0, 45, 60, Inf)), d, weights = w)
+estimates(fit, vcovHC(fit, "HC0"))
+
+job("regression", "formula=died ~ arm * C(stage, Treatment('II')) + log(marker)")
+fit <- glm(died ~ arm * relevel(factor(stage), "II") + log(marker), binomial, known, control = tight)
+estimates(fit)
+line("coefficients", "odds ratio", exp(coef(fit)))
+line("coefficients", "ratio high", exp(confint.default(fit)[, 2]))
+ratio_tests(fit, update(fit, . ~ 1))
+
+job("regression", "columns=arm,age", "where=stage in ['I', 'III'] and (marker > 3 or entry >= '2021-01-01')", "weights=w")
+rows <- subset(d, stage %in% c("I", "III") & (marker > 3 | entry >= "2021-01-01"))
+estimates(glm(died ~ arm + age, binomial, rows, weights = w, control = tight))
+
+job("regression", "formula=visits ~ arm + sqrt(age) + offset(log(days))", "derive=days = exit - entry", "family=poisson", "robust=true")
+fit <- glm(visits ~ arm + sqrt(age) + offset(log(time)), poisson, d, control = tight)
+estimates(fit, sandwich(fit))
+line("coefficients", "rate ratio", exp(coef(fit)))
+ratio_tests(fit, update(fit, . ~ offset(log(time))))
+
+job("cox", "formula=Surv(time, died) ~ arm * age + stage + log(marker) + score")
+fit <- coxph(Surv(time, died) ~ arm * age + stage + log(marker) + score + strata(site), known, eps = 1e-11)
+estimates(fit)
+line("coefficients", "hazard ratio", exp(coef(fit)))
+ratio_tests(fit, update(fit, . ~ strata(site)))
+
+for (robust in c(FALSE, TRUE)) {
+  job("cox", "formula=Surv(exit - entry, died == 1) ~ arm + stage + offset(age / 50)", "weights=w", paste0("robust=", tolower(robust)))
+  estimates(coxph(Surv(time, died) ~ arm + stage + offset(age / 50) + strata(site), d, weights = w, robust = robust, eps = 1e-11))
+}
+
+job("survival", "formula=Surv(time, died) ~ stage")
+test <- survdiff(Surv(time, died) ~ stage + strata(site), d)
+line("tests", "statistic", test$chisq)
+line("tests", "p", pchisq(test$chisq, 2, lower.tail = FALSE))
+
+# With censoring and events in different intervals, the actuarial estimate is the product-limit estimate.
+job("survival", "formula=Surv(2 * time - died, died) ~ 1", "step=1")
+curve <- summary(survfit(Surv(2 * time - died, died) ~ 1, d, conf.type = "log-log"), times = 0:80)
+shown <- curve$n.risk >= 10
+line("survival", "at risk", curve$n.risk[shown])
+line("survival", "survival", curve$surv[shown])
+line("survival", "std. error", curve$std.err[shown])
+line("survival", "low", curve$lower[shown])
+
+for (by in c("arm", "stage")) {
+  job("table-one", paste0("by=", by), "columns=age, floor(marker), died")
+  numbers <- list(d$age, floor(d$marker))
+  each <- function(f, ...) sapply(numbers, function(x) sapply(c(list(x), split(x, d[[by]])), f, ...))
+  line("numbers", "missing", each(function(x) sum(is.na(x))))
+  line("numbers", "mean", each(mean, na.rm = TRUE))
+  line("numbers", "sd", each(sd, na.rm = TRUE))
+  for (q in 1:3) line("numbers", c("q1", "median", "q3")[q], each(quantile, q / 4, na.rm = TRUE))
+  counts <- table(d[[by]], d$died)
+  line("categories", "n", rbind(colSums(counts), counts))
+  tests <- lapply(numbers, function(x) if (by == "arm") t.test(x ~ d$arm) else oneway.test(x ~ d$stage, var.equal = TRUE))
+  tests <- c(tests, list(chisq.test(counts, correct = FALSE)))
+  line("tests", "statistic", sapply(tests, `[[`, "statistic"))
+  line("tests", "p", sapply(tests, `[[`, "p.value"))
+  smd <- function(x, variance) {
+    mean(combn(lapply(split(x, d[[by]]), na.omit), 2, function(g) abs(diff(sapply(g, mean))) / sqrt(mean(sapply(g, variance)))))
+  }
+  line("tests", "smd", c(sapply(numbers, smd, var), smd(d$died, function(x) mean(x) * (1 - mean(x)))))
+}

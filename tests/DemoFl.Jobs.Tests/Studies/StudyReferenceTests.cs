@@ -1,0 +1,70 @@
+using System.Globalization;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+/// <summary>Federated answers equal those of R on the pooled rows.</summary>
+public sealed class StudyReferenceTests : FolderTests
+{
+    private static readonly Dictionary<string, string[]> Expected = File.ReadAllText(Trial.PathOf("expected.txt"))
+        .ReplaceLineEndings("\n")
+        .Trim()
+        .Split("\n\n")
+        .Select(block => block.Split('\n'))
+        .ToDictionary(lines => lines[0], lines => lines[1..]);
+
+    public static TheoryData<string> Questions => [.. Expected.Keys];
+
+    [Theory]
+    [MemberData(nameof(Questions))]
+    public async Task Ask_AtAudited_EqualsR(string question)
+    {
+        var result = await Trial.In(Folder).AskAsync($"{question} | level=audited");
+
+        Assert.Empty(result.Warnings);
+        Assert.All(Expected[question].Select(line => line.Split(" | ")), line =>
+            Assert.Equal(
+                line[2].Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture)),
+                result.Column(line[0], line[1]),
+                (expected, actual) => Math.Abs(expected - actual) <= 1e-6 * Math.Clamp(Math.Abs(expected), 1e-3, 100)
+            )
+        );
+    }
+
+    [Theory]
+    [InlineData("regression | formula=died ~ age + I(2 * age)", "'I(2 * age)' is collinear with")]
+    [InlineData("regression | formula=died ~ age + I(died == 1 and arm == 'a')", "separates the outcome")]
+    [InlineData("regression | formula=died ~ arm | where=arm == 'a'", "'arm' lacks two categories")]
+    [InlineData("regression | formula=visits ~ arm | family=binomial", "values other than 0 and 1")]
+    [InlineData("regression | formula=died ~ arm | weights=w - 1", "not all positive")]
+    [InlineData("regression | formula=score ~ (age + w + time + visits)^3 | where=age < 40", "10 rows for each")]
+    [InlineData("cox | formula=Surv(time - 5, died) ~ arm", "negative values")]
+    [InlineData("cox | formula=Surv(time, died) ~ I(died == 1)", "separates the outcome")]
+    [InlineData("survival | formula=Surv(time, died + 1) ~ arm", "values other than 0 and 1")]
+    public async Task Ask_WithoutAValidEstimate_IsRefused(string question, string reason) =>
+        Assert.Contains(reason, await Trial.In(Folder).RefusalAsync($"{question} | level=audited"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("regression | formula=died ~ age^2", "inside I()")]
+    [InlineData("regression | formula=stage ~ age", "must be yes or no")]
+    [InlineData("regression | formula=died ~ C(stage, Treatment('V'))", "has the categories")]
+    [InlineData("regression | formula=died ~ age | columns=arm", "both set")]
+    [InlineData("cox | formula=time ~ arm", "Surv(time, event)")]
+    [InlineData("survival | formula=Surv(time, died) ~ age", "groups need categories")]
+    [InlineData("survival | formula=Surv(time, died) ~ arm | weights=w", "does not apply")]
+    [InlineData("statistics | where=age > 50", "does not apply")]
+    [InlineData("table-one | where=id == '7'", "the key column")]
+    public async Task Create_AMalformedQuestion_SaysWhy(string question, string reason)
+    {
+        var error = await Assert.ThrowsAnyAsync<FormatException>(() => Trial.In(Folder).AskAsync($"{question} | level=audited"));
+        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ToPage_MarkupInAName_StaysText()
+    {
+        var result = await Trial.In(Folder).AskAsync("cox | formula=Surv(time, died) ~ `<b>` | derive=`<b>` = age > 50 | level=audited");
+
+        Assert.Contains("&lt;b&gt;", result.Figure, StringComparison.Ordinal);
+        Assert.DoesNotContain("<b>", result.ToPage(), StringComparison.Ordinal);
+    }
+}
