@@ -46,6 +46,25 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
     public async Task PyTorch_AsTyped_LearnsTheCircle() =>
         Assert.InRange(AccuracyIn(await RunAsync(new Tutorial("tutorial-pytorch.md"))), 0.9, 1);
 
+    [PythonFact("grpc", "google.protobuf")]
+    public async Task Study_AsTyped_PrintsTheTablesAndWritesTheReport()
+    {
+        var tutorial = new Tutorial("tutorial-study.md");
+
+        string output = await RunAsync(tutorial);
+
+        string[] parts =
+        [
+            tutorial.Quote("SMD"),
+            tutorial.Quote("hazard ratio"),
+            "arm[T.drug]:sex[T.male]",
+            "protection level strict",
+            "exactly: 5",
+        ];
+        Assert.All(parts, part => Assert.Contains(part, output, StringComparison.Ordinal));
+        Assert.Matches("(?s)Table 1 by arm.*Survival curves.*Forest plot", File.ReadAllText(Folder["trial", "report.html"]));
+    }
+
     [UnixFact]
     public async Task Federation_AsTyped_TrainsOverTlsWithARoster()
     {
