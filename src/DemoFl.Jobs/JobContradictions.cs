@@ -25,6 +25,7 @@ internal static class JobContradictions
         new(["model", "standardize"], "standardize requires a built-in model, to which it adds an input layer", Standardize),
         new(["schema", "model", "standardize"], "schema requires a built-in model, and excludes standardize because it scales the columns itself", Schema),
         new(["schema", "loss", "class-weights"], "loss and class-weights require a schema, which defines the target", Learned),
+        new([CohortKeys.Where, "schema", "model"], "where requires a schema, and excludes model external", Filtered),
         new(["mode", "intersect", "layout"], "mode sofl and intersect leaders require layout masked or rotating", Intersect),
         new(["model", "schema"], $"model trees requires a schema and nodes that allow `trees`, and excludes {string.Join(", ", TreesModel.OfOthers)}", TreesModel.Objection),
         new(["layout", "model", "leaders"], "layout coopetitive requires model trees and three leaders, and excludes held-out, early-stopping and alpha", TreesModel.CoopetitiveObjection),
@@ -104,6 +105,12 @@ internal static class JobContradictions
         : v.Model == TrainingPlan.ExternalModel ? "schema is set, but model external defines its own inputs. Leave schema out."
         : Models.IsPrepared(v.Model) ? $"model is {v.Model}, but that prefix is added by schema. Leave 'prepared:' out."
         : v.Standardize ? "schema is set, which scales the columns by itself. Leave standardize out."
+        : null;
+
+    private static string? Filtered(JobValues v) =>
+        v.TextOf(CohortKeys.Where) is null || v.Task is not TrainingTask ? null
+        : v.Model == TrainingPlan.ExternalModel ? "where is set, but with model external the trainer reads the data. Filter the rows there."
+        : !v.HasSchema ? "where is set, and there is no schema to define its columns. Set schema, or leave it out."
         : null;
 
     private static string? Learned(JobValues v) => v.HasSchema || (v.Loss is null && v.ClassWeights.IsEmpty)

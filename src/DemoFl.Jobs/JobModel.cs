@@ -27,7 +27,7 @@ internal sealed record JobModel(Model Model, TrainTest? Data, TableTask? Table)
     {
         if (job.HasSchema)
         {
-            var task = new TableTask(job.ReadSchema(job.Schema), job.Loss, job.ClassWeights);
+            var task = job.ReadTask();
             return new JobModel(
                 task.Build(SpecOf(job)),
                 Datasets.IsTable(job.Data) ? Datasets.Load(job.Data, task, DatasetLimits.None) : null,

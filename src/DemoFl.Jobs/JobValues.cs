@@ -294,4 +294,8 @@ public sealed class JobValues
     /// <summary>Reads a schema file for this job; see <see cref="WithRelease2Schema"/>.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid.</exception>
     public TableSchema ReadSchema(string path) => _hasRelease2Schema ? TableSchema.ReadAsRelease2(path) : TableSchema.Read(path);
+
+    /// <summary>The tabular task of training or trees.</summary>
+    internal Learning.TableTask ReadTask() =>
+        new Learning.TableTask(ReadSchema(Schema), Loss, ClassWeights).Where(this.TextOf(CohortKeys.Where));
 }

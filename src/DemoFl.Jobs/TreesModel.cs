@@ -176,7 +176,13 @@ internal static class TreesModel
     /// <exception cref="SettingsException">A round would exceed the maximum vector length.</exception>
     public static Job Make(JobValues values)
     {
-        var task = new TableTask(values.ReadSchema(values.Schema), values.Loss, values.ClassWeights);
+        // A task with a filter is announced, so that owners see the filter before they join.
+        var task = values.ReadTask();
+        return Make(values, task) with { Table = task.Filter is null ? null : task };
+    }
+
+    private static Job Make(JobValues values, TableTask task)
+    {
         var settings = values.Trees with { Rounds = values.Rounds, LearningRate = values.LearningRate, Seed = values.Seed };
         if (values.IsPrivate)
         {

@@ -24,6 +24,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>What is learned from tables, and which columns they have; null where the server does not say.</summary>
     public TableTask? Table { get; init; }
 
+    /// <summary>The job key <c>where</c> of training and trees, or null.</summary>
+    internal string? Filter => Table?.FilterText;
+
     /// <summary>What makes training differentially private; null where it is not.</summary>
     public NoiseTerms? Noise { get; init; }
 

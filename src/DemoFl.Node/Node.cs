@@ -165,8 +165,13 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         try
         {
             options.Jobs?.BeginLoading();
-            await unread.Trainer.ReadAsync(unread.Job);
+            var level = options.Owner?.Policy.LevelOf(options.Jobs?.Offer?.Dataset ?? options.Dataset);
+            await unread.Trainer.ReadAsync(unread.Job, unread.Run, level ?? Privacy.ProtectionLevel.Strict);
             options.Jobs?.EndLoading();
+        }
+        catch (Learning.NoAnswerException e)
+        {
+            throw new Holdup(e.Message) { MayPass = true }.ToException(options.Name, e.Message);
         }
         catch (Exception e) when (e is InvalidDataException or IOException or FormatException or UnauthorizedAccessException or ArgumentException)
         {

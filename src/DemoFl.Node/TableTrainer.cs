@@ -15,6 +15,8 @@ namespace DemoFl.Node;
 /// <param name="turns">As for <see cref="EmbeddedTrainer"/>.</param>
 public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, SemaphoreSlim turns) : ITrainer, IAnswersSubjects, IValidator
 {
+    internal const string CannotFilter = "the job has a filter (where), which only a node with a table as --data can apply";
+
     private (Hash256? Hash, bool IsExact) _table;
     private EmbeddedTrainer? _trainer;
     private Dictionary<string, IPartySubject> _preparing = [];
@@ -32,6 +34,9 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         set;
     }
 
+    /// <summary>The fewest rows that a filter may keep or leave out.</summary>
+    internal int MinRows { get; set; } = SmallestCount.Usual;
+
     /// <inheritdoc/>
     public bool HasValidationData => _trainer is { HasValidationData: true };
 
@@ -41,14 +46,18 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <summary>Reads it, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public async Task ReadAsync(JobTerms job)
+    /// <exception cref="NoAnswerException">The job's filter is refused.</exception>
+    public Task ReadAsync(JobTerms job) => ReadAsync(job, default, ProtectionLevel.Strict);
+
+    /// <summary>Reads it for a run, under the owner's level.</summary>
+    internal async Task ReadAsync(JobTerms job, RunId run, ProtectionLevel level)
     {
         if (HasRead(job))
         {
             return;
         }
 
-        var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => read(job));
+        var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => job.Filter is null ? read(job) : ReadFiltered(job, run, level));
         _preparing = job.Table is { IsAgreed: true } table ? SubjectsOf(table, job.Model, rows, heldOut) : [];
         _table = (job.Table?.Hash, job.Noise is null);
         _trainer = new EmbeddedTrainer(name, rows, turns) { Validation = heldOut };
@@ -65,9 +74,41 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
         Read.EvaluateAsync(parameters, spec, cancellation);
 
+    /// <summary>Checks a filter here and not in the preparation round, which a job or a late party may skip.</summary>
+    private TrainTest ReadFiltered(JobTerms job, RunId run, ProtectionLevel level)
+    {
+        TrainTest rows;
+        try
+        {
+            rows = read(job);
+        }
+        catch (InvalidDataException e) when (e.Data.Contains(SchemaExamples.NoRowPasses))
+        {
+            throw new NoAnswerException(default(FilterCounts).Refusal(MinRows, Log is not null)!, e);
+        }
+
+        var counts = rows.Filtered ?? throw new NoAnswerException(CannotFilter);
+
+        // Under an epsilon the noise protects each row, and a refusal would reveal a count.
+        if (job.Noise is null)
+        {
+            if (counts.Refusal(MinRows, Log is not null) is { } refusal)
+            {
+                throw new NoAnswerException(refusal);
+            }
+
+            Log?.EnterFilter(run, job.Table!, rows, level);
+        }
+
+        return rows;
+    }
+
     private Dictionary<string, IPartySubject> SubjectsOf(TableTask table, string model, Dataset rows, Dataset heldOut)
     {
-        var preparation = new PreparationParty(table, rows) { Log = Log is { } log ? log with { HeldOut = heldOut.Count } : null };
+        var preparation = new PreparationParty(table, rows)
+        {
+            Log = Log is { } log ? log with { HeldOut = heldOut.Count, IsFiltered = table.FilterText is not null } : null,
+        };
         return new()
         {
             [TableRun.Preparation] = preparation,

@@ -6,4 +6,6 @@ internal sealed class UnreadTableException(TableTrainer? trainer, JobTerms job) 
     public TableTrainer? Trainer => trainer;
 
     public JobTerms Job => job;
+
+    public RunId Run { get; init; }
 }

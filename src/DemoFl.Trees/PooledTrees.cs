@@ -24,7 +24,7 @@ public static class PooledTrees
     )
     {
         var source = new OwnerTableSource(path, (_, _) => rows);
-        return Grow(task, settings, PartyTable.Read(source, task.Schema, salt: null, cancellation), threads, cancellation);
+        return Grow(task, settings, PartyTable.Read(source, task, salt: null, cancellation), threads, cancellation);
     }
 
     internal static BoostedTrees Grow(TableTask task, TreeSettings settings, PartyTable table, int threads, CancellationToken cancellation)

@@ -16,6 +16,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Opens the file for a schema that uses the file's own column names, as a histogram does; null if it has no mapping.</summary>
     internal Func<TableSchema, SchemaRows>? OpenUnmapped { get; init; }
 
+    /// <summary>Whether trees may read it with this row filter, or with none for null.</summary>
+    internal Func<string?, bool> AdmitsFilter { get; init; } = _ => true;
+
     /// <summary>The job's author, for the log; empty if unknown.</summary>
     internal string Author { get; init; } = "";
 

@@ -133,7 +133,7 @@ internal static class InstitutionCommand
     private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
         var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
-        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view);
+        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view with { Filter = job.TextOf(CohortKeys.Where) });
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")
             : handlers;

@@ -12,7 +12,8 @@ internal static class RecordText
     {
         "start" => $"{line.Text("name")}{(line.Count("torn") > 0 ? $"; {line.Count("torn")} bytes of an incomplete line were dropped" : "")}",
         "join" => $"to {line.Text("server")}: name, key and proof of node {Short(line, "id")}",
-        "joined" => $"run {line.Text("run")} of server '{line.Text("name")}', key {Short(line, "key")}",
+        "joined" => $"run {line.Text("run")} of server '{line.Text("name")}', key {Short(line, "key")}"
+            + (line.Text("where") is { Length: > 0 } filter ? $", rows where {filter}" : ""),
         "refused" => line.Text("reason"),
         "offer" => $"term {line.Text("term")}: a public key for slot {line.Text("slot")}, for every node",
         "answer" => $"term {line.Text("term")}: a public key to {Receiver(line)}, slot {line.Text("slot")}",

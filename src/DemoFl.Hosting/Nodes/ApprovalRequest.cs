@@ -47,6 +47,12 @@ internal sealed record ApprovalRequest(
             texts[pair[0]] = pair[^1];
         }
 
+        // The filter that the node enforces, whatever the server's description says.
+        if (offer.Terms.Filter is not null || offer.Declaration.IsTraining)
+        {
+            texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
+        }
+
         var values = new JobValues { Texts = texts };
         var hidden = JobSettings.All.Where(s => s.IsDefaultIn(values)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         return new ApprovalRequest(

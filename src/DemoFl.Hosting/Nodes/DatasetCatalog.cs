@@ -41,7 +41,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
             var trainer = local.TrainerFor(0, default, spending);
             if (trainer is TableTrainer { Log: { } log } table)
             {
-                table.Log = log with { MinRows = minRows };
+                (table.Log, table.MinRows) = (log with { MinRows = minRows }, minRows);
             }
 
             return trainer;

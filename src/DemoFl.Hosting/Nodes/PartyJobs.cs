@@ -41,8 +41,9 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
                     )
             );
         var written = dataset.LastWrite();
-        var view = dataset.ViewFor(party, host.MinRows, host.KeepsBook) with { Author = offer.Brief.Author };
+        var view = dataset.ViewFor(party, host.MinRows, host.KeepsBook) with { Author = offer.Brief.Author, Filter = offer.Terms.Filter };
         var trainer = dataset.TrainerFor(party, offer.Run);
+        (trainer as Node.TableTrainer)?.MinRows = host.MinRows;
         if (trainer is Node.TableTrainer table && host.KeepsBook)
         {
             table.Log = new(() => dataset.SpendingOf(party, host.Owner.Budget)!.Book, host.MinRows, offer.Brief.Author);

@@ -170,7 +170,7 @@ internal sealed class RunCheck
             {
                 // Its table must have the schema's columns; nothing of it is read yet.
                 var made = JobFactory.Make(job);
-                var task = new TableTask(job.ReadSchema(job.Schema), job.Loss, job.ClassWeights);
+                var task = job.ReadTask();
                 Datasets.TableOf(job.Data, DatasetLimits.None).Open(task.Schema, task.Schema.Inputs).Dispose();
                 return new TreesPlan(job, task, options.Folder, made);
             }

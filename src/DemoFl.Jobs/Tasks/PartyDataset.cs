@@ -14,4 +14,10 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
 
     /// <summary>The table for a <see cref="QueryLog"/>.</summary>
     public OwnerTableSource LoggedSource() => Source() with { Author = Author, KeepsBook = KeepsBook };
+
+    /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
+    public string? Filter { get; init; }
+
+    /// <summary>The table for trees, whose rounds must use the announced filter.</summary>
+    public OwnerTableSource FilteredSource() => Source() with { AdmitsFilter = filter => filter == Filter };
 }

@@ -9,6 +9,8 @@ internal sealed class TrainingTask : JobTask
 
     public override IReadOnlyList<JobSetting> Settings => [.. JobTopics.Training.SelectMany(topic => topic.Settings)];
 
+    public override IReadOnlyList<string> SharedKeys => [CohortKeys.Where];
+
     /// <summary>None: a node's trainer answers.</summary>
     public override IEnumerable<PartyHandler> Handlers => [];
 

@@ -12,10 +12,12 @@ internal sealed class TreesTask : JobTask
 
     public override IReadOnlyList<JobSetting> Settings => TreesModel.Settings;
 
+    public override IReadOnlyList<string> SharedKeys => [CohortKeys.Where];
+
     public override IEnumerable<PartyHandler> Handlers =>
         [
-            new(Name, TreeRun.Subject, dataset => new TreeParty(dataset.Source, dataset.MinRows, dataset.KeepsBook)),
-            new(Name, TreeDeclarations.Private, dataset => new PrivateTreeParty(dataset.Source)),
+            new(Name, TreeRun.Subject, dataset => new TreeParty(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook)),
+            new(Name, TreeDeclarations.Private, dataset => new PrivateTreeParty(dataset.FilteredSource)),
             new(JointTreeRun.Subject, JointTreeRun.Subject, Joint),
             new(JointTreeRun.Subject, TreeDeclarations.Verified, Joint),
             new(TreeDeclarations.Sealed, TreeDeclarations.Sealed, Joint),
@@ -44,5 +46,5 @@ internal sealed class TreesTask : JobTask
         return Path.Combine(folder, TreesFile.Json);
     }
 
-    private static JointTreeParty Joint(PartyDataset dataset) => new(dataset.Source, dataset.MinRows, dataset.KeepsBook);
+    private static JointTreeParty Joint(PartyDataset dataset) => new(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook);
 }

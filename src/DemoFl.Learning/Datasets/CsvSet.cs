@@ -78,9 +78,9 @@ internal sealed class CsvSet
             : null;
         if (barred is not null)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
-        var all = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy);
+        var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy);
         var (train, test) = HoldOut.Deal(all.Count, _testShare, _seed);
-        var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)));
+        var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)) { Filtered = filtered });
         if (task.IsAgreed || _scale == "none" || (task.Scales is null && _scale.Length == 0))
             return parts;
         var scale = _scale == "standard" || task.Scales is null ? new ColumnScale(parts.Train) : new ColumnScale(task.Scales);

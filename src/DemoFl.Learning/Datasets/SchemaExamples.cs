@@ -3,16 +3,25 @@ using DemoFl.Tables;
 namespace DemoFl.Learning;
 
 /// <summary>
-/// Reads an owner's file into training examples under a schema. Rows without a target are skipped. For differential privacy they are kept
-/// as blank rows, so that neither the row count nor the held-out rows depend on the schema or on any cell.
+/// Reads an owner's file into training examples under a schema. Rows that lack a target or fail the filter are skipped. For differential
+/// privacy they are kept as blank rows, so that neither the row count nor the held-out rows depend on the task or on any cell.
 /// </summary>
 internal static class SchemaExamples
 {
+    /// <summary>The key in an exception's data that marks a table without a row that passes the filter.</summary>
+    public const string NoRowPasses = nameof(NoRowPasses);
+
     /// <exception cref="InvalidDataException">The file violates the schema; the message lists all violations.</exception>
-    public static Dataset Read(string path, TableTask task, TableMapping? mapping, TableOptions options, bool forPrivacy = false)
+    public static (Dataset Examples, FilterCounts? Filtered) Read(
+        string path,
+        TableTask task,
+        TableMapping? mapping,
+        TableOptions options,
+        bool forPrivacy = false
+    )
     {
         using var rows = SchemaRows.Open(path, task.Schema, mapping, options);
-        rows.Clamps = forPrivacy;
+        (rows.Clamps, rows.Filter) = (forPrivacy, task.Filter);
         int target = task.Schema.Target!.Value,
             width = task.Inputs.All.Length;
         if (!rows.HasTarget)
@@ -63,10 +72,16 @@ internal static class SchemaExamples
         {
             AreGiven = true,
         };
-        return targets.Count == 0
+        if (targets.Count == 0 && task.Filter is { } filter && rows.Filtered.Dropped > 0)
+        {
+            throw new InvalidDataException($"{path}: no row passes the filter '{filter.Text}'.") { Data = { [NoRowPasses] = true } };
+        }
+
+        var examples = targets.Count == 0
                 ? throw new InvalidDataException($"{path}: no row has a value of '{task.Target.Name}', the target column.")
             : task.Objective.IsRegression ? new Dataset(features, [.. targets], names)
             : new Dataset(features, [.. targets.Select(t => (int)t)], task.Objective.Outputs, names);
+        return (examples, task.Filter is null ? null : FilterCounts.Of(rows));
     }
 
     /// <summary>Reports missing values, which are imputed only under an explicit shared schema.</summary>

@@ -91,7 +91,7 @@ internal sealed class ServerSession : IDisposable
             var server = TrustedServer(options, accepted);
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job"));
             var keyHash = Hash256.Of(server.PublicKey.Span);
-            options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash));
+            options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash, job.Filter));
             options = options.Jobs?.Equip(options, JobOffer.Of(run, job, accepted)) ?? options;
             if (DisclosureGate.Of(options).AtJoin(server.Name, keyHash, run, job) is { } refusal)
             {
@@ -101,7 +101,7 @@ internal sealed class ServerSession : IDisposable
             options.Jobs?.RequireConsent(options);
             if (job.Subject is null && options.Trainer is TableTrainer table && !table.HasRead(job))
             {
-                throw new UnreadTableException(table, job);
+                throw new UnreadTableException(table, job) { Run = run };
             }
 
             if (job.Subject is null && await options.Trainer.ObjectionAsync(job, either.Token) is { } objection)

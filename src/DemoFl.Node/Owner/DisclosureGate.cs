@@ -13,6 +13,7 @@ namespace DemoFl.Node.Owner;
 internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? record, SpendingRule? spending)
 {
     private static readonly OwnerRules NoRules = new(new OwnerPolicy());
+    private static readonly PartyRefusal CannotFilter = new(TableTrainer.CannotFilter, TableTrainer.CannotFilter);
 
     private readonly OwnerRules _rules = rules ?? NoRules;
 
@@ -23,6 +24,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     private NodePolicy Floors { get; init; } = new();
 
     private EpsilonLatch Latch { get; init; } = new();
+
+    private bool ReadsTables { get; init; }
 
     private bool AllowsExactTraining { get; init; }
 
@@ -36,6 +39,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Dataset = options.Dataset,
             Floors = options.Policy,
             Latch = options.EpsilonLatch,
+            ReadsTables = options.Trainer is TableTrainer,
             Allowed = options.Subjects,
             AllowsExactTraining = options.AllowedByName.Concat(options.Owner?.Policy.Subjects ?? []).Contains(Declarations.Training),
         };
@@ -50,6 +54,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals])
             ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
             ?? Downgrade(declared)
+            ?? (job is { Subject: null, Filter: not null } && !ReadsTables ? CannotFilter : null)
             ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
     }
 

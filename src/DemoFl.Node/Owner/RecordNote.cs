@@ -27,6 +27,11 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
     public static RecordNote Joined(RunId run, string server, Hash256 serverKey) =>
         new("joined", [("run", run.ToString()), ("name", Short(server)), ("key", serverKey.ToString())]);
 
+    /// <summary>Likewise, with the job's row filter. The parser bounds its length.</summary>
+    internal static RecordNote Joined(RunId run, string server, Hash256 serverKey, string? filter) => filter is null
+        ? Joined(run, server, serverKey)
+        : new("joined", [("run", run.ToString()), ("name", Short(server)), ("key", serverKey.ToString()), ("where", filter)]);
+
     /// <summary>The owner does not accept the server or its job.</summary>
     public static RecordNote Refused(string reason) => new("refused", [("reason", Short(reason))]);
 

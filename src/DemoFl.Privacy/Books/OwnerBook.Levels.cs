@@ -65,6 +65,25 @@ public sealed partial class OwnerBook
         }
     }
 
+    /// <summary>Logs a filter of training. The same filter may be repeated after a few rows have changed, like any training.</summary>
+    internal void EnterFilter(LoggedQuestion filter, bool refusesClose)
+    {
+        using var fileLock = Lock();
+        var pages = Pages();
+        if (refusesClose && QuestionLog.Read(_path).Any(earlier => earlier.Text != filter.Text && filter.Against(earlier) is not null))
+        {
+            throw new BookRefusalException(
+                $"the filter differs from that of an earlier job in fewer than {filter.MinRows} of its rows; use the earlier filter, or "
+                    + "have the owner set level audited"
+            );
+        }
+
+        if (QuestionLog.Append(_path, filter))
+        {
+            WriteNext(pages);
+        }
+    }
+
     private static void RequireNoisyRoom(DisclosureLogFile pages, ulong question)
     {
         if (pages.Noised.Length >= MostNoised && !pages.Noised.Contains(question))

@@ -6,7 +6,7 @@ namespace DemoFl.Privacy;
 /// <param name="Text">The question, for the owner.</param>
 /// <param name="Level">The name of its protection level.</param>
 /// <param name="MinRows">The minimum row count m.</param>
-/// <param name="Sites">The ids of all parties.</param>
+/// <param name="Sites">The ids of all parties; empty for a filter of training, whose parties vary.</param>
 /// <param name="Subsets">The sets of this owner's rows that the answer sums over, the main one first.</param>
 internal sealed record LoggedQuestion(
     string Run,
@@ -28,6 +28,11 @@ internal sealed record LoggedQuestion(
     /// <summary>Flags this question if subtracting the other's answer would expose a few rows or one site; otherwise null.</summary>
     public DifferencingFlag? Against(LoggedQuestion other)
     {
+        if ((Sites is []) != (other.Sites is []))
+        {
+            return null;
+        }
+
         int sites = Sites.Except(other.Sites).Count() + other.Sites.Except(Sites).Count();
         int[] close = [.. Subsets.SelectMany(_ => other.Subsets, (a, b) => a.DistanceBelow(MinRows, b)).OfType<int>()];
         int rows = close.Where(distance => distance > 0).DefaultIfEmpty().Min();

@@ -63,6 +63,12 @@ public sealed class SchemaRows : IDisposable
     /// </summary>
     internal bool Clamps { get; set; }
 
+    /// <summary>Rows that fail this filter are read with a missing target. All inputs must be among the fields read.</summary>
+    internal RowFilter? Filter { get; set; }
+
+    /// <summary>The filter's effect on the rows so far.</summary>
+    internal (int Kept, int Dropped) Filtered { get; private set; }
+
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
 
@@ -137,6 +143,13 @@ public sealed class SchemaRows : IDisposable
                 double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
                 _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
             }
+        }
+
+        if (Filter is not null && Schema.Target is { } target && !double.IsNaN(_values[target]))
+        {
+            bool isKept = Filter.Keeps(_values);
+            Filtered = isKept ? Filtered with { Kept = Filtered.Kept + 1 } : Filtered with { Dropped = Filtered.Dropped + 1 };
+            _values[target] = isKept ? _values[target] : double.NaN;
         }
 
         return true;

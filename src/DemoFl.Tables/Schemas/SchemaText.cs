@@ -49,6 +49,10 @@ internal static class SchemaText
             }
         );
 
+    /// <summary>JSON that parses to an equal schema, but that release 2 refuses.</summary>
+    public static string Guarded(TableSchema schema) =>
+        Of(schema, field => DocumentOf(field) with { Fill = Fills.First(f => f.Fill == field.Fill).Name + VersionGuard });
+
     public static string Of(SchemaField field) => Write(new SchemaDocument { Fields = [DocumentOf(field)] });
 
     public static string Write(MappingDocument mapping) => JsonSerializer.Serialize(mapping, Readable.MappingDocument) + "\n";

@@ -5,7 +5,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Trees;
 
 /// <summary>A party's histograms for coopetitive trees, each entered in the disclosure log first. Reads the dataset once per run.</summary>
-internal sealed class JointAnswers(Func<OwnerTableSource> source, bool keepsBook)
+internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, bool keepsBook)
 {
     private (PartyTable Table, OwnerBook? Book)? _read;
     private TreeGrower? _grower;
@@ -58,7 +58,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, bool keepsBook
         {
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
-            _read = (PartyTable.Read(from, progress.Task.Schema, book?.Salt, cancellation), book);
+            _read = (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, minRows: least), book);
         }
 
         return _read.Value;

@@ -21,8 +21,8 @@ public sealed class JointTreeParty : IJointSubject
 
     internal JointTreeParty(Func<OwnerTableSource> source, int least, bool keepsBook)
     {
-        (_answers, _least) = (new JointAnswers(source, keepsBook), least);
-        _verified = new VerifiedTreeParty(new JointAnswers(source, keepsBook), least);
+        (_answers, _least) = (new JointAnswers(source, least, keepsBook), least);
+        _verified = new VerifiedTreeParty(new JointAnswers(source, least, keepsBook), least);
     }
 
     /// <inheritdoc/>

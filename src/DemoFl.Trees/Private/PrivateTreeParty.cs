@@ -53,7 +53,7 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
         }
 
         // Read in the blank round already, so that a missing column is found before any party spends budget.
-        _table ??= PartyTable.Read(source(), progress.Task.Schema, salt: null, cancellation, clamps: true);
+        _table ??= PartyTable.Read(source(), progress.Task, salt: null, cancellation, clamps: true);
         return progress.IsBlank
             ? new BlankAnswer()
             : new ExactAnswer(progress.IsGrowing ? LeafSums(progress, _table, cancellation) : progress.Columns.Answer(_table));

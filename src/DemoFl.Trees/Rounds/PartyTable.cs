@@ -11,23 +11,32 @@ namespace DemoFl.Trees;
 /// <param name="Versions">Column fingerprints for the disclosure log; empty without one.</param>
 internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSortedDictionary<string, ColumnVersion> Versions)
 {
-    /// <summary>Reads the dataset, skipping rows without a target. If it clamps, only a missing column is a mismatch.</summary>
+    /// <summary>Reads the dataset, skipping rows that lack a target or fail the filter.</summary>
+    /// <remarks>If it clamps, only a missing column is a mismatch.</remarks>
+    /// <exception cref="NoAnswerException">The filter was not announced, or singles out fewer than minRows rows.</exception>
     /// <exception cref="InvalidDataException">The data does not match the schema; the message lists every mismatch.</exception>
     public static PartyTable Read(
         OwnerTableSource source,
-        TableSchema schema,
+        TableTask task,
         ulong? salt,
         CancellationToken cancellation,
-        bool clamps = false
+        bool clamps = false,
+        int minRows = 0
     )
     {
+        if (!source.AdmitsFilter(task.FilterText))
+        {
+            throw new NoAnswerException("the round's filter differs from that of the job that this node joined");
+        }
+
+        var schema = task.Schema;
         var inputs = new TreeInputs(schema);
         var (values, targets, row) = (new FloatRows(inputs.Features.Length), new List<float>(), new float[inputs.Features.Length]);
         int target = schema.Target!.Value;
         var fields = schema.Inputs.Add(target);
         var versions = salt is { } secret ? fields.ToDictionary(f => schema.Fields[f].Name, _ => new ColumnVersion(secret)) : [];
         using var rows = source.Open(schema, fields);
-        rows.Clamps = clamps;
+        (rows.Clamps, rows.Filter) = (clamps, task.Filter);
         if (!rows.HasTarget)
         {
             rows.Misfits.Add(MisfitKind.NoColumn, schema.Fields[target]);
@@ -57,6 +66,11 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         else
         {
             rows.Misfits.RequireNone(source.Path);
+        }
+
+        if (task.Filter is not null && FilterCounts.Of(rows).Refusal(minRows, guardsDifferencing: salt is not null) is { } refusal)
+        {
+            throw new NoAnswerException(refusal);
         }
 
         return new PartyTable(values, [.. targets], versions.ToImmutableSortedDictionary(StringComparer.Ordinal));

@@ -47,7 +47,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
-            (_read, _grower) = ((PartyTable.Read(from, progress.Task.Schema, book?.Salt, cancellation), book), null);
+            (_read, _grower) = ((PartyTable.Read(from, progress.Task, book?.Salt, cancellation, minRows: least), book), null);
         }
 
         var (table, own) = _read.Value;

@@ -26,6 +26,10 @@ internal static class CasesOfSchemas
             ],
         ["model is {model}, but that prefix is added by schema. Leave 'prepared:' out."] = f =>
             ["run", "--set", "model=prepared:linear", "--set", $"schema={f.Write("s.json", Fields)}"],
+        ["where is set, but with model external the trainer reads the data. Filter the rows there."] = _ =>
+            ["run", "--set", "model=external", "--set", "start=w.safetensors", "--set", "evaluate=false", "--set", "where=age > 1"],
+        ["where is set, and there is no schema to define its columns. Set schema, or leave it out."] = _ =>
+            ["run", "--set", "where=age > 1"],
         ["schema is set, which scales the columns by itself. Leave standardize out."] = f =>
             ["run", "--set", "standardize=true", "--set", $"schema={f.Write("s.json", Fields)}"],
         ["loss is set, and there is no schema to define the target. Set schema, or leave it out."] = f => ["run", "--set", "loss=huber"],

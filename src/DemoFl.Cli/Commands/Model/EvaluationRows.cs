@@ -39,15 +39,23 @@ internal static class EvaluationRows
         return data;
     }
 
-    /// <summary>Reads the table once more, to report rows without a target and values that count as missing.</summary>
+    /// <summary>Reads the table once more, to report filtered rows, rows without a target and values that count as missing.</summary>
     public static void WarnOfGaps(ITableModel model, string spec, TextWriter warnings)
     {
         using var rows = model.OpenRows(spec);
+        rows.Filter = model.Task.Filter;
         int total = 0,
             unlabelled = 0;
         for (; rows.Read(); total++)
         {
             unlabelled += double.IsNaN(rows[model.Task.Schema.Target!.Value]) ? 1 : 0;
+        }
+
+        if (rows is { Filter: { } filter, Filtered.Dropped: > 0 and int dropped })
+        {
+            unlabelled -= dropped;
+            string text = TextTable.Printable(filter.Text);
+            warnings.WriteLine($"Warning: {dropped} of {total} rows fail the model's filter '{text}' and are left out.");
         }
 
         if (unlabelled > 0)

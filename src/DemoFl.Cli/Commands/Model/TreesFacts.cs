@@ -62,7 +62,13 @@ internal static class TreesFacts
         ITableModel model = TreesFile.Read(path);
         var objective = model.Task.Objective;
         using var rows = model.OpenRows(data);
+        rows.Filter = model.Task.Filter;
         var answers = model.Answer(rows).Where(answer => !double.IsNaN(answer.Target)).ToArray();
+        if (rows is { Filter: { } filter, Filtered: { Kept: 0, Dropped: > 0 } })
+        {
+            throw new InvalidDataException($"{data}: no row passes the filter '{filter.Text}'.");
+        }
+
         if (answers.Length == 0)
         {
             throw new CliException(

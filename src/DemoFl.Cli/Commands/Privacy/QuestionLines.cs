@@ -19,9 +19,10 @@ internal static class QuestionLines
         foreach (var q in questions)
         {
             string author = q.Author.Length > 0 ? q.Author : "(no author)";
+            string sites = q.Sites is [] ? "any sites" : Count(q.Sites.Length, "site");
             string[] lines =
             [
-                $"{q.Number, 4}  {q.Time:u}  {author}, level {q.Level}, {Count(q.Sites.Length, "site")}, {q.Subsets[0].Rows:N0} of your rows",
+                $"{q.Number, 4}  {q.Time:u}  {author}, level {q.Level}, {sites}, {q.Subsets[0].Rows:N0} of your rows",
                 $"      {q.Text}",
                 .. q.Flags.Select(flag => $"      FLAGGED: {TextOf(flag, q.Number)}"),
             ];

@@ -12,6 +12,9 @@ namespace DemoFl.Learning;
 /// <param name="HeldOut">The number of this party's rows that are not trained on.</param>
 internal sealed record PreparationLog(Func<string> Book, int MinRows, string Author, int HeldOut = 0)
 {
+    /// <summary>Whether a filter chose the rows. Level strict then adds noise: its exact sums are only over approved cohorts.</summary>
+    public bool IsFiltered { get; init; }
+
     public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
     {
         bool isAudited = QueryLevels.Of(order) == ProtectionLevel.Audited;
@@ -19,7 +22,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         try
         {
             book = OwnerBook.Open(Book());
-            if (isAudited || order.KMin == order.Participants.Length)
+            if (isAudited || (!IsFiltered && order.KMin == order.Participants.Length))
             {
                 Record(order, preparation, rows, book);
                 isExact = true;
@@ -36,6 +39,32 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
                 ? preparation.Measure(rows, ProtectionLevel.Audited, cancellation)
                 : Screened(preparation, rows, book, isExact, cancellation);
         return new ExactAnswer(answer) { Book = isExact ? book : null };
+    }
+
+    /// <summary>Logs the rows that a task's filter keeps, before any round uses them.</summary>
+    /// <param name="run">The run.</param>
+    /// <param name="task">A task with a filter.</param>
+    /// <param name="rows">The rows that it keeps.</param>
+    /// <param name="level">The owner's level. Audited flags a filter within m rows of an earlier one; strict refuses it.</param>
+    /// <exception cref="NoAnswerException">The disclosure log refuses the filter.</exception>
+    public void EnterFilter(RunId run, TableTask task, TrainTest rows, ProtectionLevel level)
+    {
+        var (book, count) = (OwnerBook.Open(Book()), rows.Train.Count + rows.Test.Count);
+        var columns = new Dictionary<string, RowSetSketch.Column> { ["target " + task.Target.Name] = Sketch((part, row) => part.TargetOf(row)) };
+        foreach (var (index, input) in task.Inputs.All.Index())
+        {
+            columns["input " + input.Name] = Sketch((part, row) => part.FeaturesOf(row)[index]);
+        }
+
+        string text = $"training where {task.Filter!.Text}";
+        var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [new(count, count, [], columns)]);
+        ExactGroup.Enter(() => book.EnterFilter(question, refusesClose: level != ProtectionLevel.Audited));
+
+        RowSetSketch.Column Sketch(Func<Dataset, int, double> valueOf)
+        {
+            var sketch = SketchOf([.. new[] { rows.Train, rows.Test }.SelectMany(part => Enumerable.Range(0, part.Count), valueOf)], book);
+            return new(sketch.Digest, RowSetSketch.Pack(sketch));
+        }
     }
 
     private long[] Screened(TablePreparation preparation, Dataset rows, OwnerBook book, bool isExact, CancellationToken cancellation)

@@ -17,6 +17,11 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)
     {
+        if (task.Filter is not null && !IsFilling(order) && QueryLevels.Of(order) is null)
+        {
+            return "the preparation of filtered rows needs a protection level";
+        }
+
         int length = IsFilling(order) ? _filling.Length : _preparation.LengthAt(QueryLevels.Of(order));
         return (order.RingBits, order.Length) == (64, length)
             ? null

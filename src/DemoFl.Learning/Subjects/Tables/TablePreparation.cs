@@ -114,7 +114,7 @@ internal sealed class TablePreparation
         else if (isNoisy)
         {
             yield return "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "
-                + "a party dropped out, or a disclosure log is unusable; level audited is exact";
+                + "the job has a filter, a party dropped out, or a disclosure log is unusable; level audited is exact";
         }
 
         if (rough.Count > 0)

@@ -133,7 +133,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
             new SubjectQuestion(TermsAt(Level ?? ProtectionLevel.Strict))
             {
                 TakesAllUntil = new Round(2),
-                LegacyTerms = Level is null ? TermsAt(null) : null,
+                LegacyTerms = Level is null && task.Filter is null ? TermsAt(null) : null,
             }
         );
 

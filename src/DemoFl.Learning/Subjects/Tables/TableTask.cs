@@ -20,6 +20,7 @@ public sealed class TableTask
         LossPart = "loss",
         WeightsPart = "classWeights",
         ScalesPart = "scales",
+        FilterPart = "where",
         AgreedPart = "agreed";
     private const string NoTask = "The description of the tabular task is invalid; export the model again.";
 
@@ -32,8 +33,16 @@ public sealed class TableTask
     public TableTask(TableSchema schema, LossKind? loss = null, ImmutableArray<float> classWeights = default)
         : this(schema, loss, classWeights, isAgreed: true, scales: null) { }
 
-    private TableTask(TableSchema schema, LossKind? loss, ImmutableArray<float> classWeights, bool isAgreed, TableScales? scales)
+    private TableTask(
+        TableSchema schema,
+        LossKind? loss,
+        ImmutableArray<float> classWeights,
+        bool isAgreed,
+        TableScales? scales,
+        string? filter = null
+    )
     {
+        Filter = filter is null ? null : new RowFilter(filter, schema);
         (IsAgreed, Scales) = (isAgreed, scales);
         (Schema, Inputs) = (schema, new TableInputs(schema));
         Target = schema.Target is { } target
@@ -57,7 +66,8 @@ public sealed class TableTask
 
         var text = new JsonObject
         {
-            [SchemaPart] = JsonNode.Parse(schema.ToJson()),
+            // Release 2 would ignore the filter and train on all rows.
+            [SchemaPart] = JsonNode.Parse(filter is null ? schema.ToJson() : SchemaText.Guarded(schema)),
             [LossPart] = Objective.Loss.ToString(),
             [AgreedPart] = isAgreed,
         };
@@ -69,6 +79,11 @@ public sealed class TableTask
         if (scales is not null)
         {
             text[ScalesPart] = new JsonObject { ["means"] = ArrayOf(scales.Means), ["factors"] = ArrayOf(scales.Factors) };
+        }
+
+        if (filter is not null)
+        {
+            text[FilterPart] = filter;
         }
 
         Text = text.ToJsonString();
@@ -107,6 +122,11 @@ public sealed class TableTask
 
     /// <summary>The hash of <see cref="Text"/>.</summary>
     public Hash256 Hash { get; }
+
+    /// <summary>Selects the rows to train and evaluate on; null for all.</summary>
+    internal RowFilter? Filter { get; }
+
+    internal string? FilterText => Filter?.Text;
 
     /// <summary>Infers the task from the job's own dataset; null if its columns are unnamed or too many to announce.</summary>
     public static TableTask? Of(Dataset table)
@@ -153,7 +173,8 @@ public sealed class TableTask
                     loss,
                     WeightsIn(task[WeightsPart]),
                     task[AgreedPart]!.GetValue<bool>(),
-                    ScalesIn(task[ScalesPart])
+                    ScalesIn(task[ScalesPart]),
+                    task[FilterPart]?.GetValue<string>()
                 )
                 : throw new InvalidDataException(NoTask);
         }
@@ -168,6 +189,10 @@ public sealed class TableTask
     /// <param name="model">The model specification, as in rounds and checkpoints.</param>
     /// <exception cref="FormatException">The specification is invalid for this task.</exception>
     public Model Build(string model) => Models.Build(model, Input, Objective);
+
+    /// <summary>The same task on the rows that meet a condition; on all rows for null.</summary>
+    /// <exception cref="FormatException">The condition is malformed or does not fit the schema.</exception>
+    internal TableTask Where(string? filter) => new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, filter);
 
     private static JsonArray ArrayOf(double[] numbers) => [.. numbers.Select(n => (JsonNode)n)];
 

@@ -62,7 +62,7 @@ internal sealed class OwnersTreesSuite : ISuite
         var targets = new List<float>();
         foreach (string owner in owners)
         {
-            var table = PartyTable.Read(Datasets.TableOf(owner, DatasetLimits.None), task.Schema, salt: null, CancellationToken.None);
+            var table = PartyTable.Read(Datasets.TableOf(owner, DatasetLimits.None), task, salt: null, CancellationToken.None);
             for (int row = 0; row < table.Values.Count; row++)
             {
                 all.Add(table.Values[row]);

@@ -53,7 +53,7 @@ internal sealed class SyntheticRows(int columns)
     public PartyTable Read(string path) =>
         PartyTable.Read(
             new OwnerTableSource(path, (schema, fields) => SchemaRows.Open(path, schema, fields: [.. fields])),
-            Task.Schema,
+            Task,
             salt: null,
             CancellationToken.None
         );
