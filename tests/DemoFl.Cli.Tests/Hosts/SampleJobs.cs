@@ -33,7 +33,7 @@ internal static class SampleJobs
         new("regression", "columns=age,arm"),
         new("table-one", "by=arm", "columns=age") { ExactColumns = ["mean", "sd", "p"] },
         new("survival", "formula=Surv(days, died) ~ arm") { ExactColumns = ["statistic"] },
-        new("cox", "formula=Surv(days, died) ~ arm"),
+        new("cox", "formula=Surv(days, died) ~ arm") { ExactColumns = ["coefficient", "std. error", "chi-squared"] },
         new("trees", "layout=coopetitive", "rounds=1", "max-depth=1", "max-bin=4", "where=age >= 40") { Leaders = 3 },
     ];
 
