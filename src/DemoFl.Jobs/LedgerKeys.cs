@@ -42,7 +42,13 @@ internal sealed partial class LedgerKeys(JobValues job)
             ) with
             {
                 Separator = ',',
-                Form = () => new() { ["type"] = new JsonArray("integer", "string", "array"), ["minimum"] = 0, ["pattern"] = NodesPattern },
+                Form = () =>
+                    new()
+                    {
+                        ["type"] = new JsonArray("integer", "string", "array"),
+                        ["minimum"] = 0,
+                        ["pattern"] = NodesPattern,
+                    },
             },
             JobSetting.Number(RewardKey, 1, 0, 1e9, "ledger: amount that data holders owe a block's writer, in any unit", (_, _) => { }),
             JobSetting.Integer(

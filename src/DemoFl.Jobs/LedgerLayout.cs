@@ -67,8 +67,19 @@ internal static class LedgerLayout
     /// <summary>General job keys that also apply to ledgers.</summary>
     public static readonly string[] Shared =
     [
-        "layout", "model", "data", "schema", "partition", "parties", "rounds", "lr", "rule", "seed",
-        "epsilon", "stop-accuracy", "stop-loss",
+        "layout",
+        "model",
+        "data",
+        "schema",
+        "partition",
+        "parties",
+        "rounds",
+        "lr",
+        "rule",
+        "seed",
+        "epsilon",
+        "stop-accuracy",
+        "stop-loss",
     ];
 
     /// <summary>Validates a ledger job; null if it is valid or not a ledger job.</summary>

@@ -127,7 +127,9 @@ public sealed partial record LedgerTerms
                         .AsArray()
                         .Select(h => new LedgerHolder((string)h!["name"]!, [.. Convert.FromBase64String((string)h["key"]!)])),
                 ],
-            }.ReadExtensions(json).Validated();
+            }
+                .ReadExtensions(json)
+                .Validated();
         }
         catch (Exception e)
             when (e is JsonException or NullReferenceException or InvalidOperationException or FormatException or ArgumentException)

@@ -16,8 +16,9 @@ public sealed record RoundSum(int Parties, RingVector? Vector, RingVector? Lanes
         Vector switch
         {
             null => throw new InvalidOperationException("The answers are not integers."),
-            { Ring: RingWidth.Bits64 } vector when BitConverter.IsLittleEndian && !LargeVectors.IsLarge(vector.Length) =>
-                MemoryMarshal.Cast<byte, long>(vector.Bytes).ToArray(),
+            { Ring: RingWidth.Bits64 } vector when BitConverter.IsLittleEndian && !LargeVectors.IsLarge(vector.Length) => MemoryMarshal
+                .Cast<byte, long>(vector.Bytes)
+                .ToArray(),
             var vector => [.. Enumerable.Range(0, vector.Length).Select(vector.SignedAt)],
         };
 }

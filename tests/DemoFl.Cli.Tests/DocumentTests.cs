@@ -176,7 +176,10 @@ public sealed partial class DocumentTests
     private static partial Regex Continuation();
 
     /// <summary>A command up to its redirection, comment or explanation, unless it ends in an ellipsis.</summary>
-    [GeneratedRegex(@"^ *demofl (?<line>(?>[a-z]+( ('[^'\n]*'|[^\s>&|#]+))+))(?<!\.\.\.)", RegexOptions.ExplicitCapture | RegexOptions.Multiline)]
+    [GeneratedRegex(
+        @"^ *demofl (?<line>(?>[a-z]+( ('[^'\n]*'|[^\s>&|#]+))+))(?<!\.\.\.)",
+        RegexOptions.ExplicitCapture | RegexOptions.Multiline
+    )]
     private static partial Regex Command();
 
     [GeneratedRegex(@"^\| `(?<name>DemoFl\.\w+)` \| (?<references>[^|]*)\|", RegexOptions.ExplicitCapture | RegexOptions.Multiline)]

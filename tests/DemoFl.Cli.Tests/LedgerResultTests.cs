@@ -102,7 +102,13 @@ public sealed class LedgerResultTests : FolderTests
     [InlineData(true, 0.3 * 5 / 6)]
     public void Charge_ScheduleAcrossRestarts_CostsItsTotalAndARepeatCostsMore(bool decays, double total)
     {
-        var terms = new LedgerTerms { Holders = [], Columns = 1, Classes = 2, Schedule = new EpsilonSchedule(0.3, 5, decays) };
+        var terms = new LedgerTerms
+        {
+            Holders = [],
+            Columns = 1,
+            Classes = 2,
+            Schedule = new EpsilonSchedule(0.3, 5, decays),
+        };
         var gate = new DisclosureGate(null, null, new SpendingRule(Folder["t.book"], new PrivacyBudget(total, 1e-9)));
         void Charge(int remaining) => new LedgerBudget(gate, terms, 5, Folder["charged"]).Charge(remaining);
         Array.ForEach([5, 4, 3, 2, 1], Charge);

@@ -55,7 +55,8 @@ internal sealed class ServerOptions
 
     private readonly Option<int> _vectorMemory = new("--vector-memory-mb")
     {
-        Description = "Memory for uploaded vectors, in MiB. The excess spills to an encrypted file in the run folder. "
+        Description =
+            "Memory for uploaded vectors, in MiB. The excess spills to an encrypted file in the run folder. "
             + "A model of 16 MiB or more always spills, unless this is above the default.",
         DefaultValueFactory = _ => 1024,
     };

@@ -102,8 +102,8 @@ internal sealed record LedgerInstitution
                     ["checkpoint"] = model,
                     ["sha256"] = member.State.Last.ToString(),
                 }.ToJsonString()
-                : stopped is not null ? $"Stopped at block {member.State.Height}: {stopped}. Model: {model}"
-                : $"All {member.State.Height} blocks are committed. Model: {model}"
+            : stopped is not null ? $"Stopped at block {member.State.Height}: {stopped}. Model: {model}"
+            : $"All {member.State.Height} blocks are committed. Model: {model}"
         );
         return ExitCode.Success;
     }

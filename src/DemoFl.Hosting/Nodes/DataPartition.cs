@@ -31,7 +31,10 @@ internal sealed record DataPartition(string Scheme = "iid", int Parts = 1, int I
 
         var own = Partitioner.Split(set.Train, Scheme, Parts, Seed).Skip(Index).Take(count);
         var heldOut = Enumerable.Range(0, set.Test.Count);
-        return [.. own.Select((rows, party) => set with { Train = set.Train.Subset(rows), Test = set.Test.Subset(RowsOf(party, heldOut)) })];
+        return
+        [
+            .. own.Select((rows, party) => set with { Train = set.Train.Subset(rows), Test = set.Test.Subset(RowsOf(party, heldOut)) }),
+        ];
     }
 
     public T[] RowsOf<T>(int party, IEnumerable<T> rows) => [.. rows.Where((_, row) => row % Parts == PartOf(party))];

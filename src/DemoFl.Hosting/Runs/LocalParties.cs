@@ -1,7 +1,6 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Runs;

@@ -77,8 +77,8 @@ internal static class SchemaExamples
             throw new InvalidDataException($"{path}: no row passes the filter '{filter.Text}'.") { Data = { [NoRowPasses] = true } };
         }
 
-        var examples = targets.Count == 0
-                ? throw new InvalidDataException($"{path}: no row has a value of '{task.Target.Name}', the target column.")
+        var examples =
+            targets.Count == 0 ? throw new InvalidDataException($"{path}: no row has a value of '{task.Target.Name}', the target column.")
             : task.Objective.IsRegression ? new Dataset(features, [.. targets], names)
             : new Dataset(features, [.. targets.Select(t => (int)t)], task.Objective.Outputs, names);
         return (examples, task.Filter is null ? null : FilterCounts.Of(rows));

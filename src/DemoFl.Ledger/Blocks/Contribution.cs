@@ -37,9 +37,7 @@ public sealed record Contribution(int Holder, ImmutableArray<long> Vector, ReadO
     /// <summary>Whether its party, or an admitted pseudonym, signed it for the block after the given parent.</summary>
     public bool IsSigned(LedgerTerms terms, Hash256 previous)
     {
-        bool isKnown = By is null
-            ? !terms.HasPseudonyms && terms.HasData(Holder)
-            : terms.HasPseudonyms && By.IsAdmitted(terms, previous);
+        bool isKnown = By is null ? !terms.HasPseudonyms && terms.HasData(Holder) : terms.HasPseudonyms && By.IsAdmitted(terms, previous);
         return isKnown
             && Identity.Signature.Verify(
                 By is null ? terms.Holders[Holder].Key.AsSpan() : By.Key.Span,

@@ -91,7 +91,14 @@ public sealed class AccountKey
     internal byte[] Sign(Transaction1559 call)
     {
         var (r, s, parity) = SignHash(call.RawHash);
-        call.SetSignature(new Signature { R = [.. r.AsSpan().TrimStart((byte)0)], S = [.. s.AsSpan().TrimStart((byte)0)], V = [parity] });
+        call.SetSignature(
+            new Signature
+            {
+                R = [.. r.AsSpan().TrimStart((byte)0)],
+                S = [.. s.AsSpan().TrimStart((byte)0)],
+                V = [parity],
+            }
+        );
         return call.GetRLPEncoded();
     }
 

@@ -26,6 +26,9 @@ internal sealed class UpdateMasks(Sale sale, AccountKey key)
             }
         }
 
-        return update with { Weights = [.. update.Weights.Zip(masks, sale.Key.AddPlain)] };
+        return update with
+        {
+            Weights = [.. update.Weights.Zip(masks, sale.Key.AddPlain)],
+        };
     }
 }

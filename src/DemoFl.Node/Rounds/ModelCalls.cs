@@ -20,7 +20,12 @@ internal sealed class ModelCalls(Func<ModelRequest, AsyncServerStreamingCall<Vec
     {
         if (_lastContent is { } known)
         {
-            var request = new ModelRequest { Round = after.Value, Known = known, Next = true };
+            var request = new ModelRequest
+            {
+                Round = after.Value,
+                Known = known,
+                Next = true,
+            };
             Interlocked.Exchange(ref _pending, new Pending(request, fetch(request)))?.Call.Dispose();
         }
     }
@@ -30,7 +35,10 @@ internal sealed class ModelCalls(Func<ModelRequest, AsyncServerStreamingCall<Vec
     /// <param name="content">Hash of the state to download.</param>
     /// <param name="cancellation">Cancels the call.</param>
     public async Task<AsyncServerStreamingCall<VectorFrame>> OpenAsync(
-        ModelRequest request, Hash256 content, CancellationToken cancellation)
+        ModelRequest request,
+        Hash256 content,
+        CancellationToken cancellation
+    )
     {
         _lastContent = Field.Of(content);
         return await TakePrefetchedAsync(request, cancellation)
@@ -44,9 +52,11 @@ internal sealed class ModelCalls(Func<ModelRequest, AsyncServerStreamingCall<Vec
     private async Task<AsyncServerStreamingCall<VectorFrame>?> TakePrefetchedAsync(ModelRequest request, CancellationToken cancellation)
     {
         // A leader may download the open round's state again, after its prefetch for the next round.
-        if (Volatile.Read(ref _pending) is not { } pending
+        if (
+            Volatile.Read(ref _pending) is not { } pending
             || pending.Request.Round >= request.Round
-            || !ReferenceEquals(Interlocked.CompareExchange(ref _pending, null, pending), pending))
+            || !ReferenceEquals(Interlocked.CompareExchange(ref _pending, null, pending), pending)
+        )
         {
             return null;
         }
@@ -67,7 +77,10 @@ internal sealed class ModelCalls(Func<ModelRequest, AsyncServerStreamingCall<Vec
 
     /// <summary>Reads the first frame. Disposes the call unless it is returned.</summary>
     private static async Task<AsyncServerStreamingCall<VectorFrame>?> BeginAsync(
-        AsyncServerStreamingCall<VectorFrame> call, Func<VectorFrame, bool> fits, CancellationToken cancellation)
+        AsyncServerStreamingCall<VectorFrame> call,
+        Func<VectorFrame, bool> fits,
+        CancellationToken cancellation
+    )
     {
         bool usable = false;
         try

@@ -22,9 +22,11 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     /// <exception cref="NodeRefusedException">The dataset or its disclosure log is not available.</exception>
     public NodeOptions Equip(NodeOptions node, JobOffer offer)
     {
-        var data = _jobs.TryGetValue(offer.Run, out var known) && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
-            ? known.Data
-            : owner.Open(offer);
+        var data =
+            _jobs.TryGetValue(offer.Run, out var known)
+            && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
+                ? known.Data
+                : owner.Open(offer);
 
         // Another run under the same number has replaced the job: a server's next single job, or one restored from a backup.
         Drop(_jobs.Values.Where(job => job.Offer.Brief.Number == offer.Brief.Number).Select(job => job.Offer.Run));

@@ -65,8 +65,15 @@ internal sealed unsafe class BinnedRows<T> : BinnedRows
         nint count = layout.Columns.Length,
             width = _width;
         fixed (T* bins = _bins)
-        fixed (int* offsets = layout.Offsets, chosen = layout.Columns, row = rows)
-        fixed (long* pair = pairs, sum = sums)
+        fixed (
+            int* offsets = layout.Offsets,
+                chosen = layout.Columns,
+                row = rows
+        )
+        fixed (
+            long* pair = pairs,
+                sum = sums
+        )
         {
             // Two rows at a time share the look-ups of each feature. An odd last row is paired with zero.
             for (int i = 0, last = rows.Length - 1; i <= last; i += 2)

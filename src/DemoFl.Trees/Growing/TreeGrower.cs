@@ -10,7 +10,9 @@ namespace DemoFl.Trees;
 /// <param name="workers">Worker threads.</param>
 internal sealed class TreeGrower(TreeProgress start, FloatRows values, float[] targets, Workers workers)
 {
-    private readonly RowShard[] _shards = workers.DoRows(targets.Length, (from, to) => new RowShard(start, values, from, targets[from..to]));
+    private readonly RowShard[] _shards = workers.DoRows(targets.Length, (from, to) =>
+        new RowShard(start, values, from, targets[from..to])
+    );
     private readonly Workers _workers = workers;
 
     /// <summary>Writes the party's histograms and validation counts into a zeroed answer.</summary>

@@ -87,10 +87,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             : Take(standing, log =>
             {
                 var layout = new LevelLayout(standing.Progress, KindOf(standing, rounds)!.Value);
-                return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(
-                    LevelSums.Of(layout, integers),
-                    log
-                );
+                return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
             });
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0));
     }

@@ -56,6 +56,7 @@ public sealed class FilteredRunTests : FolderTests
         }
 
         await console.SucceedAsync([.. running]);
-        return Directory.GetFiles(Folder[name], TreesFile.Json).SingleOrDefault() ?? Directory.GetFiles(Folder[$"{name}/checkpoints"]).Max()!;
+        return Directory.GetFiles(Folder[name], TreesFile.Json).SingleOrDefault()
+            ?? Directory.GetFiles(Folder[$"{name}/checkpoints"]).Max()!;
     }
 }

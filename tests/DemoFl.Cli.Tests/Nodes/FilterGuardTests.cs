@@ -76,7 +76,10 @@ public sealed class FilterGuardTests : FolderTests
         var task = JobOf("age < 3").Table!;
         var rows = Datasets.Load($"csv:{Table},test=0", task, DatasetLimits.None with { ForPrivacy = true }).Train;
         Assert.Equal(101, rows.Count);
-        Assert.Equal([0f, 1, 2], Enumerable.Range(0, 101).Select(row => rows.FeaturesOf(row)[0]).Where(age => age != Dataset.Blank).Order());
+        Assert.Equal(
+            [0f, 1, 2],
+            Enumerable.Range(0, 101).Select(row => rows.FeaturesOf(row)[0]).Where(age => age != Dataset.Blank).Order()
+        );
         Assert.Equal([1f, 0, 0], PartyTable.Read(Source(), task, salt: null, default, clamps: true).Targets);
     }
 
@@ -126,7 +129,8 @@ public sealed class FilterGuardTests : FolderTests
             Subject = job.Subject?.Name,
         };
 
-    private static SubjectOrder OrderOf(SubjectTerms terms) => new(default, new Round(1), terms, Layout.Masked, [default], 1, default, default);
+    private static SubjectOrder OrderOf(SubjectTerms terms) =>
+        new(default, new Round(1), terms, Layout.Masked, [default], 1, default, default);
 
     private Relay.Job JobOf(string filter, params string[] settings) =>
         JobFactory.Make(JobFile.Read(null, [$"schema={Folder.Write("s.json", Hosts.SampleJobs.Schema)}", $"where={filter}", .. settings]));

@@ -4,8 +4,8 @@ namespace DemoFl.Cli.Tests.Python;
 [Collection(nameof(ProcessCollection))]
 public sealed class FrameworkTests
 {
-    private static readonly string Program =
-        Environment.GetEnvironmentVariable("DEMOFL_FRAMEWORKS") ?? Path.Combine(Repository.Root, "artifacts/frameworks/bin/python");
+    private static readonly string Program = Environment.GetEnvironmentVariable("DEMOFL_FRAMEWORKS")
+        ?? Path.Combine(Repository.Root, "artifacts/frameworks/bin/python");
 
     private static readonly string? Quickstart = Environment.GetEnvironmentVariable("DEMOFL_FLOWER") is { Length: > 0 } package
         ? Path.Combine(package, "../../examples/quickstart-pytorch")

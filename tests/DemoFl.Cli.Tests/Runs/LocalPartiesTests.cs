@@ -1,4 +1,3 @@
-using DemoFl.Cli.Commands;
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;

@@ -1,4 +1,3 @@
-using DemoFl.Relay;
 using DemoFl.Relay.Backups;
 using DemoFl.Sharing;
 
@@ -49,7 +48,10 @@ public sealed class LargeModelTests
                 "large",
                 new ParameterLayout([new TensorShape("w", [Length])]),
                 Start,
-                rules with { Training = Rules.PlanOf(Length) with { Model = TrainingPlan.ExternalModel } }
+                rules with
+                {
+                    Training = Rules.PlanOf(Length) with { Model = TrainingPlan.ExternalModel },
+                }
             )
         );
 

@@ -11,6 +11,18 @@ public sealed class LargeVectorTests
     private const int Length = (2 * LargeVectors.ChunkValues) + 200_003;
 
     /// <summary>Earlier releases compute the contiguous vector.</summary>
+    [LinuxFact]
+    public void OfFile_BeyondTheLimit_IsRefusedUnread()
+    {
+        using var folder = new TemporaryFolder();
+        using (var sparse = File.Create(folder["huge"]))
+        {
+            sparse.SetLength(Blob.MaxLength + 1);
+        }
+
+        Assert.Contains("8 GiB", Assert.Throws<InvalidDataException>(() => Blob.OfFile(folder["huge"])).Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]

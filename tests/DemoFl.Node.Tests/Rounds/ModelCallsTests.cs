@@ -12,13 +12,14 @@ public sealed class ModelCallsTests
     private readonly ModelCalls _calls;
     private Func<V1.VectorFrame?> _prefetched = () => Header(2);
 
-    public ModelCallsTests() => _calls = new ModelCalls(request =>
-    {
-        string name = request.Next ? "prefetch" : $"fetch {request.Round}";
-        _log.Add(name);
-        var frames = new FirstFrame(request.Next ? _prefetched : () => Header(request.Round));
-        return new(frames, Task.FromResult(new Metadata()), () => default, () => [], () => _log.Add($"{name} disposed"));
-    });
+    public ModelCallsTests() =>
+        _calls = new ModelCalls(request =>
+        {
+            string name = request.Next ? "prefetch" : $"fetch {request.Round}";
+            _log.Add(name);
+            var frames = new FirstFrame(request.Next ? _prefetched : () => Header(request.Round));
+            return new(frames, Task.FromResult(new Metadata()), () => default, () => [], () => _log.Add($"{name} disposed"));
+        });
 
     [Theory]
     [InlineData(0)]
@@ -41,14 +42,15 @@ public sealed class ModelCallsTests
     [InlineData("cancelled")]
     public async Task OpenAsync_UnusablePrefetch_FetchesAgain(string fault)
     {
-        _prefetched = () => fault switch
-        {
-            "expired" => null,
-            "broken" => throw new RpcException(new Status(StatusCode.Unavailable, "reset")),
-            "of another round" => Header(2),
-            "continues another state" => Header(3, offset: 5),
-            _ => Header(3),
-        };
+        _prefetched = () =>
+            fault switch
+            {
+                "expired" => null,
+                "broken" => throw new RpcException(new Status(StatusCode.Unavailable, "reset")),
+                "of another round" => Header(2),
+                "continues another state" => Header(3, offset: 5),
+                _ => Header(3),
+            };
         await PrefetchAsync();
         if (fault == "cancelled")
         {
@@ -80,7 +82,14 @@ public sealed class ModelCallsTests
     }
 
     private static V1.VectorFrame Header(ulong round, ulong offset = 0) =>
-        new() { Header = new V1.VectorHeader { Key = new V1.VectorKey { Round = round }, Offset = offset } };
+        new()
+        {
+            Header = new V1.VectorHeader
+            {
+                Key = new V1.VectorKey { Round = round },
+                Offset = offset,
+            },
+        };
 
     private async Task PrefetchAsync()
     {

@@ -50,7 +50,10 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     public void EnterFilter(RunId run, TableTask task, TrainTest rows, ProtectionLevel level)
     {
         var (book, count) = (OwnerBook.Open(Book()), rows.Train.Count + rows.Test.Count);
-        var columns = new Dictionary<string, RowSetSketch.Column> { ["target " + task.Target.Name] = Sketch((part, row) => part.TargetOf(row)) };
+        var columns = new Dictionary<string, RowSetSketch.Column>
+        {
+            ["target " + task.Target.Name] = Sketch((part, row) => part.TargetOf(row)),
+        };
         foreach (var (index, input) in task.Inputs.All.Index())
         {
             columns["input " + input.Name] = Sketch((part, row) => part.FeaturesOf(row)[index]);

@@ -22,7 +22,8 @@ internal sealed class BaselineRoundSuite : ISuite
         var federation = new DelayedFederation(
             TimeSpan.Zero,
             [$"data={Data}", $"model=mlp:{units}", $"parties={parties}", "rounds=8", "missed-beats=20"],
-            [.. Enumerable.Repeat<string[]>(["--data", Data, "--count", $"{parties / Processes}", "--no-log"], Processes)]);
+            [.. Enumerable.Repeat<string[]>(["--data", Data, "--count", $"{parties / Processes}", "--no-log"], Processes)]
+        );
         var taken = await InTurn.RunAsync(0, pairs, () => MedianAsync(Demofl.Program), () => MedianAsync(baseline));
         return [Row.Compare("baseline-round-100", "s", taken[0], taken[1], Budget.AtMost(1))];
 

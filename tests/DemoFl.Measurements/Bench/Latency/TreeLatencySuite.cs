@@ -19,11 +19,14 @@ internal sealed class TreeLatencySuite : ISuite
         return
         [
             Row.Compare("latency-level-trips", "s", runs[0], [.. runs[0].Select(_ => 2 * Delay.TotalSeconds)]),
-            .. runs.Skip(1).SelectMany(before => new[]
-            {
-                Row.Compare("latency-level", "s", runs[0][^levels..], before[^levels..]),
-                Row.Compare("latency-trees", "s", [runs[0].Sum()], [before.Sum()], Budget.AtMost(1)),
-            }),
+            .. runs.Skip(1)
+                .SelectMany(before =>
+                    new[]
+                    {
+                        Row.Compare("latency-level", "s", runs[0][^levels..], before[^levels..]),
+                        Row.Compare("latency-trees", "s", [runs[0].Sum()], [before.Sum()], Budget.AtMost(1)),
+                    }
+                ),
         ];
     }
 
@@ -42,7 +45,8 @@ internal sealed class TreeLatencySuite : ISuite
             var federation = new DelayedFederation(
                 Delay,
                 ["model=trees", $"schema={schema}", $"parties={Parties}", $"rounds={trees}", "max-depth=3", "held-out=0"],
-                [.. TreeProcesses.TablesOf(folder, Parties).Select(table => new[] { "--data", table, "--allow", "trees" })]);
+                [.. TreeProcesses.TablesOf(folder, Parties).Select(table => new[] { "--data", table, "--allow", "trees" })]
+            );
             return await federation.RunAsync(program);
         }
         finally

@@ -9,7 +9,12 @@ internal sealed class LedgerScheduleSuite : ISuite
     private const int Seeds = 9;
 
     private static readonly (string Name, int Blocks, bool? Decays)[] Variants =
-        [("per-block", 200, null), ("uniform", 200, false), ("decaying", 200, true), ("decaying-5-blocks", 5, true)];
+    [
+        ("per-block", 200, null),
+        ("uniform", 200, false),
+        ("decaying", 200, true),
+        ("decaying-5-blocks", 5, true),
+    ];
 
     /// <summary>For each variant, the recorded median of 15 seeds in NumPy.</summary>
     private static readonly (int Epsilon, double[] Errors)[] References =

@@ -60,7 +60,8 @@ internal sealed class TreesSuite(bool onAllCores = false) : ISuite
             var (table, fresh) = (made.Read(train), made.Read(test));
             if (onAllCores)
             {
-                List<double> own = [], reference = [];
+                List<double> own = [],
+                    reference = [];
                 for (int pair = 0; pair < (isQuick ? 1 : ThreadPairs); pair++)
                 {
                     // The second seed counts, so that both sides are warm.
