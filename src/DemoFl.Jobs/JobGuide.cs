@@ -28,7 +28,8 @@ internal static class JobGuide
             page.Append($"\n## {title}\n\nSee [{Path.GetFileNameWithoutExtension(guide).Replace('-', ' ')}](../{guide}).\n\n");
             if (TaskRegistry.Queries.FirstOrDefault(task => task.Settings == settings) is { SharedKeys.Count: > 0 } query)
             {
-                page.Append($"It {(settings.Any() ? "also " : "")}takes {string.Join(", ", query.SharedKeys.Select(key => $"`{key}`"))}.\n\n");
+                string shared = string.Join(", ", query.SharedKeys.Select(key => $"`{key}`"));
+                page.Append($"It {(settings.Any() ? "also " : "")}takes {shared}.\n\n");
             }
 
             page.Append(settings.Any() ? "| Key | Default | Allowed | Meaning | On resume |\n|---|---|---|---|---|\n" : "");

@@ -74,7 +74,10 @@ internal static class SchemaExamples
         };
         if (targets.Count == 0 && task.Filter is { } filter && rows.Filtered.Dropped > 0)
         {
-            throw new InvalidDataException($"{path}: no row passes the filter '{filter.Text}'.") { Data = { [NoRowPasses] = true } };
+            throw new InvalidDataException($"{path}: no row passes the filter '{filter.Text}'. Check the filter and the table.")
+            {
+                Data = { [NoRowPasses] = true },
+            };
         }
 
         var examples =

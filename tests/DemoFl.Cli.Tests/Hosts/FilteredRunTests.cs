@@ -1,3 +1,4 @@
+using DemoFl.Cli.Tests.Errors;
 using DemoFl.Trees;
 
 namespace DemoFl.Cli.Tests.Hosts;
@@ -30,6 +31,10 @@ public sealed class FilteredRunTests : FolderTests
         var filtered = await ModelCommand.Create().RunAsync("evaluate", models[0], "--data", Folder["all-0.csv"], "--json");
         Assert.Equal($"{evaluated["loss"]}", $"{JsonNode.Parse(filtered.Output)!["loss"]}");
         Assert.Contains($"{200 - evaluated.Number("count")} of 200 rows fail the model's filter", filtered.Error, StringComparison.Ordinal);
+
+        string others = Folder.Write("others.csv", "age,days,arm,died\n50,1,b,false\n");
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(["model", "evaluate", models[0], "--data", others]);
+        ErrorTable.AssertSays("{file}: no row passes the filter '{filter}'. Check the filter and the table.", exitCode, error);
 
         string[] predict = ["predict", models[0], "--data", Folder["all-0.csv"], "--all", "--out", Folder["p.csv"]];
         Assert.Equal(200, (await ModelCommand.Create().FactsAsync(predict)).Number("count"));

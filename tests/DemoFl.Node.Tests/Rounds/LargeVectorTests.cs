@@ -10,7 +10,6 @@ public sealed class LargeVectorTests
 {
     private const int Length = (2 * LargeVectors.ChunkValues) + 200_003;
 
-    /// <summary>Earlier releases compute the contiguous vector.</summary>
     [LinuxFact]
     public void OfFile_BeyondTheLimit_IsRefusedUnread()
     {
@@ -23,6 +22,7 @@ public sealed class LargeVectorTests
         Assert.Contains("8 GiB", Assert.Throws<InvalidDataException>(() => Blob.OfFile(folder["huge"])).Message, StringComparison.Ordinal);
     }
 
+    /// <summary>Earlier releases compute the contiguous vector.</summary>
     [Theory]
     [InlineData(RingWidth.Bits16)]
     [InlineData(RingWidth.Bits32)]

@@ -66,7 +66,7 @@ internal static class TreesFacts
         var answers = model.Answer(rows).Where(answer => !double.IsNaN(answer.Target)).ToArray();
         if (rows is { Filter: { } filter, Filtered: { Kept: 0, Dropped: > 0 } })
         {
-            throw new InvalidDataException($"{data}: no row passes the filter '{filter.Text}'.");
+            throw new InvalidDataException($"{data}: no row passes the filter '{filter.Text}'. Check the filter and the table.");
         }
 
         if (answers.Length == 0)
