@@ -61,6 +61,13 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         Directory.CreateDirectory(Path.GetDirectoryName(InState)!);
         DurableFile.SyncDirectory(State);
         using var fileLock = OwnerBook.AcquireLock(target);
+        if (File.Exists(target) && InUse() != target)
+        {
+            // The log moves back. An approval left here may since have been revoked in the other place.
+            new CohortApprovals(target).RevokeAll();
+            File.SetLastWriteTimeUtc(target, TimeProvider.System.GetUtcNow().UtcDateTime);
+        }
+
         if (Newest() is { } newest && newest != target)
         {
             Copy(QuestionLog.PathOf(newest), QuestionLog.PathOf(target));

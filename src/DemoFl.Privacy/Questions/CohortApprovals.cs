@@ -55,5 +55,7 @@ internal sealed class CohortApprovals(string disclosureLog)
         return found.Id is not null;
     }
 
+    public void RevokeAll() => All.ToList().ForEach(cohort => Decide(cohort.Id, approve: false));
+
     private string PathOf(string id, bool isApproved) => Path.Combine(_folder, id + (isApproved ? Approved : Pending));
 }

@@ -1,0 +1,28 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+public sealed class CohortApprovalTests : FolderTests
+{
+    private const string Terms = "where: age > 50";
+
+    [Fact]
+    public void Prepare_TheLogMovesBack_RevivesNoApproval()
+    {
+        var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);
+        var approvals = new CohortApprovals(place.Beside);
+        OwnerBook.Open(place.Beside);
+        approvals.Request(Terms);
+        approvals.Decide(CohortApprovals.IdOf(Terms), approve: true);
+        File.SetLastWriteTimeUtc(place.Beside, DateTime.UnixEpoch);
+        File.SetLastWriteTimeUtc(place.Prepare(isWritable: false), DateTime.UnixEpoch.AddDays(1));
+
+        place.Prepare(isWritable: true);
+        Assert.False(approvals.Request(Terms));
+
+        approvals.Decide(CohortApprovals.IdOf(Terms), approve: true);
+        place.Prepare(isWritable: true);
+        Assert.True(approvals.Request(Terms));
+    }
+}
