@@ -37,10 +37,10 @@ internal static class LevelKey
             .. Declarations.OfTask(task).Select(d => d.Level?.Name()).OfType<string>().Distinct().Order(StringComparer.Ordinal),
         ];
         string remedy = offered is [] ? "Leave level out." : $"Set level to {string.Join(" or ", offered)}.";
-        return values.IsLedger ? "level is set, but does not apply to layout ledger. Leave it out; epsilon-round adds noise."
+        return values.IsLedger ? "level is set, but does not apply to layout ledger. Leave it out; epsilon adds noise."
             : level == ProtectionLevel.Dp && values.Task is QueryTask && !offered.Contains(level.Name())
                 ? $"task {task} has no level dp and takes no epsilon. {remedy} With an epsilon, task statistics describes the data, and "
-                    + "task training with model linear fits coefficients."
+                    + "task training with model linear fits a linear or logistic model."
             : !offered.Contains(level.Name()) ? $"task {task} has no level {level.Name()}. {remedy}"
             : level == ProtectionLevel.Dp ? (values.IsPrivate ? null : "level is dp, and epsilon is not set. Set it, for example to 1.")
             : values.IsPrivate ? $"epsilon is set, which means level dp, and level is {level.Name()}. Leave one of them out."

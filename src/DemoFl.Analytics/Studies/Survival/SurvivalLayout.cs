@@ -51,10 +51,10 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, Survi
         string[] notes =
         [
             .. test is null ? [] : (string[])[$"{test with { Name = "Log-rank test, stratified by site" }}"],
-            $"Events: {BinaryOutcome.EventOf(outcome.Event)}. A median is the end of the interval that contains it.",
+            $"Events: {BinaryOutcome.EventOf(outcome.Event)}. A median is the end of its interval, or blank if the curve ends earlier.",
             $"Actuarial estimate in steps of {ResultTable.TextOf(grid[0])}, with Greenwood errors and log-log intervals.",
             study.IsStrict
-                ? $"Intervals are merged to at least {study.MinRows} events."
+                ? $"Intervals are merged to at least {study.MinRows} events, and a curve ends while more than that are still to come."
                 : $"A curve ends before fewer than {study.MinRows} are at risk.",
         ];
         return new TaskResult(
