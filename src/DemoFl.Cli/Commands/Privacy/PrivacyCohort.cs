@@ -13,8 +13,8 @@ internal static class PrivacyCohort
     private static readonly Argument<FileInfo> Table = new("TABLE") { Description = "The file that a node answers from." };
     private static readonly Option<string?> Approve = new("--approve")
     {
-        HelpName = "ID|FILE",
-        Description = "Approve a requested cohort, or the analyst's cohort file in advance.",
+        HelpName = "COHORT",
+        Description = "Approve the ID of a request, or the analyst's cohort file in advance.",
     };
     private static readonly Option<string?> Revoke = new("--revoke") { HelpName = "ID", Description = "Withdraw an approval." };
     private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
