@@ -12,7 +12,7 @@ internal sealed class CoxSuite : ISuite
           {"name": "marker", "type": "integer"}]}
         """;
 
-    private static readonly string[] Job = ["task=cox", "level=audited", "formula=Surv(days, died) ~ arm + age + stage + log(marker)"];
+    private static readonly string[] Job = ["task=cox", "formula=Surv(days, died) ~ arm + age + stage + marker"];
 
     public string Name => "cox";
 
