@@ -9,7 +9,7 @@ internal static class LargeVectors
     /// <summary>The fewest values of a large vector: 16 MiB of float32.</summary>
     public const int MinLength = 1 << 22;
 
-    /// <summary>Sixteen pieces on the wire, and a whole number of AES blocks.</summary>
+    /// <summary>Sixteen pieces on the wire, and a multiple of the AES block size.</summary>
     public const int ChunkBytes = 1023 * 1024;
 
     public const int ChunkValues = ChunkBytes / sizeof(float);
