@@ -27,7 +27,14 @@ public static class PooledTrees
         return Grow(task, settings, PartyTable.Read(source, task, salt: null, cancellation), threads, cancellation);
     }
 
-    internal static BoostedTrees Grow(TableTask task, TreeSettings settings, PartyTable table, int threads, CancellationToken cancellation)
+    internal static BoostedTrees Grow(
+        TableTask task,
+        TreeSettings settings,
+        PartyTable table,
+        int threads,
+        CancellationToken cancellation,
+        TableMethod method = TableMethod.Adaptive
+    )
     {
         var state = TreeState.Of(TreeRun.Begin(task, settings));
         var (arrays, workers) = (new HistogramPool(), new Workers(threads));
@@ -41,7 +48,9 @@ public static class PooledTrees
             {
                 if (progress.Stage is TreeStage.Spread or TreeStage.Cuts)
                 {
-                    long[] counts = new long[new BinningLayout(progress).Length];
+                    var binning = new BinningLayout(progress);
+                    bool isFirst = progress.Stage == TreeStage.Spread;
+                    long[] counts = new long[isFirst && method == TableMethod.Adaptive ? binning.AdaptiveLength : binning.Length];
                     BinningAnswer.Write(progress, table, counts, workers);
                     return BinningRounds.Take(progress, [], counts, log);
                 }

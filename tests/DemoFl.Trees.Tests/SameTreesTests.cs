@@ -66,7 +66,7 @@ public sealed class SameTreesTests : FolderTests
     {
         var (task, lines) = Of(target, rows: 25_001);
         var settings = Few with { Depth = 7, RowShare = 0.8, ColumnShare = 0.7, Bins = bins, Lambda = lambda, Alpha = alpha, Patience = 2 };
-        var play = new TreeRunFixture(Folder, task, settings);
+        var play = new TreeRunFixture(Folder, task, settings) { Method = TableMethod.Release3 };
         byte[] model = play.Pooled(lines, threads: 1);
         Assert.Equal(digest, Protocol.Hash256.Of(model).ToString()[..16]);
         Assert.Equal(model, play.Pooled(lines, threads: 3));

@@ -20,6 +20,9 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
     /// <summary>Minimum number of parties in round requests; null requires all.</summary>
     public int? KMin { get; set; }
 
+    /// <summary>Release 3 acts as if one of its nodes were connected.</summary>
+    public TableMethod Method { get; set; } = TableMethod.Adaptive;
+
     /// <summary>Called before each round; its result replaces the state.</summary>
     public Func<SubjectState, SubjectState> Between { get; set; } = state => state;
 
@@ -66,8 +69,7 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
             "pooled.csv",
             string.Join('\n', lines.Prepend(string.Join(',', task.Schema.Fields.Select(f => f.Name)))) + "\n"
         );
-        using var rows = SchemaRows.Open(path, task.Schema);
-        return Bytes(PooledTrees.Grow(task, settings, rows, path, threads));
+        return Bytes(PooledTrees.Grow(task, settings, PartyTable.Read(SourceOf(path), task, salt: null, default), threads, default, Method));
     }
 
     public static byte[] Bytes(BoostedTrees model)
@@ -86,7 +88,7 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
         var order = new SubjectOrder(
             default,
             new Round(1),
-            question.Terms,
+            (Method == TableMethod.Release3 ? question.Release3Terms : null) ?? question.Terms,
             Layout.Masked,
             [.. _owners.Select(o => o.Id)],
             KMin ?? _owners.Count,

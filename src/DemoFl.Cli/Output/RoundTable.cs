@@ -45,7 +45,7 @@ internal sealed class RoundTable : IRunDisplay
         {
             _status = text;
             if (kind is "leadersSeated" or "aborted" or "leaderLost" or "resumed" or "tenureOver" or "refused" or "statisticsClipped"
-                or "clipped" or "legacyNodes" or "sgdFallback" or "preparationLimited" or "evaluated")
+                or "clipped" or "legacyNodes" or "sgdFallback" or "preparationLimited" or "warning" or "evaluated")
             {
                 _pending.Add(text);
             }

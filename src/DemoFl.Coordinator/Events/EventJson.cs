@@ -54,6 +54,7 @@ public static class EventJson
             CoordinatorEvent.ClassicalKeys m => new() { ["node"] = m.Node.ToString(), ["name"] = m.Name },
             CoordinatorEvent.LegacyNodes m => new() { ["names"] = new JsonArray([.. m.Names.Select(name => (JsonNode)name)]) },
             CoordinatorEvent.PreparationLimited m => new() { ["reason"] = m.Reason },
+            CoordinatorEvent.Warning m => new() { ["reason"] = m.Reason },
             CoordinatorEvent.SgdFallback m => new() { ["reason"] = m.Reason },
             CoordinatorEvent.Calibrated m => new()
             {

@@ -38,6 +38,7 @@ public static class EventWords
             "legacyNodes" => $"WARNING: nodes before version 0.3 are connected ({Some(line["names"]!.AsArray())}), so updates are clipped, "
                 + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging.",
             "preparationLimited" => $"WARNING: {line["reason"]}. See docs/concepts/protection-levels.md.",
+            "warning" => $"WARNING: {line["reason"]}.",
             "sgdFallback" => $"WARNING: {line["reason"]}. See docs/guides/linear-models.md.",
             "calibrated" => $"round {line["round"]}: {line["parties"]} parties calibrated the fixed-point scales in {Seconds(line)}",
             "evaluated" => line.Deserialize<EvaluationRow>()!.Describe(),

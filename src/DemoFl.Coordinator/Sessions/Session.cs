@@ -67,6 +67,9 @@ public sealed class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
     internal bool SignsEarly { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsRelease3"/>
+    internal bool IsRelease3 { get; init; }
+
     /// <summary>Its newest round as a party.</summary>
     internal PartySelection Selection { get; } = new();
 

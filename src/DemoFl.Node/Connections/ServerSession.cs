@@ -256,7 +256,7 @@ internal sealed class ServerSession : IDisposable
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.CanLead, Token = options.Token,
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
         RoundDetails = true, SgdOnly = (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
-        Datasets = options.Jobs is not null, SignsEarly = true,
+        Datasets = options.Jobs is not null, SignsEarly = true, AdaptiveTables = true,
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },
         KeepsModel = options.Jobs?.Owner.KeepsModels ?? false,
         Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true, FetchesPartiesFrom = options.FetchesPartiesFrom,

@@ -152,6 +152,9 @@ public abstract record CoordinatorEvent
     /// <summary>Disclosure control changed the preparation of tables, or could not be applied.</summary>
     public sealed record PreparationLimited(string Reason) : CoordinatorEvent;
 
+    /// <summary>The run continues, but its result may be worse than expected. The reason has no final full stop.</summary>
+    public sealed record Warning(string Reason) : CoordinatorEvent;
+
     /// <summary>A leader is gone, and why.</summary>
     public sealed record LeaderLost(
         Term Term, Slot Slot, NodeId Node, string Reason, LossCause Cause = LossCause.Disconnected) : CoordinatorEvent;

@@ -21,6 +21,9 @@ public abstract record CoordinatorInput
 
         /// <summary>Whether the node knows <see cref="ServerMessage.PartiesExpected"/>.</summary>
         public bool SignsEarly { get; init; }
+
+        /// <summary>Whether the node is of release 3 or earlier, and so needs <see cref="SubjectQuestion.Release3Terms"/>.</summary>
+        public bool IsRelease3 { get; init; }
     }
 
     /// <summary>A node's control stream ended. Changes nothing if the node has joined again since.</summary>

@@ -165,7 +165,7 @@ public sealed class CoordinatorMachine
         _leaders.OnDeparture(m.Node);
         var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.IsLegacy)
         {
-            IsSgdOnly = m.IsSgdOnly, SignsEarly = m.SignsEarly,
+            IsSgdOnly = m.IsSgdOnly, SignsEarly = m.SignsEarly, IsRelease3 = m.IsRelease3,
         };
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)
@@ -299,7 +299,9 @@ public sealed class CoordinatorMachine
         }
 
         _run.ChooseSolver(_members, effects);
-        _round.Open(_run.OpenNext(_rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed), now, effects);
+        var eligible = _rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed;
+        _run.WarnOfRelease3(eligible, effects);
+        _round.Open(_run.OpenNext(eligible), now, effects);
         Enter(CoordinatorPhase.InRound);
     }
 

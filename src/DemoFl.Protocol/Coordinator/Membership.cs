@@ -8,6 +8,9 @@ internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation,
 
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
     public bool SignsEarly { get; init; }
+
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsRelease3"/>
+    public bool IsRelease3 { get; init; }
 }
 
 /// <summary>Who is connected, and who among them has keys with every leader of the current term.</summary>

@@ -13,6 +13,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private int _consecutiveAborts;
     private ValueList<string> _legacy;
     private bool _fallsBack;
+    private string? _release3Warning;
 
     /// <summary>No coordinator of this run can have opened round 0: that takes leaders, whose term is journaled first.</summary>
     private bool _isFresh = progress is { LastTerm.Value: 0, LastRound.Value: 0 };
@@ -107,6 +108,23 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         _fallsBack = nodes.Count > 0;
     }
 
+    /// <summary>Warns once if the next round will have <see cref="SubjectQuestion.Release3Terms"/>.</summary>
+    public void WarnOfRelease3(IReadOnlyList<Member> eligible, List<CoordinatorEffect> effects)
+    {
+        if (Question is not SubjectQuestion { Release3Terms: not null } question || !eligible.Any(m => m.IsRelease3))
+        {
+            return;
+        }
+
+        string names = string.Join(", ", eligible.Where(m => m.IsRelease3).Select(m => m.Name).Order(StringComparer.Ordinal).Take(10));
+        string warning = $"nodes of an earlier release are connected ({names}), so {question.Release3Drawback}. "
+            + "Upgrade them, and start a new run";
+        if (warning != _release3Warning)
+        {
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(_release3Warning = warning)));
+        }
+    }
+
     /// <summary>Uses up a round number and draws its parties.</summary>
     public RoundOrder OpenNext(IReadOnlyList<Member> eligible)
     {
@@ -121,6 +139,11 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         if (Question is SubjectQuestion { LegacyTerms: { } terms } question && eligible.Any(m => m.IsLegacy))
         {
             return (question with { Terms = terms }).Order(rules, LastRound, parties);
+        }
+
+        if (Question is SubjectQuestion { Release3Terms: { } earlier } current && eligible.Any(m => m.IsRelease3))
+        {
+            return (current with { Terms = earlier }).Order(rules, LastRound, parties);
         }
 
         return Training is { } training && _legacy.Count == 0

@@ -17,6 +17,12 @@ public sealed record SubjectQuestion(SubjectTerms Terms) : Question
     /// <summary>The terms to use instead while a node older than version 0.3 is connected; null for the same.</summary>
     public SubjectTerms? LegacyTerms { get; init; }
 
+    /// <summary>The terms to use instead while a node of release 3 or earlier is connected; null for the same.</summary>
+    public SubjectTerms? Release3Terms { get; init; }
+
+    /// <summary>The drawback of <see cref="Release3Terms"/>, as a clause of the warning.</summary>
+    public string Release3Drawback { get; init; } = "";
+
     /// <inheritdoc/>
     public override int PartiesOf(int eligible, CoordinatorRules rules) => Math.Min(eligible, RoundSpec.MaxParticipants);
 

@@ -11,7 +11,7 @@ internal static class LogWords
         happened switch
         {
             CoordinatorEvent.Aborted { IsOverflow: true } or CoordinatorEvent.Calibrated or CoordinatorEvent.Evaluated => "note",
-            CoordinatorEvent.PreparationLimited => "warning",
+            CoordinatorEvent.PreparationLimited or CoordinatorEvent.Warning => "warning",
             CoordinatorEvent.Clipped or CoordinatorEvent.LegacyNodes or CoordinatorEvent.SgdFallback => "warning",
             CoordinatorEvent.Aborted or CoordinatorEvent.LeaderLost => "bad",
             CoordinatorEvent.Refused

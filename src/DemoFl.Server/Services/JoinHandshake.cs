@@ -140,7 +140,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
             {
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
                 HearsChanges = request.HearsChanges, IsLegacy = !request.RoundDetails, IsSgdOnly = request.SgdOnly,
-                SignsEarly = request.SignsEarly,
+                SignsEarly = request.SignsEarly, IsRelease3 = !request.AdaptiveTables,
                 ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }

@@ -36,6 +36,9 @@ internal sealed class BinningLayout
     /// <summary>Vector length.</summary>
     public int Length { get; }
 
+    /// <summary>Length of a first round that begins a run with <see cref="Learning.TableMethod.Adaptive"/>. The extra value is zero.</summary>
+    public int AdaptiveLength => Length + 1;
+
     /// <summary>Offset of a feature's histogram.</summary>
     public int this[int column] => _columns[column];
 }

@@ -17,6 +17,11 @@ internal static class BinningRounds
     {
         if (progress.Stage == TreeStage.Spread)
         {
+            if (sum.Length == new BinningLayout(progress).AdaptiveLength)
+            {
+                log.MarkAdaptive();
+            }
+
             log.Add(Spread(progress, parties, sum));
         }
         else

@@ -7,4 +7,7 @@ internal enum TreeLogRecord : byte
     Cuts = 2,
     Level = 3,
     Quality = 4,
+
+    /// <summary>Marks a run with <see cref="Learning.TableMethod.Adaptive"/>, before <see cref="Spread"/>. It has no content.</summary>
+    Adaptive = 5,
 }

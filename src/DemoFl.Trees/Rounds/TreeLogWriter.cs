@@ -24,6 +24,8 @@ internal sealed class TreeLogWriter : IDisposable
         _log.Write(task);
     }
 
+    public void MarkAdaptive() => _log.Write((byte)TreeLogRecord.Adaptive);
+
     public void Add(SpreadRecord spread)
     {
         _log.Write((byte)TreeLogRecord.Spread);

@@ -96,7 +96,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         var parties = progress.Stage == TreeStage.Spread ? order.Participants : progress.Parties;
         ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, least);
         int expected = progress.Stage is TreeStage.Spread or TreeStage.Cuts ? new BinningLayout(progress).Length : order.Length;
-        if (expected != order.Length)
+        if (expected != order.Length && (progress.Stage != TreeStage.Spread || order.Length != new BinningLayout(progress).AdaptiveLength))
         {
             throw new NoAnswerException($"vector length mismatch: expected {expected} values, but the round requests {order.Length}");
         }

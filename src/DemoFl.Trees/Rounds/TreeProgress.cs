@@ -19,6 +19,9 @@ internal sealed record TreeProgress
 
     public ImmutableArray<TreeFeature> Features { get; }
 
+    /// <summary>The run's method. It is known once the first round has been committed.</summary>
+    public TableMethod Method { get; init; }
+
     public TreeStage Stage { get; private init; }
 
     /// <summary>Participants of the first round. Only they may answer later rounds.</summary>
@@ -131,6 +134,7 @@ internal sealed record TreeProgress
         {
             progress = record switch
             {
+                TreeLogRecord.Adaptive => progress with { Method = TableMethod.Adaptive },
                 TreeLogRecord.Spread => progress.After(log.Spread(Features)),
                 TreeLogRecord.Cuts => progress.After(log.Cuts(Features.Length)),
                 TreeLogRecord.Level => progress.After(log.Level(progress)),

@@ -42,7 +42,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         long numbers = features.Count(f => !f.HasLevels),
             quality = settings.HeldOut > 0 ? MeasureTally.LengthFor(task.Objective.Outputs) : 0;
         long bins = (numbers * settings.Bins) + features.Where(f => f.HasLevels).Sum(f => f.Levels + 1L);
-        long first = 1 + Math.Max(FloatOrder.Powers, task.Objective.Outputs) + (numbers * Math.Max(FloatOrder.Powers, QuantileGrid.Most));
+        long first = 2 + Math.Max(FloatOrder.Powers, task.Objective.Outputs) + (numbers * Math.Max(FloatOrder.Powers, QuantileGrid.Most));
         return Math.Max(first, quality + (2 * bins * TreeLoss.OutputsOf(task.Objective) << (settings.Depth - 1)));
     }
 
@@ -59,6 +59,12 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                 {
                     Exactly = standing.Progress.Parties,
                     TakesAll = true,
+                    Release3Terms = standing.Progress.Stage == TreeStage.Spread
+                        ? new SubjectTerms(Name, state.Hash, new BinningLayout(standing.Progress).Length)
+                        : null,
+                    Release3Drawback =
+                        "the trees are grown as in release 3, which holds equal rows out together, gives a narrow column few bins and "
+                        + "never splits a column that is ticked or blank",
                     Without = patience is { } time ? new Abandonment(time, EndWithout(standing.Progress)) : null,
                 }
             )
@@ -121,7 +127,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     }
 
     private static int? LengthOf(TreeState state, int rounds) =>
-        state.Progress.Stage != TreeStage.Level ? new BinningLayout(state.Progress).Length
+        state.Progress.Stage == TreeStage.Spread ? new BinningLayout(state.Progress).AdaptiveLength
+        : state.Progress.Stage != TreeStage.Level ? new BinningLayout(state.Progress).Length
         : KindOf(state, rounds) is { } kind ? new LevelLayout(state.Progress, kind).Length
         : null;
 

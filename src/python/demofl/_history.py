@@ -52,7 +52,9 @@ class Watcher:
     def event(self, event: Event) -> None:
         kind = event.get("event")
         text = f"block {event['block']} by {event['writer']}" if kind == "block" else event.get("text")
-        if self._progress and text and kind != "waitingForNodes":
+        if text and kind == "warning":
+            self.message(text)
+        elif self._progress and text and kind != "waitingForNodes":
             print(text, flush=True)
         if self._on_event is not None:
             self._on_event(event)

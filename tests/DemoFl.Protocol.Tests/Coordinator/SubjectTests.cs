@@ -8,6 +8,7 @@ public sealed class SubjectTests
     private static readonly CoordinatorRules Rules = Some.Rules() with { MaxConsecutiveAborts = 2 };
     private readonly List<CoordinatorEffect> _effects = [];
     private TimeSpan _now;
+    private int _release3 = -1;
 
     [Fact]
     public void CommitDone_WithTheNextQuestion_OpensThatRound()
@@ -21,6 +22,22 @@ public sealed class SubjectTests
 
         Commit(machine, new NextStep.End(true, "all is known"));
         Assert.Equal("all is known", _effects.OfType<CoordinatorEffect.Finish>().Single().Reason);
+    }
+
+    [Theory]
+    [InlineData(-1, 5, 0)]
+    [InlineData(3, 4, 1)]
+    public void Question_WithTermsOfRelease3_UsesThemAndWarnsOnlyWithSuchANode(int earlier, int length, int warnings)
+    {
+        var question = (SubjectQuestion)Ask("sum", 5).Question;
+        var machine = Begin(new NextStep.Ask(question with { Release3Terms = question.Terms with { Length = 4 } }));
+        _release3 = earlier;
+        Gather(machine, 4);
+        Assert.Equal(length, Opened().Terms.Length);
+        Assert.Equal(
+            warnings,
+            _effects.Count(e => e is CoordinatorEffect.Report { Event: CoordinatorEvent.Warning w } && w.Reason.Contains("(node-3)"))
+        );
     }
 
     [Fact]
@@ -193,7 +210,13 @@ public sealed class SubjectTests
         Step(machine, new CoordinatorInput.NodeSaid(Some.Node(node), message));
 
     private void Arrive(CoordinatorMachine machine, int node) =>
-        Step(machine, new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node}", Some.Incarnation(node), CanLead: true));
+        Step(
+            machine,
+            new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node}", Some.Incarnation(node), CanLead: true)
+            {
+                IsRelease3 = node == _release3,
+            }
+        );
 
     /// <summary>Joins the nodes and completes key agreement; the first ones become leaders.</summary>
     private void Gather(CoordinatorMachine machine, int nodes)
