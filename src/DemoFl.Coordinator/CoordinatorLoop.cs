@@ -37,6 +37,7 @@ public sealed class CoordinatorLoop(
     private readonly LoopInbox<CoordinatorInput> _inbox = new(new CoordinatorInput.Tick(), MailCapacity, clock);
     private readonly List<CoordinatorEffect> _effects = [];
     private readonly RoleWatch _roles = new();
+    private readonly DroppedParties _dropped = new();
     private readonly RoundBroadcaster _orders = new();
     private readonly TaskCompletionSource<OutdatedRunException> _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private FederationStatus? _status;
@@ -255,10 +256,15 @@ public sealed class CoordinatorLoop(
                 sessions.Find(rejected.Node)?.Close();
                 break;
             case CoordinatorEffect.Report m:
-                Report(m.Event);
+                Report(_dropped.Record(m.Event));
                 work.On(m.Event);
                 break;
             case CoordinatorEffect.Finish m:
+                foreach (var row in _dropped.Rows)
+                {
+                    Report(new CoordinatorEvent.Warning(row.Describe()));
+                }
+
                 _outcome = (m.Succeeded, m.Reason);
                 watcher.Ends(m.Succeeded, m.Reason);
                 break;

@@ -6,6 +6,9 @@ namespace DemoFl.Node;
 /// <summary>Every log line of a node, with a stable id. Never a key, a token, a share or an update.</summary>
 internal static partial class Log
 {
+    public const int WorkFailedId = 107;
+    public const int CountsAsZeroId = 132;
+
     [LoggerMessage(101, LogLevel.Information, "{Name}: connected to {Server}")]
     public static partial void Connected(ILogger logger, string name, Uri server);
 
@@ -60,7 +63,7 @@ internal static partial class Log
     [LoggerMessage(119, LogLevel.Information, "{Name}: the keys with party {Party} are not post-quantum, since its release supports only P-256")]
     public static partial void ClassicalKeys(ILogger logger, string name, NodeId party);
 
-    [LoggerMessage(107, LogLevel.Warning, "{Name}: {Work} of round {Round} failed: {Reason}")]
+    [LoggerMessage(WorkFailedId, LogLevel.Warning, "{Name}: {Work} of round {Round} failed: {Reason}")]
     public static partial void WorkFailed(ILogger logger, string name, string work, Round round, string reason);
 
     [LoggerMessage(
@@ -84,4 +87,9 @@ internal static partial class Log
 
     [LoggerMessage(131, LogLevel.Warning, "{Name}: the trainer's metrics {Metrics} stay on this node. List them in the job's `metrics`")]
     public static partial void MetricsUnlisted(ILogger logger, string name, string metrics);
+
+    [LoggerMessage(
+        CountsAsZeroId, LogLevel.Warning,
+        "{Name}: the update of round {Round} is not finite in {Tensor}, and counts as zero. With differential privacy the server is not told")]
+    public static partial void CountsAsZero(ILogger logger, string name, Round round, string tensor);
 }

@@ -35,6 +35,22 @@ public static class EventJson
                 ["stage"] = m.Stage.ToString(),
                 ["parties"] = m.Parties,
             },
+            CoordinatorEvent.Dropped { IsRepeat: false } m when DroppedRow.Of(m) is var row => new()
+            {
+                ["round"] = m.Round.Value,
+                ["node"] = m.Node.ToString(),
+                ["name"] = m.Name,
+                ["cause"] = row.Cause,
+                ["reason"] = row.Reason,
+                ["declined"] = m.Cause == OutCause.Declined,
+            },
+            CoordinatorEvent.Refused { IsRepeat: true } m => new()
+            {
+                ["round"] = m.Round.Value,
+                ["node"] = m.Node.ToString(),
+                ["reason"] = m.Reason,
+                ["repeat"] = true,
+            },
             CoordinatorEvent.Refused m => new()
             {
                 ["round"] = m.Round.Value,

@@ -33,7 +33,8 @@ public static class EventWords
                 $"term {line["term"]}: leaders {string.Join(", ", line["leaders"]!.AsArray().Select(Name))} elected in {Seconds(line)}",
             "keysReady" =>
                 $"term {line["term"]}: {line["nodes"]} nodes agreed keys with them in {Seconds(line)}{((int?)line["absent"] is > 0 and var absent ? $", {absent} have not" : "")}",
-            "refused" => $"round {line["round"]}: {Name(line["node"])} sits out: {line["reason"]}",
+            "refused" when line["repeat"] is null => $"round {line["round"]}: {Name(line["node"])} sits out: {line["reason"]}",
+            "dropped" when (bool?)line["declined"] != true => $"round {line["round"]}: {line["name"]} is dropped: {line["reason"]}",
             "aborted" => $"round {line["round"]} aborted: {line["reason"]}",
             "legacyNodes" => $"WARNING: nodes before version 0.3 are connected ({Some(line["names"]!.AsArray())}), so updates are clipped, "
                 + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging.",

@@ -13,6 +13,9 @@ namespace DemoFl.Coordinator.Reports;
 /// <param name="clock">Times the writes.</param>
 public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string> job, TimeProvider clock) : IRunObserver
 {
+    /// <summary>Keeps an addition within the size of a consensus log entry.</summary>
+    private const int DroppedPerNews = 8;
+
     /// <summary>Minimum interval between writes: rewriting a long report after every fast round would saturate the disk.</summary>
     private static readonly TimeSpan WriteInterval = TimeSpan.FromSeconds(1);
 
@@ -20,6 +23,8 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     private readonly Lock _disk = new();
     private readonly Reorganisations _reorganisations = new();
     private readonly List<ReportedRound> _rounds = [];
+    private readonly DroppedParties _dropped = new();
+    private readonly List<DroppedRow> _untold = [];
     private RunReport? _report;
     private int _told;
     private long? _written;
@@ -35,6 +40,17 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
 
     public void On(CoordinatorEvent happened)
     {
+        if (happened is CoordinatorEvent.Dropped dropped)
+        {
+            Add(DroppedRow.Of(dropped));
+        }
+        else if (
+            happened is CoordinatorEvent.Committed or CoordinatorEvent.Evaluated or CoordinatorEvent.Calibrated or CoordinatorEvent.Aborted
+        )
+        {
+            TellDropped();
+        }
+
         if (happened is CoordinatorEvent.Evaluated evaluated)
         {
             Add(EvaluationRow.Of(evaluated));
@@ -60,6 +76,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             {
                 // Drop rows from this round on: the run may have been restored to an earlier state.
                 _rounds.RemoveAll(r => r.Round >= round);
+                _dropped.ForgetFrom(round);
                 _report = _report with
                 {
                     Reorganisations = [.. _report.Reorganisations.Where(r => r.Round < round)],
@@ -121,6 +138,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 Add(row);
             }
 
+            _dropped.Add(news.Dropped);
             WriteSoon();
         }
     }
@@ -179,6 +197,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         {
             _report = Earlier();
             _rounds.AddRange(_report.Rounds);
+            _dropped.Add(_report.Dropped);
         }
 
         return _report;
@@ -196,6 +215,30 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             Try(() => File.Move(Path, $"{Path}.unreadable", overwrite: true));
             return new RunReport();
         }
+    }
+
+    private void Add(DroppedRow row)
+    {
+        lock (_gate)
+        {
+            Known();
+            _dropped.Add([row]);
+            _untold.Add(row);
+            WriteSoon();
+        }
+    }
+
+    private void TellDropped()
+    {
+        RunReport[] news;
+        lock (_gate)
+        {
+            var times = new RunReport { ElectionSeconds = Known().ElectionSeconds, KeySeconds = Known().KeySeconds };
+            news = [.. _untold.Chunk(DroppedPerNews).Select(rows => times with { Dropped = rows })];
+            _untold.Clear();
+        }
+
+        Array.ForEach(news, part => Tell?.Invoke(part));
     }
 
     private void Add(EvaluationRow row)
@@ -261,7 +304,12 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 }
 
                 (_isDue, _written) = (false, clock.GetTimestamp());
-                report = _report! with { Rounds = [.. _rounds], Reorganisations = [.. _report.Reorganisations, .. _reorganisations.Rows] };
+                report = _report! with
+                {
+                    Rounds = [.. _rounds],
+                    Reorganisations = [.. _report.Reorganisations, .. _reorganisations.Rows],
+                    Dropped = _dropped.Rows,
+                };
             }
 
             Try(() => report.Write(Path));

@@ -56,6 +56,16 @@ public sealed record RunReport
     [JsonPropertyName("evaluations")]
     public IReadOnlyList<EvaluationRow> Evaluations { get; init; } = [];
 
+    /// <summary>The parties that rounds ended without: a row for each party and reason.</summary>
+    [JsonInclude]
+    [JsonPropertyName("dropped")]
+    internal IReadOnlyList<DroppedRow> Dropped { get; init; } = [];
+
+    /// <summary>A sentence for each row of <see cref="Dropped"/>.</summary>
+    [JsonInclude]
+    [JsonPropertyName("warnings")]
+    internal IEnumerable<string> Warnings => Dropped.Select(row => $"{row.Describe()}.");
+
     /// <summary>Reads a report of this or an earlier release; null where there is no such file.</summary>
     /// <exception cref="InvalidDataException">The file is not a run report.</exception>
     public static RunReport? Read(string path)
@@ -90,6 +100,10 @@ public sealed record RunReport
             Reason = report.Reason ?? "",
             Rounds = [.. (report.Rounds ?? []).OfType<ReportedRound>()],
             Evaluations = [.. (report.Evaluations ?? []).OfType<EvaluationRow>()],
+            Dropped =
+            [
+                .. (report.Dropped ?? []).Where(row => row is { Name: not null, Cause: not null, Reason: not null, Rounds.Count: > 0 }),
+            ],
             Reorganisations = [.. (report.Reorganisations ?? []).OfType<ReorganisationRow>()],
         };
     }

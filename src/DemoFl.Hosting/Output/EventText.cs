@@ -15,6 +15,7 @@ internal static class EventText
             "standingStill" => $"still waiting after {line["seconds"]} s without a change: {line["waitingFor"]}",
             "leaderKilled" => $"the process of {line["node"]}, a leader, is killed in the middle of the round",
             "nodeDied" => $"the process of {line["node"]} died; the run continues",
+            "partyFailed" => $"{line["detail"]}",
             "waiting" => $"waiting: {line["reason"]}",
             "suspended" => $"suspended, so that job {line["for"]} can run",
             _ => EventWords.Of(kind, line, names is null ? null : names.Show),

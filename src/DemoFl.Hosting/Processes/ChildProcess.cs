@@ -36,7 +36,7 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
-    public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine)
+    public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<string>? onError = null)
     {
         var start = new ProcessStartInfo(Environment.ProcessPath!);
 
@@ -51,15 +51,15 @@ internal sealed class ChildProcess : IDisposable
             start.ArgumentList.Add(argument);
         }
 
-        return Start(name, start, onLine);
+        return Start(name, start, onLine, onError);
     }
 
     /// <summary>Starts another program, which must also stop when its standard input closes.</summary>
-    public static ChildProcess Start(string name, ProcessStartInfo start, Action<string> onLine)
+    public static ChildProcess Start(string name, ProcessStartInfo start, Action<string> onLine, Action<string>? onError = null)
     {
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         var child = new ChildProcess(name, Process.Start(start) ?? throw new IOException($"Cannot start {start.FileName}."));
-        child.Completion = child.RunAsync(onLine);
+        child.Completion = child.RunAsync(onLine, onError);
         return child;
     }
 
@@ -87,10 +87,11 @@ internal sealed class ChildProcess : IDisposable
 
     public void Dispose() => _process.Dispose();
 
-    private async Task<int> RunAsync(Action<string> onLine)
+    private async Task<int> RunAsync(Action<string> onLine, Action<string>? onError)
     {
         var errors = ReadAsync(_process.StandardError, line =>
         {
+            onError?.Invoke(line);
             lock (_errors)
             {
                 _errors.Enqueue(line);

@@ -29,6 +29,8 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private string _reason = "";
     private string? _checkpoint;
 
+    private FailureDetails Failures => LazyInitializer.EnsureInitialized(ref field, () => new FailureDetails(Say));
+
     public async Task<RunResult> ExecuteAsync(CancellationToken cancellation)
     {
         string report = Path.Combine(options.Folder, RunReport.FileName);
@@ -183,7 +185,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             }
 
             var arguments = _identities.NodeArguments(process, address, options.Log).Concat(["--min-leaders", $"{options.MinLeaders}", "--min-k", $"{options.MinKMin}"]);
-            _nodes.Add(ChildProcess.Start(_identities.NameOf(process), options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine));
+            _nodes.Add(ChildProcess.Start(_identities.NameOf(process), options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine, Failures.OnLog));
         }
     }
 
@@ -230,6 +232,10 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 break;
             case "refused":
                 _lastRefusal = $"{_names.Show(json["node"]!.GetValue<string>())}: {json["reason"]}";
+                break;
+            case "dropped":
+                _lastRefusal = json["declined"]!.GetValue<bool>() ? _lastRefusal : $"{json["name"]}: {json["reason"]}";
+                Failures.OnDropped(json);
                 break;
             case "finished":
                 (_reason, _checkpoint) = (json["reason"]!.GetValue<string>(), json["checkpoint"]?.GetValue<string>());

@@ -20,13 +20,13 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
     /// <param name="work">The work; what it returns, if anything, is what the machine is told.</param>
     public Task Start(string what, OpenRound round, Func<Round, string, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work)
     {
-        var running = RunAsync(what, round.Spec.Round, failed, work, round.Closed);
+        var running = RunAsync(what, round.Spec, failed, work, round.Closed);
         round.Add(running);
         return running;
     }
 
     private async Task RunAsync(
-        string what, Round number, Func<Round, string, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work, CancellationToken cancellation)
+        string what, RoundOrder order, Func<Round, string, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work, CancellationToken cancellation)
     {
         try
         {
@@ -46,18 +46,25 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         catch (Exception e)
         {
             // Whatever went wrong is this round's loss, not the node's.
-            Log.WorkFailed(logger, name, what, number, e is RpcException rpc ? rpc.Status.Detail : e.Message);
-            await post(failed(number, e is NoAnswerException ? e.Message : $"{what} failed: {Outward(e)}"));
+            Log.WorkFailed(logger, name, what, order.Round, e is RpcException rpc ? rpc.Status.Detail : e.Message);
+            await post(failed(order.Round, Outward(what, e, isPrivate: order.Noise is not null)));
         }
     }
 
-    /// <summary>What the server may be told. An error of the owner's trainer may quote the owner's data: its text stays in this node's log.</summary>
-    private static string Outward(Exception e) => e switch
+    /// <summary>
+    /// The reason that the server gets. An exception may quote the owner's data, so only its category leaves the node. With differential
+    /// privacy, a category that depends on the data stays here too.
+    /// </summary>
+    private static string Outward(string what, Exception e, bool isPrivate) => e switch
     {
-        RpcException rpc => rpc.Status.Detail,
-        RecordException => Unrecorded,
-        TrainerException => "the trainer did not deliver; this node's log says why",
-        NonFiniteUpdateException or TrainingDivergedException or WireFormatException => e.Message,
-        _ => $"{e.GetType().Name}; this node's log says more",
+        NoAnswerException => e.Message,
+        RpcException rpc => $"{what} failed: {rpc.Status.Detail}",
+        RecordException => $"{what} failed: {Unrecorded}",
+        WireFormatException => $"{what} failed: {e.Message}",
+        TrainerException { Told: DropReasons.TooSlow or DropReasons.Unreachable } trainer => trainer.Told,
+        _ when isPrivate => DropReasons.Withheld,
+        TrainerException trainer => trainer.Told,
+        NonFiniteUpdateException or TrainingDivergedException => DropReasons.NotFinite,
+        _ => $"{what} {DropReasons.Unexpected}",
     };
 }

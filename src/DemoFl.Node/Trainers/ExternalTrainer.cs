@@ -140,7 +140,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     /// One round under differential privacy. The model is replaced by the trained one, or per record by the sum of clipped gradients.
     /// Returns the number of privacy units: the dataset's size, or 1 for an owner.
     /// </summary>
-    internal Task<long> AnswerPrivatelyAsync(Memory<float> values, RoundOrder order, CancellationToken cancellation)
+    internal async Task<long> AnswerPrivatelyAsync(Memory<float> values, RoundOrder order, CancellationToken cancellation)
     {
         var (job, noise, plan) = (_job!, order.Noise!, order.Noise!.Plan!);
         var header = Header(order, job, new LocalPlan
@@ -151,11 +151,17 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         });
         if (noise.Unit == PrivacyUnit.Owner)
         {
-            return InvokeAsync(order, call => call.TrainUncheckedAsync(header, values, cancellation), cancellation);
+            long weight = await InvokeAsync(order, call => call.TrainUncheckedAsync(header, values, cancellation), cancellation);
+            if (TrainerCall.FirstNonFinite(values.Span, job.Tensors) is var (tensor, _, _))
+            {
+                Log.CountsAsZero(logger, party, order.Round, tensor.ToString());
+            }
+
+            return weight;
         }
 
         (header.Plan.Stage, header.Plan.SampleRate, header.Plan.Clip) = ("gradients", noise.SampleRate, noise.Clip);
-        return InvokeAsync(order, call => call.SumGradientsAsync(header, values, job.Tensors, cancellation), cancellation);
+        return await InvokeAsync(order, call => call.SumGradientsAsync(header, values, job.Tensors, cancellation), cancellation);
     }
 
     private async Task<TrainingResult> CallAsync(
@@ -181,7 +187,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
         catch (RpcException e)
         {
-            throw new TrainerException(TrainerWords.Of(e, address, time), e);
+            throw new TrainerException(TrainerWords.Of(e, address, time), e) { Told = TrainerWords.Told(e) };
         }
     }
 

@@ -16,8 +16,8 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
     {
         await SendAsync(header, parameters, cancellation);
         var summary = await ReceiveAsync(parameters, cancellation);
-        RequireFinite(parameters.Span, layout);
-        return ResultOf(summary, isTraining: true);
+        RequireUpdate(summary, parameters.Span, layout);
+        return ResultOf(summary);
     }
 
     /// <summary>Differential privacy per record: the sum of clipped gradients replaces W_t. Returns the dataset's size.</summary>
@@ -27,11 +27,11 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
     {
         await SendAsync(header, values, cancellation);
         var summary = await ReceiveAsync(values, cancellation);
-        RequireFinite(values.Span, layout);
+        RequireUpdate(summary, values.Span, layout);
 
         // A trainer that ignores the stage returns weights, whose sensitivity is unbounded.
         return summary.PerExample
-            ? ResultOf(summary, isTraining: true).SampleCount
+            ? ResultOf(summary).SampleCount
             : throw Unusable("did not answer with clipped gradients");
     }
 
@@ -49,7 +49,22 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
     public async Task<TrainingResult> EvaluateAsync(TrainHeader header, ReadOnlyMemory<float> parameters, CancellationToken cancellation)
     {
         await SendAsync(header, parameters, cancellation);
-        return ResultOf(await ReceiveAsync(Memory<float>.Empty, cancellation), isTraining: false);
+        return ResultOf(await ReceiveAsync(Memory<float>.Empty, cancellation));
+    }
+
+    /// <summary>The first NaN or infinity, with its tensor and its index there; null if there is none.</summary>
+    public static (TensorShape Tensor, int Index, float Value)? FirstNonFinite(ReadOnlySpan<float> parameters, ParameterLayout layout)
+    {
+        for (int t = 0; t < layout.Tensors.Count; t++)
+        {
+            var values = parameters.Slice(layout.OffsetOf(t), layout.Tensors[t].Length);
+            if (PlainDifferences.IndexOfNonFinite(values) is >= 0 and var i)
+            {
+                return (layout.Tensors[t], i, values[i]);
+            }
+        }
+
+        return null;
     }
 
     private async Task SendAsync(TrainHeader header, ReadOnlyMemory<float> parameters, CancellationToken cancellation)
@@ -102,25 +117,24 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
             : summary ?? throw Unusable("ended without a summary");
     }
 
-    private void RequireFinite(ReadOnlySpan<float> parameters, ParameterLayout layout)
+    /// <summary>Examples come first: without any, a mean is not finite either.</summary>
+    private void RequireUpdate(TrainSummary summary, ReadOnlySpan<float> parameters, ParameterLayout layout)
     {
-        for (int t = 0; t < layout.Tensors.Count; t++)
+        if (summary.SampleCount is < 1 or > Lanes.MaxMagnitude)
         {
-            var values = parameters.Slice(layout.OffsetOf(t), layout.Tensors[t].Length);
-            if (PlainDifferences.IndexOfNonFinite(values) is >= 0 and var i)
-            {
-                throw Unusable($"returned {values[i]} in {layout.Tensors[t]} (value {i}): its training diverged; lower its learning rate");
-            }
+            throw Unusable(
+                $"says that it trained on {summary.SampleCount} examples; it must be 1 to {Lanes.MaxMagnitude}",
+                summary.SampleCount == 0 ? DropReasons.NoExamples : DropReasons.TrainerFailed);
+        }
+
+        if (FirstNonFinite(parameters, layout) is var (tensor, index, value))
+        {
+            throw Unusable($"returned {value} in {tensor} (value {index}): its training diverged; lower its learning rate", DropReasons.NotFinite);
         }
     }
 
-    private TrainingResult ResultOf(TrainSummary summary, bool isTraining)
+    private TrainingResult ResultOf(TrainSummary summary)
     {
-        if (isTraining && summary.SampleCount is < 1 or > Lanes.MaxMagnitude)
-        {
-            throw Unusable($"says that it trained on {summary.SampleCount} examples; it must be 1 to {Lanes.MaxMagnitude}");
-        }
-
         if (summary.Evaluated is < 0 or > Lanes.MaxMagnitude || summary.Correct < 0 || summary.Correct > summary.Evaluated)
         {
             throw Unusable($"says that {summary.Correct} of {summary.Evaluated} examples were right; it must be 0 or more, of at most {Lanes.MaxMagnitude}");
@@ -133,7 +147,7 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
                 Source = summary.HeldOut ? MetricSource.Validation : summary.InTraining ? MetricSource.Training : MetricSource.Unspecified,
                 Metrics = MetricsOf(summary),
             }
-            : throw Unusable($"says that its loss is {summary.LossSum}; it must be a finite number");
+            : throw Unusable($"says that its loss is {summary.LossSum}; it must be a finite number", DropReasons.NotFinite);
     }
 
     private ValueList<MetricSum> MetricsOf(TrainSummary summary)
@@ -145,8 +159,11 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
 
         return new(summary.Metrics.Select(m => MetricSum.IsValidName(m.Name) && double.IsFinite(m.Sum + m.Count) && m.Count >= 0
             ? new MetricSum(m.Name, m.Sum, m.Count)
-            : throw Unusable($"reports the metric {TrainerWords.Quote(m.Name)}; it needs a valid name, a finite sum and a count from 0")));
+            : throw Unusable(
+                $"reports the metric {TrainerWords.Quote(m.Name)}; it needs a valid name, a finite sum and a count from 0",
+                double.IsFinite(m.Sum + m.Count) ? DropReasons.TrainerFailed : DropReasons.NotFinite)));
     }
 
-    private TrainerException Unusable(string what) => new($"the trainer at {address} {what}");
+    private TrainerException Unusable(string what, string told = DropReasons.TrainerFailed) =>
+        new($"the trainer at {address} {what}") { Told = told };
 }

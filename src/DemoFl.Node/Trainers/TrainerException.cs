@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Node;
 
 /// <summary>
@@ -17,4 +19,7 @@ public sealed class TrainerException : Exception
         : base(message, inner)
     {
     }
+
+    /// <summary>The category that the server may be told: one of <see cref="DropReasons"/>.</summary>
+    internal string Told { get; init; } = DropReasons.TrainerFailed;
 }

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using Grpc.Core;
 
 namespace DemoFl.Node.Trainers;
@@ -20,6 +21,14 @@ internal static class TrainerWords
         });
         return text.Length > MaxQuote ? $"{line}..." : line.TrimEnd('.', ' ');
     }
+
+    /// <summary>The failure's category, for the server.</summary>
+    public static string Told(RpcException failure) => failure.StatusCode switch
+    {
+        StatusCode.Unavailable => DropReasons.Unreachable,
+        StatusCode.DeadlineExceeded => DropReasons.TooSlow,
+        _ => failure.Trailers.GetValue("demofl-cause") == "no-examples" ? DropReasons.NoExamples : DropReasons.TrainerFailed,
+    };
 
     public static string Of(RpcException failure, TrainerAddress address, TimeSpan deadline) => failure.StatusCode switch
     {

@@ -104,7 +104,21 @@ public abstract record CoordinatorEvent
     public sealed record StageReached(Round Round, RoundStage Stage, int Parties) : CoordinatorEvent;
 
     /// <summary>A party or leader will not take part.</summary>
-    public sealed record Refused(Round Round, NodeId Node, string Reason) : CoordinatorEvent;
+    public sealed record Refused(Round Round, NodeId Node, string Reason) : CoordinatorEvent
+    {
+        /// <summary>Whether the party was dropped for this reason before. Set by the host.</summary>
+        public bool IsRepeat { get; init; }
+    }
+
+    /// <summary>
+    /// A round ended without a party that it had selected, or that took part earlier and is disconnected. For
+    /// <see cref="OutCause.Declined"/>, <paramref name="Reason"/> is the party's own.
+    /// </summary>
+    public sealed record Dropped(Round Round, NodeId Node, string Name, OutCause Cause, string Reason) : CoordinatorEvent
+    {
+        /// <inheritdoc cref="Refused.IsRepeat"/>
+        public bool IsRepeat { get; init; }
+    }
 
     /// <summary>The next round needs exactly these parties, and is not opened without them.</summary>
     public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent;

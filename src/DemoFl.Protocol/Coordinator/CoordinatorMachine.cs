@@ -310,7 +310,7 @@ public sealed class CoordinatorMachine
 
     private void EndRoundIfOver(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        if (_round.TakeEnded() is not { } round)
+        if (_round.TakeEnded(effects) is not { } round)
         {
             return;
         }

@@ -22,6 +22,7 @@ internal sealed class CoordinatorRound
     private TimeSpan? _halfIn;
     private string? _refusal;
     private bool _suspectLeaders;
+    private bool _hasTimedOut;
     private ImmutableArray<Seat> _silent = [];
 
     public CoordinatorRound(RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, TimeSpan now)
@@ -86,6 +87,10 @@ internal sealed class CoordinatorRound
         (NodePart.In, _, _) when _closing?.Leaves(node) == true => (NodePart.Out, OutCause.Unheld, "its update came, but not its masks to every leader"),
         var part => part,
     };
+
+    /// <summary>Why the ended round lacks a party, or null. One that still trained at an abort, or waited for a silent leader, was not late.</summary>
+    public (OutCause Cause, string Why)? AbsenceOf(NodeId party) =>
+        PartOf(party) is (NodePart.Out, { } cause, { } why) && (cause != OutCause.Late || (_hasTimedOut && _silent.IsEmpty)) ? (cause, why) : null;
 
     public bool Awaits(Seat leader) => _closing?.Awaits(leader.Slot) ?? false;
 
@@ -274,6 +279,8 @@ internal sealed class CoordinatorRound
             CloseAgain(now, effects);
             return;
         }
+
+        _hasTimedOut = true;
 
         // A leader that acknowledges nobody looks like this, too.
         int missing = Spec.KMin - _uploads.Count;

@@ -6,6 +6,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Membership members, SplitMix64 randomness)
 {
+    private readonly Attendance _attendance = new(members);
     private CoordinatorRound? _round;
     private LeaderReplacement? _reorganisation;
 
@@ -33,6 +34,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
     {
         _round = new CoordinatorRound(spec, rules, leaders.Seated, now);
         _round.Open(effects);
+        _attendance.Open(spec);
 
         // Where leaders intersect, an older replacement would drop shares of a third attempt that overtake its control stream.
         if (leaders.Seated?.Seats.All(s => members.Find(s.Holder) is { SignsEarly: true }) == true
@@ -73,7 +75,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
     public void Abort(string reason) => _round?.Abort(reason);
 
     /// <summary>The round, if it is over; it is open no more then, and its leaders have answered for it.</summary>
-    public CoordinatorRound? TakeEnded()
+    public CoordinatorRound? TakeEnded(List<CoordinatorEffect> effects)
     {
         if (_round is not { Stage: RoundStage.Ended } ended)
         {
@@ -81,6 +83,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
         }
 
         (_round, _reorganisation) = (null, null);
+        _attendance.Close(ended, effects);
         Judge(ended);
         return ended;
     }

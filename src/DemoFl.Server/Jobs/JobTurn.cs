@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
@@ -46,6 +47,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 break;
             case CoordinatorEvent.Refused refused:
                 _refusals[NameOf(refused.Node)] = $"refused: {refused.Reason}";
+                break;
+            case CoordinatorEvent.Dropped { Cause: OutCause.Late } late:
+                _refusals[late.Name] = DropReasons.TooSlow;
                 break;
             case CoordinatorEvent.TurnedAway rejected:
                 _refusals[rejected.Name] = $"rejected: {rejected.Reason}";

@@ -11,6 +11,8 @@ internal static class LogWords
         happened switch
         {
             CoordinatorEvent.Aborted { IsOverflow: true } or CoordinatorEvent.Calibrated or CoordinatorEvent.Evaluated => "note",
+            CoordinatorEvent.Refused { IsRepeat: true } => null,
+            CoordinatorEvent.Dropped { IsRepeat: false, Cause: OutCause.Late or OutCause.Unheld } => "warning",
             CoordinatorEvent.PreparationLimited or CoordinatorEvent.Warning => "warning",
             CoordinatorEvent.Clipped or CoordinatorEvent.LegacyNodes or CoordinatorEvent.SgdFallback => "warning",
             CoordinatorEvent.Aborted or CoordinatorEvent.LeaderLost => "bad",

@@ -14,6 +14,7 @@ from typing import Any, Callable, List, Optional, Tuple
 
 import grpc
 
+from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
 from ._service import TrainerService
 from ._settings import is_path
@@ -51,7 +52,7 @@ class Host(contextlib.ExitStack):
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")))
         self._turn = None if parallel else threading.RLock()
         self._accept_failures = accept_failures
-        self._failures: List[Tuple[str, Exception]] = []
+        self.failures: List[Tuple[str, str, Exception]] = []  # party, step and exception
         self._numbers = itertools.count(1)
         self._deadline = 0.0
 
@@ -65,7 +66,7 @@ class Host(contextlib.ExitStack):
         self.trainers.append(trainer)
 
         def record(what: str, error: Exception) -> None:
-            self._failures.append((f"The trainer of {name} failed ({what}): {type(error).__name__}: {error}", error))
+            self.failures.append((name, what, error))
 
         turn = self._turn or threading.RLock()
         server = _listen(_HostedService(trainer, turn, None if self._accept_failures else record), self._address())
@@ -83,8 +84,8 @@ class Host(contextlib.ExitStack):
 
     def check(self) -> None:
         """Raises if a trainer has failed, unless failures are accepted."""
-        for message, error in self._failures:
-            raise Error(message) from error
+        for name, what, error in self.failures:
+            raise Error(f"The trainer of {name} failed ({what}): {reason_of(error)}") from error
 
     def __exit__(self, *failure: Any) -> None:  # type: ignore[override]
         """A trainer's own ``__exit__`` cannot suppress a run's failure."""
@@ -107,7 +108,7 @@ class Host(contextlib.ExitStack):
 
 
 class _HostedService(TrainerService):
-    """Takes turns with the other holders of a reentrant lock, and can hand exceptions to the caller instead of logging them."""
+    """Takes turns with the other holders of a reentrant lock, and can hand failures, such as a NaN, to the caller instead of the node."""
 
     def __init__(self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]]) -> None:
         super().__init__(trainer)
@@ -119,13 +120,19 @@ class _HostedService(TrainerService):
             summary, pieces = super()._trained(parameters, shapes, plan, context)
             return summary, list(pieces)
 
-    def _fail(self, context: Any, what: str, error: Exception) -> None:  # type: ignore[override]
+    def _checked(self, tensors: Any, summary: Any) -> Any:
+        # The loss of a party without examples is 0 / 0. The node drops that party, and says why.
+        if self._record is not None and summary.sample_count != 0:
+            require_finite(tensors, summary)
+        return summary
+
+    def _fail(self, context: Any, party: str, what: str, error: Exception) -> None:
         if self._record is None:
-            super()._fail(context, what, error)
+            super()._fail(context, party, what, error)
         else:
             self._record(what, error)
             # The caller now stops the run. An answer would let the round commit without this party, or be repeated.
             ended = threading.Event()
             if context.add_callback(ended.set):
                 ended.wait()
-            context.abort(grpc.StatusCode.INTERNAL, f"{what}: {type(error).__name__}")
+            context.abort(grpc.StatusCode.INTERNAL, f"{what}: {reason_of(error)}")

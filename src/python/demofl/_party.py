@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import Any
 
 from .__main__ import _load
+from ._failures import is_ours
 from ._hosting import Host, as_trainer
 from ._program import POLL_SECONDS
 from .errors import Error
@@ -71,17 +72,17 @@ def main(spec: str, start: str) -> None:
             Path(start).parent.mkdir(parents=True, exist_ok=True)
             trainer.save_start(start)
         os.write(1, f"\ndemofl trainer at {address}\n".encode())
-        try:
-            while not closed.wait(POLL_SECONDS):
-                host.check()
-        except Error as error:
-            os.write(1, f"\ndemofl trainer failed {json.dumps(_explain(error))}\n".encode())
-            closed.wait()
+        while not closed.wait(POLL_SECONDS):
+            for _, what, error in host.failures[:1]:
+                os.write(1, f"\ndemofl trainer failed {json.dumps(f'{what}: {_explain(error)}')}\n".encode())
+                closed.wait()
 
 
 def _explain(failure: BaseException) -> str:
     cause = failure.__cause__ if isinstance(failure, Error) else failure
-    return "".join(traceback.format_exception(type(cause), cause, cause.__traceback__, limit=-5)).rstrip() if cause else str(failure)
+    if cause is None or is_ours(cause):
+        return str(failure)
+    return "".join(traceback.format_exception(type(cause), cause, cause.__traceback__, limit=-5)).rstrip()
 
 
 if __name__ == "__main__":

@@ -6,12 +6,14 @@ import inspect
 import json
 import logging
 import threading
+import traceback
 from typing import Iterator
 
 import grpc
 
 from . import _messages as wire
 from . import _vectors
+from ._failures import NoExamples, is_ours, reason_of
 from ._summary import summary_of
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
@@ -20,6 +22,7 @@ HEALTH = "grpc.health.v1.Health"
 
 _log = logging.getLogger("demofl")
 _POLL_SECONDS = 0.1
+_NO_EXAMPLES = (("demofl-cause", "no-examples"),)
 
 
 class TrainerService:
@@ -28,6 +31,7 @@ class TrainerService:
     def __init__(self, trainer: Trainer) -> None:
         self._trainer = trainer
         self._turn = threading.Lock()
+        self._logged = set()
 
     @property
     def _measures(self) -> bool:
@@ -71,7 +75,7 @@ class TrainerService:
             except JobRefused as refusal:
                 return wire.TrainerDescription(objection=str(refusal) or "it gave no reason")
             except Exception as error:  # the user's code may raise anything
-                self._fail(context, "describing the trainer", error)
+                self._fail(context, job.party, "describing the trainer", error)
         # Arrays go by their names: an order of its own is no difference.
         names = [name for name in job.tensors if name in (shapes or {})]
         names += [name for name in shapes or {} if name not in job.tensors]
@@ -108,11 +112,11 @@ class TrainerService:
                 evaluation = self._trainer.evaluate(parameters, plan)
                 if not isinstance(evaluation, Evaluation):
                     raise TypeError(f"evaluate() must return a demofl.Evaluation, not {type(evaluation).__name__}")
-                return summary_of(evaluation)
+                return self._checked({}, summary_of(evaluation))
             except TrainingCancelled as error:
                 context.abort(grpc.StatusCode.CANCELLED, str(error))
             except Exception as error:  # likewise
-                self._fail(context, f"evaluation in round {plan.round}", error)
+                self._fail(context, plan.party, f"evaluation in round {plan.round}", error)
 
     def _trained(self, parameters, shapes, plan, context):
         with self._turn_of(context):
@@ -121,15 +125,22 @@ class TrainerService:
                     summed = self._trainer.clipped_gradients(parameters, plan)
                     if not isinstance(summed, GradientSum):
                         raise TypeError(f"clipped_gradients() must return a demofl.GradientSum, not {type(summed).__name__}")
-                    return wire.TrainSummary(sample_count=summed.dataset_size, per_example=True), _vectors.pack(summed.gradients, shapes)
+                    summary = wire.TrainSummary(sample_count=summed.dataset_size, per_example=True)
+                    pieces = _vectors.pack(summed.gradients, shapes)
+                    return self._checked(summed.gradients, summary), pieces
                 update = self._trainer.train(parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
-                return summary_of(update), _vectors.pack(update.parameters, shapes)
+                pieces = _vectors.pack(update.parameters, shapes)
+                return self._checked(update.parameters, summary_of(update)), pieces
             except TrainingCancelled as error:
                 context.abort(grpc.StatusCode.CANCELLED, str(error))
             except Exception as error:  # likewise
-                self._fail(context, f"training in round {plan.round}", error)
+                self._fail(context, plan.party, f"training in round {plan.round}", error)
+
+    def _checked(self, tensors, summary):
+        """Values are left to the node, because only it knows whether differential privacy forbids declining the round."""
+        return summary
 
     def _turn_of(self, context):
         while not self._turn.acquire(timeout=_POLL_SECONDS):
@@ -137,10 +148,15 @@ class TrainerService:
                 context.abort(grpc.StatusCode.CANCELLED, "the trainer was still busy with an earlier round")
         return _Release(self._turn)
 
-    @staticmethod
-    def _fail(context, what: str, error: Exception) -> None:
-        _log.error("%s failed", what, exc_info=error)
-        context.abort(grpc.StatusCode.INTERNAL, f"{what}: {type(error).__name__}: {error}")
+    def _fail(self, context, party: str, what: str, error: Exception) -> None:
+        """Logs an exception once for each place that raises it, and not again in every round."""
+        place = (party, type(error), *((frame.f_code, line) for frame, line in traceback.walk_tb(error.__traceback__)))
+        if place not in self._logged:
+            self._logged.add(place)
+            _log.error("The trainer of %s failed (%s): %s", party, what, reason_of(error), exc_info=None if is_ours(error) else error)
+        if isinstance(error, NoExamples):
+            context.set_trailing_metadata(_NO_EXAMPLES)
+        context.abort(grpc.StatusCode.INTERNAL, f"{what}: {reason_of(error)}")
 
 
 class _Release:

@@ -32,7 +32,7 @@ class Result:
     """The folder, which has every file of the result."""
 
     report: Dict[str, Any]
-    """``report.json``: the settings, the outcome, and each round's parties, time and bytes."""
+    """``report.json``: the settings, the outcome, each round's parties, time and bytes, and the ``dropped`` parties."""
 
     json: Dict[str, Any]
     """A query's ``result.json``; otherwise empty."""
@@ -89,8 +89,8 @@ class Result:
 
     @property
     def warnings(self) -> List[str]:
-        """A query's warnings."""
-        return self.json.get("warnings", [])
+        """A line for each party that was dropped, with its rounds and the reason; then a query's own warnings."""
+        return [*self.report.get("warnings", []), *self.json.get("warnings", [])]
 
     @property
     def notes(self) -> List[str]:

@@ -32,6 +32,15 @@ public sealed class EventLinesTests : IDisposable
             new CoordinatorEvent.Refused(new Round(2), Node, "it \"says\" no"),
             $$"""{"event":"refused","round":2,"node":"{{Node}}","reason":"it \u0022says\u0022 no"}""", $"round 2: {Node} sits out: it \"says\" no"
         },
+        {
+            new CoordinatorEvent.Refused(new Round(3), Node, "no") { IsRepeat = true },
+            $$"""{"event":"refused","round":3,"node":"{{Node}}","reason":"no","repeat":true}""", ""
+        },
+        {
+            new CoordinatorEvent.Dropped(new Round(2), Node, "ada", OutCause.Left, "left"),
+            $$"""{"event":"dropped","round":2,"node":"{{Node}}","name":"ada","cause":"disconnected","reason":"it was disconnected","declined":false}""",
+            "round 2: ada is dropped: it was disconnected"
+        },
         { new CoordinatorEvent.Aborted(new Round(2), "late"), """{"event":"aborted","round":2,"reason":"late"}""", "round 2 aborted: late" },
         {
             new CoordinatorEvent.StatisticsClipped(new Round(1), TrainingStage.Means, 3, 4294967296),

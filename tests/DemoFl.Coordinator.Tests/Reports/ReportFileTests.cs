@@ -32,6 +32,37 @@ public sealed class ReportFileTests : FolderTests
         Assert.Equal([1ul, 2, 3, 4], report.Rounds.Select(r => r.Round));
     }
 
+    [Fact]
+    public void Report_DroppedParty_KeepsItsRoundsThroughFailoverAndRestore()
+    {
+        using var other = new TemporaryFolder();
+        using var folder = RunFolder.Create(other.Path, Some.Job(), Entries.Start, 0.5);
+        var (here, there) = (New(), new ReportFile(other.Path, Job, TimeProvider.System));
+        here.Tell = news => there.Take(RunReport.Parse(news.ToJson()));
+        Drop(here, 1, 2, 3, 4);
+        here.Flush();
+        there.End(succeeded: false, "stopped on request", folder);
+
+        var restored = new ReportFile(other.Path, Job, TimeProvider.System);
+        Commit(restored, 3);
+        Drop(restored, 5);
+        restored.End(succeeded: true, "done", folder);
+
+        Assert.Equal(
+            ["ada was dropped from rounds 1 to 2, 5: it was disconnected."],
+            RunReport.Read(other.File(RunReport.FileName))!.Warnings
+        );
+
+        static void Drop(ReportFile report, params ulong[] rounds)
+        {
+            foreach (var round in rounds.Select(number => new Round(number)))
+            {
+                report.On(new CoordinatorEvent.Dropped(round, default, "ada", OutCause.Left, "left"));
+                report.On(new CoordinatorEvent.Aborted(round, "too few"));
+            }
+        }
+    }
+
     /// <summary>The second server received round 2 from the first and coordinated round 3 itself.</summary>
     [Fact]
     public void Report_OfAServerThatTakesOver_HasTheRoundsOfTheOneBefore()

@@ -14,7 +14,7 @@ public sealed class TrainerFaultTests
 
         Assert.Equal(3, (await federation.Events.WhenAsync<CoordinatorEvent.Committed>()).Intersection);
         var refused = await federation.Events.WhenAsync<CoordinatorEvent.Refused>();
-        Assert.Equal((broken.Id, "making the update failed: InvalidDataException; this node's log says more"), (refused.Node, refused.Reason));
+        Assert.Equal((broken.Id, "making the update failed with an unexpected error"), (refused.Node, refused.Reason));
         await federation.Log.WhenAsync<LogLine>(l => l.Category.StartsWith("DemoFl.Node", StringComparison.Ordinal) && l.Text.Contains("patient 17", StringComparison.Ordinal));
         Assert.DoesNotContain(federation.Log.All, l => l.Category.StartsWith("DemoFl.Relay", StringComparison.Ordinal) && l.Text.Contains("patient", StringComparison.Ordinal));
     }
@@ -31,7 +31,7 @@ public sealed class TrainerFaultTests
 
         await federation.CompleteAsync();
 
-        Assert.Contains("Coordinate 3 of the update is not finite", (await federation.Events.WhenAsync<CoordinatorEvent.Refused>()).Reason, StringComparison.Ordinal);
+        Assert.Equal(Learning.DropReasons.NotFinite, (await federation.Events.WhenAsync<CoordinatorEvent.Refused>()).Reason);
         federation.AssertMoved(rounds: 1);
     }
 
@@ -80,6 +80,9 @@ public sealed class TrainerFaultTests
 
         Assert.Equal([3, 3, 4], federation.Events.All.OfType<CoordinatorEvent.Committed>().Select(e => e.Intersection));
         Assert.Equal([new Round(1), new Round(3)], slow.Received.Keys.Order());
+        Assert.Equal(
+            $"slow was dropped from rounds 1 to 2: {Learning.DropReasons.TooSlow}",
+            Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Warning>()).Reason);
         Assert.False(slow.Overlapped);
         federation.AssertMoved(rounds: 3);
     }

@@ -57,6 +57,29 @@ public sealed class PrivateTrainerTests : FolderTests
     }
 
     [Fact]
+    public async Task Run_PerRecord_GradientsAreNotFinite_TellsTheServerNoCause()
+    {
+        var summary = new TrainSummary { SampleCount = 100, PerExample = true };
+        await using var fake = await new FakeTrainer(
+            (header, model, replies, _) =>
+                FakeTrainer.ReplyAsync(replies, [.. model.Select(_ => header.Party == "n-3" ? float.NaN : 1)], summary)
+        )
+        {
+            Description = new TrainerDescription { PerExample = true },
+        }.StartAsync();
+        var plan = Rules.PlanOf(Dimension) with { Model = "external" };
+        var rules = Rules.Of(nodes: 4, PerRecord.Rounds) with { Noise = PerRecord, Training = plan };
+        await using var federation = await Federation.StartAsync(new Job("private", Tensors, new float[Dimension], rules));
+        var trainers = Enumerable.Range(0, 4).Select(i => fake.Trainer($"n-{i}")).ToList();
+        federation.JoinAll(trainers, (options, _) => options);
+
+        await federation.CompleteAsync();
+
+        trainers.ForEach(t => t.Dispose());
+        Assert.Equal(DropReasons.Withheld, (await federation.Events.WhenAsync<CoordinatorEvent.Refused>()).Reason);
+    }
+
+    [Fact]
     public async Task Trainer_WithoutPerExampleGradients_IsRefusedAtTheJoinAndInARound()
     {
         await using var fake = await SummingAsync(confirms: false);

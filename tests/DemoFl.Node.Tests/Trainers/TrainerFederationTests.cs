@@ -78,7 +78,7 @@ public sealed class TrainerFederationTests : FolderTests
         await federation.CompleteAsync();
 
         var refused = await federation.Events.WhenAsync<CoordinatorEvent.Refused>();
-        Assert.Equal((frail.Id, "making the update failed: the trainer did not deliver; this node's log says why"), (refused.Node, refused.Reason));
+        Assert.Equal((frail.Id, "its trainer failed"), (refused.Node, refused.Reason));
         await federation.Log.WhenAsync<LogLine>(l => l.Level == LogLevel.Warning && l.Text.Contains("patient 17", StringComparison.Ordinal));
         Assert.DoesNotContain(
             federation.Log.All, l => l.Category.StartsWith("DemoFl.Relay", StringComparison.Ordinal) && l.Text.Contains("patient", StringComparison.Ordinal));
@@ -96,6 +96,9 @@ public sealed class TrainerFederationTests : FolderTests
         await federation.CompleteAsync();
 
         Assert.Equal(3, (await federation.Events.WhenAsync<CoordinatorEvent.Committed>()).Intersection);
+        Assert.Equal(
+            $"stuck was dropped from round 1: {Learning.DropReasons.TooSlow}",
+            Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Warning>()).Reason);
         Assert.Single(federation.Log.All, l => l.Text.StartsWith("stuck: ", StringComparison.Ordinal) && l.Level == LogLevel.Warning);
         federation.AssertMoved(rounds: 1);
     }

@@ -59,6 +59,11 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
     /// <summary>Writes a party's counts and metrics into zeroed counters.</summary>
     public void Write(TrainingResult result, long clipped, bool hasValidationData)
     {
+        if (double.IsNaN(result.LossSum))
+        {
+            throw new NonFiniteUpdateException("The loss is not finite: the model has diverged, or the data has extreme values.");
+        }
+
         long weight = Math.Min(result.SampleCount, MaxWeight(spec));
         var basic = new Lanes((ulong)weight, (ulong)clipped, result.LossSum, (ulong)result.Correct, (ulong)result.Evaluated);
         lanes.AddAt(0, basic.ToVector().Bytes);

@@ -1,0 +1,65 @@
+namespace DemoFl.Coordinator.Reports;
+
+/// <summary>Collects the rounds that parties were dropped from, by party and reason. Not thread-safe.</summary>
+internal sealed class DroppedParties
+{
+    /// <summary>A party words its own refusals, and could give a new one in every round.</summary>
+    private const int ReasonsPerParty = 8;
+    private const string OtherReasons = "it gave further reasons";
+
+    private readonly SortedDictionary<string, List<Entry>> _parties = new(StringComparer.Ordinal);
+    private readonly Dictionary<NodeId, string> _names = [];
+
+    /// <summary>By name, then in the order of first occurrence.</summary>
+    public DroppedRow[] Rows =>
+        [.. _parties.SelectMany(party => party.Value.Select(e => new DroppedRow(party.Key, e.Cause, e.Reason, [.. e.Rounds])))];
+
+    /// <summary>Counts a dropped party. Returns the event, marked as a repeat if the party has been dropped for its reason before.</summary>
+    public CoordinatorEvent Record(CoordinatorEvent happened)
+    {
+        switch (happened)
+        {
+            case CoordinatorEvent.Refused refused when _names.TryGetValue(refused.Node, out string? name):
+                return refused with { IsRepeat = Find(name, DroppedRow.OfRefusal(refused.Reason).Reason) is not null };
+            case CoordinatorEvent.Dropped dropped:
+                var row = DroppedRow.Of(dropped);
+                bool isRepeat = Find(row.Name, row.Reason) is not null;
+                _names[dropped.Node] = row.Name;
+                Add([row]);
+                return dropped with { IsRepeat = isRepeat };
+            default:
+                return happened;
+        }
+    }
+
+    /// <summary>Merges rows. Adding one twice changes nothing.</summary>
+    public void Add(IEnumerable<DroppedRow> rows)
+    {
+        foreach (var row in rows)
+        {
+            if (Find(row.Name, row.Reason) is not { } entry)
+            {
+                var entries = _parties[row.Name] = _parties.GetValueOrDefault(row.Name) ?? [];
+                entry = entries.Count < ReasonsPerParty ? new(row.Cause, row.Reason, []) : new(DroppedRow.Refused, OtherReasons, []);
+                entries.Add(entry);
+            }
+
+            entry.Rounds.UnionWith(row.Rounds);
+        }
+    }
+
+    /// <summary>Forgets this round and the later ones.</summary>
+    public void ForgetFrom(ulong round)
+    {
+        foreach (var entries in _parties.Values)
+        {
+            entries.ForEach(entry => entry.Rounds.GetViewBetween(round, ulong.MaxValue).Clear());
+            entries.RemoveAll(entry => entry.Rounds.Count == 0);
+        }
+    }
+
+    private Entry? Find(string name, string reason) =>
+        _parties.GetValueOrDefault(name)?.Find(entry => entry.Reason == reason || entry.Reason == OtherReasons);
+
+    private sealed record Entry(string Cause, string Reason, SortedSet<ulong> Rounds);
+}

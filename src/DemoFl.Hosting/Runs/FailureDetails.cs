@@ -1,0 +1,54 @@
+using System.Text.Json.Nodes;
+using DemoFl.Node;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>
+/// Shows the details of a party's first failure in a local run. The server gets only a category, and the nodes' logs, which have the
+/// rest, are not shown there. Thread-safe.
+/// </summary>
+/// <param name="say">Receives an event's kind and fields.</param>
+internal sealed class FailureDetails(Action<string, JsonObject> say)
+{
+    private const int PartiesShown = 5;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, string> _details = [];
+    private readonly HashSet<string> _failed = [];
+    private readonly HashSet<string> _shown = [];
+
+    /// <summary>Takes a line of a node's standard error.</summary>
+    public void OnLog(string line)
+    {
+        if (LineFormatter.EntryOf(line) is (var id and (Log.WorkFailedId or Log.CountsAsZeroId), var detail))
+        {
+            Note(detail.Split(':')[0], detail, hasFailed: id == Log.CountsAsZeroId);
+        }
+    }
+
+    /// <summary>Takes the server's event <c>dropped</c>. A refusal needs no details, because the server has its whole text.</summary>
+    public void OnDropped(JsonObject line) =>
+        Note($"{line["name"]}", detail: null, hasFailed: $"{line["cause"]}" is "failed" or "notFinite");
+
+    /// <summary>The node's line and the server's event arrive in either order.</summary>
+    private void Note(string name, string? detail, bool hasFailed)
+    {
+        lock (_gate)
+        {
+            if (detail is not null)
+            {
+                _details[name] = detail;
+            }
+
+            if (hasFailed)
+            {
+                _failed.Add(name);
+            }
+
+            if (_shown.Count < PartiesShown && _failed.Contains(name) && _details.TryGetValue(name, out detail) && _shown.Add(name))
+            {
+                say("partyFailed", new JsonObject { ["name"] = name, ["detail"] = detail });
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+namespace DemoFl.Learning;
+
+/// <summary>
+/// The fixed reasons that a node gives the server when it fails in a round. None holds a value, a tensor's name or an exception's text.
+/// The server recognises them by their text, so a released one must not change.
+/// </summary>
+internal static class DropReasons
+{
+    public const string NotFinite =
+        "its update or a figure is not finite (NaN or infinite); lower lr, scale the features, or look for missing values in its data";
+
+    public const string NoExamples = "it has no examples";
+
+    public const string TooSlow = "it was too slow; raise upload-deadline, or train less in a round";
+
+    public const string Unreachable = "its trainer cannot be reached";
+
+    public const string TrainerFailed = "its trainer failed";
+
+    /// <summary>Follows the name of the work, as in "making the update".</summary>
+    public const string Unexpected = "failed with an unexpected error";
+
+    /// <summary>Replaces every reason that depends on the data, in a job with differential privacy.</summary>
+    public const string Withheld = "it failed, and with differential privacy the server is not told why";
+}

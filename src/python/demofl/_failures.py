@@ -1,0 +1,41 @@
+"""Detects an answer that is not finite, and words a trainer's failure for its owner."""
+
+from __future__ import annotations
+
+import math
+from typing import Any, Mapping, Optional
+
+import numpy as np
+
+_ADVICE = "(NaN or infinite); lower the learning rate, or look for missing or extreme values in the party's data"
+
+
+class NotFinite(ValueError):
+    """A tensor, the loss or a metric is NaN or infinite."""
+
+
+class NoExamples(ValueError):
+    """A party's data gave no example."""
+
+
+def require_finite(tensors: Mapping[str, Any], summary: Any) -> None:
+    """Raises NotFinite, which names the first such tensor or figure of the TrainSummary, and never a value."""
+    for name, array in tensors.items():
+        with np.errstate(over="ignore"):  # a float64 can be too large for the float32 that is sent
+            if not np.isfinite(np.asarray(array, dtype=np.float32)).all():
+                raise NotFinite(f"tensor '{name}' is not finite {_ADVICE}")
+    if not math.isfinite(summary.loss_sum):
+        raise NotFinite(f"the loss is not finite {_ADVICE}")
+    for metric in summary.metrics:
+        if not math.isfinite(metric.sum + metric.count):
+            raise NotFinite(f"metric '{metric.name}' is not finite {_ADVICE}. Report (0, 0) where a metric is undefined")
+
+
+def is_ours(error: Optional[BaseException]) -> bool:
+    """Whether this package defines the exception. Its text then says everything, and its type means nothing to the user."""
+    return type(error).__module__.partition(".")[0] == "demofl"
+
+
+def reason_of(error: BaseException) -> str:
+    """The exception's text, after its type unless that is one of this package."""
+    return str(error) if is_ours(error) else f"{type(error).__name__}: {error}"

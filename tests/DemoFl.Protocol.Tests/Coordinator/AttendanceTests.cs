@@ -1,0 +1,41 @@
+namespace DemoFl.Protocol.Tests.Coordinator;
+
+/// <summary>A round that ends without a party names it.</summary>
+public class AttendanceTests
+{
+    private readonly CoordinatorUnderTest _coordinator = new(Some.Rules() with { Rounds = 100 });
+
+    [Fact]
+    public void Deadline_PartiesHaveNotUploaded_NamesThemAsLate()
+    {
+        _coordinator.ToUploading();
+        Array.ForEach([0, 1], party => _coordinator.Upload(party));
+        Assert.Equal([(2, OutCause.Late), (3, OutCause.Late)], DroppedIn(_coordinator.PassDeadline()));
+    }
+
+    [Fact]
+    public void Abort_WhilePartiesTrain_NamesOnlyTheOneThatDeclined()
+    {
+        _coordinator.ToUploading();
+        _coordinator.Say(3, new NodeMessage.Declined(_coordinator.Spec.Round, "no"));
+        Assert.Equal([(3, OutCause.Declined)], DroppedIn(_coordinator.Step(new CoordinatorInput.StopRequested())));
+    }
+
+    [Fact]
+    public void Party_LeavesAfterItsUpload_IsNamedFromTheNextRound()
+    {
+        _coordinator.ToUploading();
+        _coordinator.UploadAll();
+        _coordinator.Depart(3);
+        Assert.Empty(DroppedIn(_coordinator.CommitUploaded()));
+        Assert.Equal([(3, OutCause.Left)], DroppedIn(_coordinator.CommitOpenRound()));
+    }
+
+    private static IEnumerable<(int, OutCause)> DroppedIn(List<CoordinatorEffect> effects) =>
+        effects
+            .OfType<CoordinatorEffect.Report>()
+            .Select(report => report.Event)
+            .OfType<CoordinatorEvent.Dropped>()
+            .Select(dropped => (Some.NumberOf(dropped.Node), dropped.Cause))
+            .Order();
+}
