@@ -11,8 +11,7 @@ internal sealed class RoundTable : IRunDisplay
 {
     private const int RowsShown = 30;
 
-    private readonly Table _table = new Table()
-        .Border(TableBorder.Simple)
+    private readonly Table _table = new Table().Border(TableBorder.Simple)
         .AddColumns("round", "parties", "leaders", "seconds", "up", "down", "loss", "accuracy", "events");
 
     private readonly Lock _gate = new();
@@ -21,22 +20,19 @@ internal sealed class RoundTable : IRunDisplay
     private LiveDisplayContext? _live;
 
     /// <summary>Shows the table while <paramref name="work"/> runs.</summary>
-    public Task<T> ShowAsync<T>(Func<Task<T>> work) =>
-        AnsiConsole
-            .Live(Picture())
-            .StartAsync(async live =>
-            {
-                _live = live;
-                try
-                {
-                    return await work();
-                }
-                finally
-                {
-                    _status = string.Join(Environment.NewLine, _pending);
-                    Refresh();
-                }
-            });
+    public Task<T> ShowAsync<T>(Func<Task<T>> work) => AnsiConsole.Live(Picture()).StartAsync(async live =>
+    {
+        _live = live;
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            _status = string.Join(Environment.NewLine, _pending);
+            Refresh();
+        }
+    });
 
     public void Event(string kind, string text, string json)
     {
@@ -48,24 +44,9 @@ internal sealed class RoundTable : IRunDisplay
         lock (_gate)
         {
             _status = text;
-            if (
-                kind
-                is "leadersSeated"
-                    or "aborted"
-                    or "leaderLost"
-                    or "resumed"
-                    or "tenureOver"
-                    or "refused"
-                    or "statisticsClipped"
-                    or "clipped"
-                    or "legacyNodes"
-                    or "sgdFallback"
-                    or "preparationLimited"
-                    or "warning"
-                    or "evaluated"
-                    or "dropped"
-                    or "partyFailed"
-            )
+            if (kind is "leadersSeated" or "aborted" or "leaderLost" or "resumed" or "tenureOver" or "refused" or "statisticsClipped"
+                or "clipped" or "legacyNodes" or "sgdFallback" or "preparationLimited" or "warning" or "evaluated"
+                or "dropped" or "partyFailed")
             {
                 _pending.Add(text);
             }
@@ -104,30 +85,24 @@ internal sealed class RoundTable : IRunDisplay
     public static string Line(ReportedRound row)
     {
         string[] cells = [.. Cells(row)];
-        string judged =
-            row.Stage is { } stage ? ReportedRound.Measured(stage)
+        string judged = row.Stage is { } stage ? ReportedRound.Measured(stage)
             : row.Loss is not null || row.Accuracy is not null ? Figures(row.Loss, row.Accuracy)
             : row.TrainingLoss is not null ? $"{Figures(row.TrainingLoss, row.TrainingAccuracy)}  {SourceOf(row)}"
             : "";
         judged += $"  {MetricText.Of("", null, null, row.Metrics)}";
-        return $"  round {cells[0], 3}  {cells[1], 7} parties  {cells[3], 6} s  {cells[4], 8} up  {cells[5], 8} down  {judged}".TrimEnd()
+        return $"  round {cells[0],3}  {cells[1],7} parties  {cells[3],6} s  {cells[4],8} up  {cells[5],8} down  {judged}".TrimEnd()
             + RunLines.ProgressNote(row.Progress, row.Round);
     }
 
     private static IEnumerable<string> Cells(ReportedRound row) =>
-        [
-            $"{row.Round}",
-            $"{row.Intersection}/{row.Parties}",
-            $"{row.Leaders}",
-            row.Seconds.ToString("0.00", CultureInfo.InvariantCulture),
-            Bytes.Show(row.BytesUp),
-            Bytes.Show(row.BytesDown),
-            row.Loss is null && row.TrainingLoss is not null ? $"{Loss(row.TrainingLoss)} {SourceOf(row)}" : Loss(row.Loss),
-            Share(row.Accuracy ?? (row.Loss is null ? row.TrainingAccuracy : null)),
-        ];
+    [
+        $"{row.Round}", $"{row.Intersection}/{row.Parties}", $"{row.Leaders}", row.Seconds.ToString("0.00", CultureInfo.InvariantCulture),
+        Bytes.Show(row.BytesUp), Bytes.Show(row.BytesDown), row.Loss is null && row.TrainingLoss is not null ? $"{Loss(row.TrainingLoss)} {SourceOf(row)}" : Loss(row.Loss),
+        Share(row.Accuracy ?? (row.Loss is null ? row.TrainingAccuracy : null)),
+    ];
 
     private static string Figures(double? loss, double? accuracy) =>
-        $"loss {Loss(loss), 7}{(accuracy is null ? "" : $"  accuracy {Share(accuracy), 7}")}";
+        $"loss {Loss(loss),7}{(accuracy is null ? "" : $"  accuracy {Share(accuracy),7}")}";
 
     private static string SourceOf(ReportedRound row) => row.IsValidation ? "in validation, before this round" : "in training";
 
