@@ -87,6 +87,9 @@ internal sealed class CsvSet
         return new TrainTest(scale.Apply(parts.Train, asked: _scale == "standard"), scale.Apply(parts.Test, asked: _scale == "standard"));
     }
 
+    /// <summary>The train/test split of this many labelled rows, as indices.</summary>
+    public (int[] Train, int[] Test) Split(int rows) => HoldOut.Deal(rows, _testShare, _seed);
+
     /// <summary>Validates the file's header before the task is known.</summary>
     public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, MappedOptions());
 

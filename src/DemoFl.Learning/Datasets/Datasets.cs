@@ -85,6 +85,9 @@ public static class Datasets
     /// <summary>Opens a table for a model that knows its columns.</summary>
     internal static SchemaRows OpenRows(string spec, TableTask task) => Table(spec).OpenRows(task);
 
+    /// <inheritdoc cref="CsvSet.Split"/>
+    internal static (int[] Train, int[] Test) SplitOf(string spec, int rows) => Table(spec).Split(rows);
+
     /// <summary>
     /// Gives back what reading left behind, once all that is kept of a data set is what is needed: the rest would lie there as long as nothing asks for
     /// memory. Stops the process for some tens of milliseconds.

@@ -32,7 +32,7 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
             );
         }
 
-        (rows.BelievesBounds, rows.Warns) = (true, false);
+        rows.Warns = false;
         var text = new StringBuilder($"line,{FormulaGuard.Cell($"predicted {model.Task.Target.Name}")}\r\n");
         var (count, labelled, squares) = (0, 0, 0.0);
         foreach (var answer in model.Answer(rows, stop))
@@ -45,7 +45,7 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
             }
         }
 
-        var notes = rows.Misfits.All.Take(NotesShown).Select(misfit => $"Read as blank: {misfit}.").Concat(rows.RowNotes());
+        var notes = rows.Misfits.PredictionWarnings.Concat(rows.RowNotes());
         return new ScoresView(count, labelled == 0 ? null : Math.Sqrt(squares / labelled), [.. notes], text.ToString());
     }
 

@@ -57,6 +57,19 @@ public sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int
             $"'{Shown(Field.Name)}' has '{Shown(Cell)}' in {(Count == 1 ? "line" : $"{Count} rows, first in line")} {Line}, {Expected}"
         );
 
+    /// <summary>Describes all violations of this kind in the column, of which this is the first.</summary>
+    internal string PredictionWarning =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"'{Shown(Field.Name)}' does not fit the schema in {Count} {(Count == 1 ? "row" : "rows")}: line {Line} has '{Shown(Cell)}', "
+        )
+        + $"{Expected}. "
+        + (
+            Kind is MisfitKind.TooSmall or MisfitKind.TooLarge or MisfitKind.Fraction
+                ? "Such numbers are used as they are; blank those that stand for a missing value."
+                : "Such cells count as missing."
+        );
+
     private string Expected =>
         Kind switch
         {

@@ -10,6 +10,7 @@ public sealed class MisfitList
     private const int Shown = 12;
 
     private readonly Dictionary<(MisfitKind, string, string), Misfit> _found = [];
+    private readonly Dictionary<(MisfitKind, string), Misfit> _totals = [];
     private readonly Dictionary<string, int> _different = new(StringComparer.Ordinal);
 
     /// <summary>Violations in order of first occurrence; at most 1,000 per field, so that no field crowds out another.</summary>
@@ -18,9 +19,18 @@ public sealed class MisfitList
     /// <summary>Number of violations omitted from <see cref="All"/>.</summary>
     public long Others { get; private set; }
 
+    /// <summary>One sentence for each column and kind of violation, with its row count and what a model makes of such cells.</summary>
+    internal IEnumerable<string> PredictionWarnings => _totals.Values.Select(total => total.PredictionWarning);
+
     /// <summary>Records a violation.</summary>
     public void Add(MisfitKind kind, SchemaField field, string cell = "", int line = 0)
     {
+        _totals[(kind, field.Name)] = _totals.TryGetValue((kind, field.Name), out var total)
+            ? total with
+            {
+                Count = total.Count + 1,
+            }
+            : new Misfit(kind, field, cell, line, 1);
         var key = (kind, field.Name, cell);
         if (_found.TryGetValue(key, out var earlier))
         {

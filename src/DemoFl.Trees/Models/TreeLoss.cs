@@ -33,8 +33,8 @@ internal static class TreeLoss
     {
         if (objective.Outputs == 2)
         {
-            float probability = (float)(1 / (1 + Exponential.Of(-margins[0])));
-            return [1 - probability, probability];
+            // One minus a probability near 1 would lose the digits of a rare first class.
+            return [(float)(1 / (1 + Exponential.Of(margins[0]))), (float)(1 / (1 + Exponential.Of(-margins[0])))];
         }
 
         if (objective.IsRegression)

@@ -7,6 +7,7 @@ import functools
 import html
 import importlib.util
 import json
+import warnings
 from pathlib import Path, PureWindowsPath
 from typing import Any, Dict, Iterable, List, Optional, Sequence
 
@@ -98,12 +99,17 @@ class Result:
         return self.json.get("notes", [])
 
     def predict(self, table: Any) -> Table:
-        """The final model's predictions for the rows of a DataFrame or a file. For built-in models and trees."""
+        """The final model's predictions for the rows of a DataFrame or a file. For built-in models and trees.
+
+        A number beyond the schema's bounds is used as it is, and an unknown category counts as missing. Both give a warning.
+        """
         if self.model_path is None:
             raise Error(f"{self.folder} has no model. Only training and trees produce one.", 2)
         with Host() as host:
             out = host.folder / "predictions.csv"
-            ask("model", "predict", str(self.model_path), f"--data={host.table(table)}", "--all", f"--out={out}")
+            facts = ask("model", "predict", str(self.model_path), f"--data={host.table(table)}", "--all", f"--out={out}")[-1]
+            for warning in facts.get("warnings", []):
+                warnings.warn(warning, stacklevel=2)
             with out.open(encoding="utf-8-sig", newline="") as file:
                 columns, *rows = csv.reader(file)
         return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))

@@ -7,7 +7,7 @@ import pytest
 from demofl import trees
 
 FIELDS = [
-    {"name": "dose [mg]", "type": "number", "missingValues": ["-9"]},
+    {"name": "dose [mg]", "type": "number", "missingValues": ["-9.00"], "constraints": {"minimum": 0, "exclusiveMaximum": 20}},
     {"name": "group", "type": "string", "categories": ["B", "A-", "A"]},
     {"name": "stage", "type": "string", "categories": ["3", "1"]},
     {"name": "smokes", "type": "boolean", "falseValues": ["2"], "trueValues": ["ja"]},
@@ -21,6 +21,7 @@ TABLE = {"seen": ["1970-02-01T12:00", None], "smokes": [True, 2], "stage": [1.0,
 EXPECTED = [[1.5, 2, 1, 1, 6, 1, 12, 31.5], [np.nan, 1, np.nan, 0, *[np.nan] * 4]]
 
 
+@pytest.mark.filterwarnings("error")
 def test_columns_are_coded_by_the_schema():
     np.testing.assert_array_equal(trees.encode(BOOSTER, TABLE), EXPECTED)
 
@@ -30,8 +31,22 @@ def test_pandas_types_do_not_change_the_codes():
     np.testing.assert_array_equal(trees.encode(BOOSTER, frame), EXPECTED)
 
 
+@pytest.mark.parametrize("column, cells, codes, message", [
+    ("dose [mg]", [20, 1e39], [20, np.finfo(np.float32).max], "in 2 rows: the first has '20', beyond its maximum. Such numbers are used"),
+    ("dose [mg]", [-1, "n/a"], [-1, np.nan], "in 1 row: the first has '-1', beyond its minimum"),
+    ("dose [mg]", [np.inf, 1], [np.nan, 1], "in 1 row: the first has 'inf', which is not a number. Such cells count as missing"),
+    ("group", ["AB", "A+"], [np.nan, np.nan], "'group' does not fit the schema in 2 rows: the first has 'AB', but its categories are B"),
+    ("stage", ["2", "3.0"], [np.nan, 0], "in 1 row"),
+])
+def test_cells_beyond_the_schema_are_read_as_by_the_command_with_a_warning(column, cells, codes, message):
+    with pytest.warns(UserWarning, match=message) as caught:
+        matrix = trees.encode(BOOSTER, {**TABLE, column: cells})
+    np.testing.assert_array_equal(matrix[:, [field["name"] for field in FIELDS].index(column)], codes)
+    assert len(caught) == 1
+
+
 @pytest.mark.parametrize("table, message", [
-    ({**TABLE, "group": ["A", "AB"]}, "Column 'group': 'AB' is not one of the model's categories: B, A-, A"),
+    ({**TABLE, "dose [mg]": ["1,5", None]}, "Column 'dose"),
     ({**TABLE, "seen": ["02/01/2026", None]}, "Column 'seen'"),
     ({}, "no column 'dose"),
 ])

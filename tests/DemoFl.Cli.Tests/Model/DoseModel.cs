@@ -13,10 +13,19 @@ internal static class DoseModel
     /// <summary>Predicts the dose.</summary>
     public static string Regressor(TemporaryFolder folder) => Write(folder, """{"name": "outcome", "type": "number"}""");
 
-    private static string Write(TemporaryFolder folder, string target)
+    /// <summary>Like <see cref="Classifier"/>, for doses of at most 2, where an ill patient counts three times.</summary>
+    public static string BoundedAndWeighted(TemporaryFolder folder) =>
+        Write(
+            folder,
+            """{"name": "outcome", "type": "string", "categories": ["well", "ill"]}""",
+            """, "constraints": {"maximum": 2}""",
+            [1, 3]
+        );
+
+    private static string Write(TemporaryFolder folder, string target, string bounds = "", float[]? weights = null)
     {
-        string schema = $$"""{"fields": [{"name": "dose", "type": "number"}, {{target}}], "target": "outcome"}""";
-        var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)));
+        string schema = $$"""{"fields": [{"name": "dose", "type": "number"{{bounds}} }, {{target}}], "target": "outcome"}""";
+        var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)), classWeights: [.. weights ?? []]);
         var model = task.Build(Models.Prepared("linear"));
         float[] parameters = model.Initialise(1);
         parameters[model.FixedLength] = 1;

@@ -35,9 +35,9 @@ public sealed class TableModelTests : FolderTests
         Assert.Equal("index,label,predicted,row,id,class,probability no,\"probability yes, much\"", lines[0]);
         Assert.Equal(
             [
-                "0,,1,2,'=cmd(),\"yes, much\",0.029312,0.970688",
-                "1,,1,3,p2,\"yes, much\",0.377541,0.622459",
-                "2,,0,4,p3,no,0.731059,0.268941",
+                "0,,1,2,'=cmd(),\"yes, much\",0.02931223,0.97068775",
+                "1,,1,3,p2,\"yes, much\",0.37754068,0.62245935",
+                "2,,0,4,p3,no,0.7310586,0.26894143",
             ],
             lines[1..]
         );
@@ -61,22 +61,20 @@ public sealed class TableModelTests : FolderTests
     }
 
     [Theory]
-    [InlineData("150")]
-    [InlineData("-1")]
-    public void Answer_NumberOutOfBounds_CountsAsMissing(string dose)
+    [InlineData(3)]
+    [InlineData(-1)]
+    public void Answer_NumberOutOfBounds_IsANumber(int dose)
     {
         Save(
             TaskOf(
                 Schema.Replace(
                     "\"type\": \"number\"",
-                    "\"type\": \"number\", \"constraints\": {\"minimum\": 0, \"maximum\": 100}",
+                    "\"type\": \"number\", \"constraints\": {\"minimum\": 0, \"maximum\": 2}",
                     StringComparison.Ordinal
                 )
             )
         );
-        float[] answers = Answers($"id,dose,ward\np1,,B\np2,{dose},B\np3,100,B\n");
-        Assert.Equal(answers[0], answers[1]);
-        Assert.NotEqual(answers[0], answers[2]);
+        Assert.Equal(1 / (1 + Math.Exp(-dose - 1)), Answers($"id,dose,ward\np1,{dose},B\n")[0], 1e-6);
     }
 
     /// <summary>The model predicts the dose, and every target is 3 higher.</summary>

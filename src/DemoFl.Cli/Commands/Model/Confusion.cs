@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands;
 
@@ -19,24 +18,15 @@ internal sealed class Confusion
         _matrix = classes <= MaxMatrixClasses ? [.. Enumerable.Range(0, classes).Select(_ => new int[classes])] : null;
     }
 
-    /// <summary>What a tally has counted.</summary>
-    public static Confusion Of(ClassTally tally)
-    {
-        var confusion = new Confusion(tally.Classes);
-        for (var cell = 0; cell < tally.Classes * tally.Classes; cell++)
-        {
-            var (label, predicted) = (cell / tally.Classes, cell % tally.Classes);
-            confusion.Add(label, predicted, (int)tally.CountOf(label, predicted));
-        }
+    public int Count => _counts.Sum();
 
-        return confusion;
-    }
+    public double Accuracy => (double)_correct.Sum() / Count;
 
-    /// <summary>The same of single predictions, for more classes than a tally takes.</summary>
-    public static Confusion Of(Dataset data, IReadOnlyList<int> predictions, int classes)
+    /// <summary>Counts the predictions.</summary>
+    public static Confusion Of(IReadOnlyList<int> labels, IReadOnlyList<int> predictions, int classes)
     {
         var confusion = new Confusion(classes);
-        for (var i = 0; i < data.Count; i++) confusion.Add(data.LabelOf(i), predictions[i], 1);
+        for (var i = 0; i < labels.Count; i++) confusion.Add(labels[i], predictions[i], 1);
         return confusion;
     }
 

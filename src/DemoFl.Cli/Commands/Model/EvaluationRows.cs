@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Tables;
 
 namespace DemoFl.Cli.Commands;
 
@@ -16,13 +17,7 @@ internal static class EvaluationRows
     /// <param name="warnings">Standard error.</param>
     public static Dataset Load(string spec, TableTask? task, string? split, bool all, TextWriter warnings)
     {
-        if (all && (split is not null || !Datasets.IsTable(spec)))
-        {
-            throw new CliException("--all evaluates every row of a table. Leave it out with --split or an image dataset.");
-        }
-
-        bool isPlainPath = Datasets.Canonical(spec) != spec;
-        if (all || (isPlainPath && split is null))
+        if (IsWhole(spec, split, all))
         {
             return Datasets.LoadUnsplit(spec, task);
         }
@@ -32,38 +27,95 @@ internal static class EvaluationRows
         int total = set.Train.Count + set.Test.Count;
         if (Datasets.IsTable(spec) && data.Count > 0 && data.Count < total)
         {
-            string fix = split is null ? " To use every row, give the path without csv:." : "";
-            warnings.WriteLine($"Warning: using {data.Count} of {total} rows, the table's {split ?? Test} split.{fix}");
+            warnings.WriteLine($"Warning: {SplitWarning(data.Count, total, split)}");
         }
 
         return data;
     }
 
-    /// <summary>Reads the table once more, to report filtered rows, rows without a target and values that count as missing.</summary>
+    /// <summary>Predicts the labelled rows that <see cref="Load"/> would select, exactly as <c>model predict</c> does.</summary>
+    public static (TableAnswer[] Answers, List<string> Warnings) Answer(
+        ITableModel model,
+        string spec,
+        string? split,
+        bool all,
+        CancellationToken cancellation
+    )
+    {
+        bool isWhole = IsWhole(spec, split, all);
+        using var rows = model.OpenRows(spec);
+        rows.Filter = model.Task.Filter;
+        TableAnswer[] read = [.. model.Answer(rows, cancellation)],
+            labelled = [.. read.Where(answer => !double.IsNaN(answer.Target))];
+        if (rows is { Filter: { } filter, Filtered: { Kept: 0, Dropped: > 0 } })
+        {
+            throw new InvalidDataException($"{spec}: no row passes the filter '{filter.Text}'. Check the filter and the table.");
+        }
+
+        if (labelled.Length == 0)
+        {
+            throw new CliException(
+                $"No row of '{spec}' has a value of '{TextTable.Printable(model.Task.Target.Name)}', so the model cannot be evaluated."
+            );
+        }
+
+        List<string> warnings = [.. Gaps(model.Task, rows, read.Length, labelled.Length)];
+        if (isWhole)
+        {
+            return (labelled, warnings);
+        }
+
+        var (train, test) = Datasets.SplitOf(spec, labelled.Length);
+        TableAnswer[] chosen = [.. (split == Train ? train : test).Select(row => labelled[row])];
+        warnings.InsertRange(0, chosen.Length < labelled.Length ? [SplitWarning(chosen.Length, labelled.Length, split)] : []);
+        return chosen.Length > 0 ? (chosen, warnings) : throw NoSplit(spec, split ?? Test);
+    }
+
+    public static CliException NoSplit(string spec, string split) =>
+        new($"The set '{spec}' has no {split} split. Give --split {(split == Test ? Train : Test)}.");
+
+    /// <summary>Reads the table once more, to report filtered rows and rows without a target.</summary>
     public static void WarnOfGaps(ITableModel model, string spec, TextWriter warnings)
     {
         using var rows = model.OpenRows(spec);
         rows.Filter = model.Task.Filter;
-        int total = 0,
-            unlabelled = 0;
+        var (total, labelled) = (0, 0);
         for (; rows.Read(); total++)
         {
-            unlabelled += double.IsNaN(rows[model.Task.Schema.Target!.Value]) ? 1 : 0;
+            labelled += double.IsNaN(rows[model.Task.Schema.Target!.Value]) ? 0 : 1;
         }
 
-        if (rows is { Filter: { } filter, Filtered.Dropped: > 0 and int dropped })
+        foreach (string gap in Gaps(model.Task, rows, total, labelled))
         {
-            unlabelled -= dropped;
-            string text = TextTable.Printable(filter.Text);
-            warnings.WriteLine($"Warning: {dropped} of {total} rows fail the model's filter '{text}' and are left out.");
+            warnings.WriteLine($"Warning: {TextTable.Printable(gap)}");
         }
+    }
 
-        if (unlabelled > 0)
+    private static bool IsWhole(string spec, string? split, bool all) =>
+        all && (split is not null || !Datasets.IsTable(spec))
+            ? throw new CliException("--all evaluates every row of a table. Leave it out with --split or an image dataset.")
+            : all || (Datasets.Canonical(spec) != spec && split is null);
+
+    private static string SplitWarning(int used, int total, string? split) =>
+        $"using {used} of {total} rows, the table's {split ?? Test} split."
+        + (split is null ? " To use every row, give the path without csv:." : "");
+
+    private static IEnumerable<string> Gaps(TableTask task, SchemaRows rows, int total, int labelled)
+    {
+        int dropped = rows.Filtered.Dropped;
+        if (dropped > 0)
         {
-            string target = TextTable.Printable(model.Task.Target.Name);
-            warnings.WriteLine($"Warning: {unlabelled} of {total} rows have no value of '{target}' and are left out.");
+            yield return $"{dropped} of {total} rows fail the model's filter '{rows.Filter!.Text}' and are left out.";
         }
 
-        TablePredictions.Warn(rows.Misfits, warnings);
+        if (total - labelled - dropped is > 0 and int unlabelled)
+        {
+            yield return $"{unlabelled} of {total} rows have no value of '{task.Target.Name}' and are left out.";
+        }
+
+        foreach (string warning in rows.Misfits.PredictionWarnings)
+        {
+            yield return warning;
+        }
     }
 }

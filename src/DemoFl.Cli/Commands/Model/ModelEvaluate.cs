@@ -29,63 +29,72 @@ internal static class ModelEvaluate
         command.Add(json);
         command.SetRefusingAction((parsed, ct) =>
         {
-            if (use.Trees(parsed) is var (trees, table))
+            if (use.ReadAnswers(parsed, parsed.GetValue(all), ct) is var (file, name, task, answers, warnings))
             {
-                TreesFacts.WriteEvaluation(parsed, json, trees, table);
+                WriteAnswers(parsed, json, new() { ["file"] = file, ["model"] = name, ["warnings"] = TablePredictions.Warn(parsed, warnings) }, task, answers);
                 return;
             }
 
             var (checkpoint, model, data) = use.Read(parsed, parsed.GetValue(all));
+            var facts = new JsonObject { ["file"] = checkpoint.Path, ["model"] = model.Name };
             if (model.Objective.IsRegression)
             {
-                WriteErrors(parsed, json, checkpoint.Path, model.Name, (NumberTally)Evaluator.Tally(model, checkpoint.Values, data, ct, ModelUse.Threads));
+                model.RequireTargets(data);
+                var predictions = Evaluator.PredictOutputs(model, checkpoint.Values, data, ct, ModelUse.Threads);
+                WriteErrors(parsed, json, facts, RegressionMetrics.Of([.. predictions.Select((p, i) => ((double)p, (double)data.TargetOf(i)))]));
                 return;
             }
 
-            var tally = model.Classes <= ClassTally.MaxClasses ? (ClassTally)Evaluator.Tally(model, checkpoint.Values, data, ct, ModelUse.Threads) : null;
-            var evaluation = Evaluator.Evaluate(model, checkpoint.Values, data, ct, ModelUse.Threads);
-            var confusion = tally is not null ? Confusion.Of(tally) : Confusion.Of(data, Evaluator.Predict(model, checkpoint.Values, data, ct, ModelUse.Threads), model.Classes);
-            Write(parsed, json, checkpoint.Path, model.Name, evaluation, tally, confusion.Named(data.Names?.Classes));
+            var loss = Evaluator.Evaluate(model, checkpoint.Values, data, ct, ModelUse.Threads).Loss;
+            var metrics = model.Classes <= ClassTally.MaxClasses ? ClassMetrics.Of(model, checkpoint.Values, data, ModelUse.Threads, ct) : null;
+            var predicted = metrics?.Predicted ?? Evaluator.Predict(model, checkpoint.Values, data, ct, ModelUse.Threads);
+            var confusion = Confusion.Of(data.Labels.ToArray(), predicted, model.Classes).Named(data.Names?.Classes);
+            WriteClasses(parsed, json, facts, model.Objective, loss, metrics, confusion);
         });
         return command;
     }
 
-    /// <summary>What a tally of classes has counted.</summary>
-    public static void WriteClasses(ParseResult parsed, Option<bool> json, string file, string model, ClassTally tally, IReadOnlyList<string> names) =>
-        Write(parsed, json, file, model, new Evaluation(tally.LogLoss, tally.Accuracy, (int)tally.Count), tally, Confusion.Of(tally).Named(names));
-
-    /// <summary>Likewise of numbers.</summary>
-    public static void WriteErrors(ParseResult parsed, Option<bool> json, string file, string model, NumberTally tally)
+    private static void WriteAnswers(ParseResult parsed, Option<bool> json, JsonObject facts, TableTask task, TableAnswer[] answers)
     {
-        var facts = new JsonObject
+        if (task.Objective.IsRegression)
         {
-            ["file"] = file, ["model"] = model, ["rmse"] = Known(tally.Rmse), ["mae"] = Known(tally.Mae), ["r2"] = Known(tally.R2), ["count"] = tally.Count,
-        };
+            WriteErrors(parsed, json, facts, RegressionMetrics.Of([.. answers.Select(a => ((double)a.Outputs.Span[0], a.Target))]));
+            return;
+        }
+
+        var metrics = new ClassMetrics([.. answers.SelectMany(a => a.Outputs.ToArray())], [.. answers.Select(a => (int)a.Target)], task.Objective.Outputs);
+        var confusion = Confusion.Of(metrics.Labels, metrics.Predicted, metrics.Classes).Named(task.Target.Levels);
+        WriteClasses(parsed, json, facts, task.Objective, answers.Any(a => float.IsNaN(a.Outputs.Span[0])) ? double.NaN : metrics.LogLoss(), metrics, confusion);
+    }
+
+    private static void WriteErrors(ParseResult parsed, Option<bool> json, JsonObject facts, RegressionMetrics metrics)
+    {
+        (facts["rmse"], facts["mae"], facts["r2"], facts["count"]) = (Known(metrics.Rmse), Known(metrics.Mae), Known(metrics.R2), metrics.Count);
         Facts.Write(parsed, json, facts, output =>
         {
-            output.WriteLine($"root mean squared error  {NumberText.Trimmed(tally.Rmse, 6)}");
-            output.WriteLine($"mean absolute error      {NumberText.Trimmed(tally.Mae, 6)}");
-            output.WriteLine($"R2                       {NumberText.Of(tally.R2)}");
-            output.WriteLine($"count                    {tally.Count}");
+            output.WriteLine($"root mean squared error  {NumberText.Trimmed(metrics.Rmse, 6)}");
+            output.WriteLine($"mean absolute error      {NumberText.Trimmed(metrics.Mae, 6)}");
+            output.WriteLine($"R2                       {NumberText.Of(metrics.R2)}");
+            output.WriteLine($"count                    {metrics.Count}");
         });
     }
 
-    private static void Write(ParseResult parsed, Option<bool> json, string file, string model, Evaluation evaluation, ClassTally? tally, Confusion confusion)
+    private static void WriteClasses(
+        ParseResult parsed, Option<bool> json, JsonObject facts, Objective objective, double loss, ClassMetrics? metrics, Confusion confusion)
     {
-        var facts = new JsonObject
-        {
-            ["file"] = file, ["model"] = model,
-            ["loss"] = double.IsFinite(evaluation.Loss) ? evaluation.Loss : null, // JSON has no NaN
-            ["accuracy"] = evaluation.Accuracy, ["count"] = evaluation.Count, ["auc"] = Known(tally?.Auc), ["calibrationError"] = Known(tally?.CalibrationError),
-            ["classes"] = confusion.ClassesJson(), ["confusion"] = confusion.MatrixJson(),
-        };
+        double? weighted = null, auc = Known(metrics?.Auc), calibration = Known(metrics?.CalibrationError);
+        if (metrics is not null && !objective.ClassWeights.IsDefaultOrEmpty && double.IsFinite(loss))
+            (loss, weighted) = (metrics.LogLoss(), Known(metrics.LogLoss(objective.ClassWeights)));
+        (facts["loss"], facts["weightedLoss"], facts["accuracy"], facts["count"]) = (Known(loss), weighted, confusion.Accuracy, confusion.Count);
+        (facts["auc"], facts["calibrationError"]) = (auc, calibration);
+        (facts["classes"], facts["confusion"]) = (confusion.ClassesJson(), confusion.MatrixJson());
         Facts.Write(parsed, json, facts, output =>
         {
-            output.WriteLine($"loss      {NumberText.Of(evaluation.Loss)}");
-            output.WriteLine($"accuracy  {NumberText.Percent(evaluation.Accuracy)}");
-            output.WriteLine($"count     {evaluation.Count}");
-            if (Known(tally?.Auc) is { } area) output.WriteLine($"AUC       {NumberText.Of(area)}");
-            if (Known(tally?.CalibrationError) is { } error) output.WriteLine($"calibration error  {NumberText.Of(error)}");
+            output.WriteLine($"loss      {NumberText.Of(loss)}{(weighted is { } known ? $" ({NumberText.Of(known)} with the class weights)" : "")}");
+            output.WriteLine($"accuracy  {NumberText.Percent(confusion.Accuracy)}");
+            output.WriteLine($"count     {confusion.Count}");
+            if (auc is { } area) output.WriteLine($"AUC       {NumberText.Of(area)}");
+            if (calibration is { } error) output.WriteLine($"calibration error  {NumberText.Of(error)}");
             output.WriteLine();
             confusion.Table().Write(output);
         });

@@ -61,8 +61,7 @@ internal sealed class ModelUse
         var (dataSpec, part) = (parsed.GetRequiredValue(_data), parsed.GetRequiredValue(_split));
         var table = TableOf(parsed, checkpoint);
         var data = EvaluationRows.Load(dataSpec, table?.Task, parsed.GetResult(_split) is { Implicit: false } ? part : null, all, warnings);
-        if (data.Count == 0)
-            throw new CliException($"The set '{dataSpec}' has no {part} split. Give --split {(part == TestPart ? TrainPart : TestPart)}.");
+        if (data.Count == 0) throw EvaluationRows.NoSplit(dataSpec, part);
         if (table is not null)
         {
             EvaluationRows.WarnOfGaps(table, dataSpec, warnings);
@@ -78,6 +77,24 @@ internal sealed class ModelUse
                 $"Warning: the table has {classes.Count} of the model's {model.Classes} classes, so they may be numbered wrongly. "
                 + "Append ,classes=NAME/NAME/... with all of them.");
         return (checkpoint, model, data);
+    }
+
+    /// <summary>The predictions of a model with a schema for a table's labelled rows; null for any other model or dataset.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public (string File, string Model, TableTask Task, TableAnswer[] Answers, List<string> Warnings)? ReadAnswers(
+        ParseResult parsed, bool all, CancellationToken ct)
+    {
+        var (file, dataSpec) = (parsed.GetRequiredValue(_file), parsed.GetRequiredValue(_data));
+        if (Trees(parsed) is not null) return Of(TreesFile.Read(file), TreeRun.Subject, null, Datasets.IsTable(dataSpec));
+        return TableOf(parsed, LoadOnce(parsed)) is { Task.IsAgreed: true } table
+            ? Of(table, table.Model.Name, parsed.GetResult(_split) is { Implicit: false } ? parsed.GetValue(_split) : null, all)
+            : null;
+
+        (string, string, TableTask, TableAnswer[], List<string>) Of(ITableModel model, string name, string? split, bool everyRow)
+        {
+            var (answers, warnings) = EvaluationRows.Answer(model, dataSpec, split, everyRow, ct);
+            return (file, name, model.Task, answers, warnings);
+        }
     }
 
     /// <summary>The model with the rows of a table that it is to answer; null where it does not know its columns, or where the data are a part of a set.</summary>
@@ -119,7 +136,7 @@ internal sealed class ModelUse
     }
 
     /// <summary>The file and the data where the file has trees, which answer tables alone; else null.</summary>
-    public (string File, string Data)? Trees(ParseResult parsed)
+    private (string File, string Data)? Trees(ParseResult parsed)
     {
         if (!TreesFile.IsOne(parsed.GetRequiredValue(_file))) return null;
         foreach (var option in new Option[] { _split, _model }.Where(o => parsed.GetResult(o) is { Implicit: false }))

@@ -10,8 +10,6 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Writes the predictions of a model with a schema, in row order, with row identifiers and class probabilities.</summary>
 internal static class TablePredictions
 {
-    private const int MisfitsShown = 5;
-
     /// <summary>Prints the prediction for one row. Returns false if the model has no schema or the data is not a table.</summary>
     public static bool TryWriteOne(ParseResult parsed, Option<bool> json, ModelUse use, int index, CancellationToken cancellation)
     {
@@ -27,8 +25,7 @@ internal static class TablePredictions
             {
                 if (count++ == index)
                 {
-                    WriteOne(parsed, json, model.Task, index, answer, of);
-                    Warn(rows.Misfits, parsed.InvocationConfiguration.Error);
+                    WriteOne(parsed, json, rows, model.Task, index, answer, of);
                     return true;
                 }
             }
@@ -66,13 +63,13 @@ internal static class TablePredictions
                 ["file"] = path,
                 ["count"] = count,
                 ["correct"] = isEvaluated ? correct : null,
+                ["warnings"] = Warn(parsed, rows.Misfits.PredictionWarnings),
             };
             Facts.Write(parsed, json, facts, output =>
                 output.WriteLine(
                     $"{path}: {count} predictions of '{TextTable.Printable(model.Task.Target.Name)}' for {of}, in their order{(isEvaluated ? $"; {correct} of {labelled} labelled rows are correct" : "")}."
                 )
             );
-            Warn(rows.Misfits, parsed.InvocationConfiguration.Error);
             return true;
         }
     }
@@ -95,17 +92,18 @@ internal static class TablePredictions
             $"{answer.Line}",
         ];
         cells = answer.Identifier is { } identifier ? cells.Append(identifier) : cells;
-        return isNumber
-            ? cells
-            :
-            [
-                .. cells,
-                task.Target.Levels[answer.Class],
-                .. answer.Outputs.ToArray().Select(p => p.ToString("0.######", CultureInfo.InvariantCulture)),
-            ];
+        return isNumber ? cells : [.. cells, task.Target.Levels[answer.Class], .. answer.Outputs.ToArray().Select(Text)];
     }
 
-    private static void WriteOne(ParseResult parsed, Option<bool> json, TableTask task, int index, TableAnswer answer, string of)
+    private static void WriteOne(
+        ParseResult parsed,
+        Option<bool> json,
+        SchemaRows rows,
+        TableTask task,
+        int index,
+        TableAnswer answer,
+        string of
+    )
     {
         bool isNumber = task.Objective.IsRegression;
         string predicted = isNumber ? Text(answer.Outputs.Span[0]) : task.Target.Levels[answer.Class];
@@ -120,6 +118,7 @@ internal static class TablePredictions
             ["predicted"] = isNumber ? answer.Outputs.Span[0] : answer.Class,
             ["row"] = answer.Line,
             ["identifier"] = answer.Identifier,
+            ["warnings"] = Warn(parsed, rows.Misfits.PredictionWarnings),
         };
         if (!isNumber)
         {
@@ -148,20 +147,19 @@ internal static class TablePredictions
         });
     }
 
-    /// <summary>Warns about values that violated the schema and were treated as missing.</summary>
-    public static void Warn(MisfitList misfits, TextWriter warnings)
+    /// <summary>Prints warnings, and returns them for the JSON output.</summary>
+    public static JsonArray Warn(ParseResult parsed, IEnumerable<string> warnings)
     {
-        foreach (var misfit in misfits.All.Take(MisfitsShown))
-        {
-            warnings.WriteLine(TextTable.Printable($"Does not fit the schema, and counts as missing: {misfit}."));
-        }
-
-        if (misfits.All.Length > MisfitsShown)
-        {
-            warnings.WriteLine($"... and {misfits.All.Length - MisfitsShown + misfits.Others} more; `demofl data check` lists them.");
-        }
+        string[] printable = [.. warnings.Select(warning => TextTable.Printable(warning))];
+        Array.ForEach(printable, warning => parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}"));
+        return [.. printable.Select(warning => (JsonNode)warning)];
     }
 
-    /// <summary>Six decimals, and at least six significant digits.</summary>
-    private static string Text(double number) => number.ToString(Math.Abs(number) < 0.1 ? "G6" : "0.######", CultureInfo.InvariantCulture);
+    private static string Text(double number) => number.ToString(CultureInfo.InvariantCulture);
+
+    /// <summary>Every digit of a prediction. The shortest text of a large float would round its integer digits.</summary>
+    private static string Text(float number) =>
+        Math.Abs(number) < 16
+            ? number.ToString(CultureInfo.InvariantCulture)
+            : ((double)number).ToString("0.######", CultureInfo.InvariantCulture);
 }

@@ -1,12 +1,11 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Trees;
 
 namespace DemoFl.Cli.Commands;
 
-/// <summary>Implements <c>demofl model info</c>, <c>evaluate</c> and <c>export</c> for boosted trees.</summary>
+/// <summary>Implements <c>demofl model info</c> and <c>export</c> for boosted trees.</summary>
 internal static class TreesFacts
 {
     private const int FeaturesShown = 30;
@@ -54,52 +53,6 @@ internal static class TreesFacts
                 output.WriteLine($"... and {features.Length - FeaturesShown} more; --json has all.");
             }
         });
-    }
-
-    /// <summary>Evaluates the model on a table and prints the metrics.</summary>
-    public static void WriteEvaluation(ParseResult parsed, Option<bool> json, string path, string data)
-    {
-        ITableModel model = TreesFile.Read(path);
-        var objective = model.Task.Objective;
-        using var rows = model.OpenRows(data);
-        rows.Filter = model.Task.Filter;
-        var answers = model.Answer(rows).Where(answer => !double.IsNaN(answer.Target)).ToArray();
-        if (rows is { Filter: { } filter, Filtered: { Kept: 0, Dropped: > 0 } })
-        {
-            throw new InvalidDataException($"{data}: no row passes the filter '{filter.Text}'. Check the filter and the table.");
-        }
-
-        if (answers.Length == 0)
-        {
-            throw new CliException(
-                $"No row of '{data}' has a value of '{TextTable.Printable(model.Task.Target.Name)}', so the model cannot be evaluated."
-            );
-        }
-
-        EvaluationRows.WarnOfGaps(model, data, parsed.InvocationConfiguration.Error);
-        double unit = objective.IsRegression ? Math.Max(1, answers.Max(a => Math.Abs(a.Target))) : 1;
-
-        // Log-probabilities are valid logits.
-        var tally = MeasureTally.Of(
-            objective.Outputs,
-            answers.Select(a =>
-                (
-                    objective.IsRegression
-                        ? a.Outputs
-                        : (ReadOnlyMemory<float>)(float[])[.. a.Outputs.ToArray().Select(p => MathF.Log(Math.Max(p, float.Epsilon)))],
-                    (float)a.Target
-                )
-            ),
-            unit
-        );
-        if (tally is NumberTally numbers)
-        {
-            ModelEvaluate.WriteErrors(parsed, json, path, TreeRun.Subject, numbers);
-        }
-        else
-        {
-            ModelEvaluate.WriteClasses(parsed, json, path, TreeRun.Subject, (ClassTally)tally, model.Task.Target.Levels);
-        }
     }
 
     /// <summary>Exports the model in the format given by the file extension.</summary>

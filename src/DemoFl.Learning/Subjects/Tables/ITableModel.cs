@@ -15,8 +15,8 @@ public interface ITableModel
     SchemaRows OpenRows(string spec) => OpenRows(spec, Task);
 
     /// <summary>
-    /// Predicts every row in order. Values that violate the schema count as missing and are listed in <see cref="SchemaRows.Misfits"/> once
-    /// all rows are read.
+    /// Predicts every row in order. A number beyond a bound is used as it is; an unknown category or unreadable cell counts as missing.
+    /// Both are listed in <see cref="SchemaRows.Misfits"/> once all rows are read.
     /// </summary>
     IEnumerable<TableAnswer> Answer(SchemaRows rows, CancellationToken cancellation = default);
 
@@ -26,7 +26,6 @@ public interface ITableModel
         try
         {
             rows.Misfits.RequireNone(spec);
-            rows.BelievesBounds = true;
             return rows;
         }
         catch
