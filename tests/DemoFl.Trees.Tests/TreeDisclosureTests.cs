@@ -17,7 +17,9 @@ public sealed class TreeDisclosureTests : FolderTests
     [Fact]
     public async Task Level_AfterAPartyHasLeft_IsNotAnsweredByTheOthers()
     {
-        int rounds = TreeRun.RoundsOf(Few);
+        var whole = Three(keepsBook: false);
+        await whole.RunAsync();
+        int rounds = whole.Seen.Count;
         for (int left = 1; left < rounds; left++)
         {
             var play = Three(keepsBook: false);

@@ -11,13 +11,13 @@ public sealed class TreeRunTests : FolderTests
         MinRows = 20,
     };
 
-    /// <summary>Two binning rounds, one round per level, and one to evaluate the final model.</summary>
+    /// <summary>Two binning rounds, one round per level, one to evaluate the final model, and two or more for its AUC.</summary>
     [Fact]
     public async Task Run_OfSomeTrees_TakesARoundForEachLevel()
     {
         var play = Play(Patients.Sick, Few);
         await play.GrowAsync();
-        Assert.Equal(TreeRun.RoundsOf(Few), play.Seen.Count);
+        Assert.InRange(TreeRun.RoundsOf(Few) - play.Seen.Count, 0, ScoreRanking.MostRounds - 2);
         Assert.InRange(play.Seen.Max(s => s.Length), 1, TreeRun.LongestAnswer(Patients.Sick, Few));
     }
 

@@ -40,7 +40,7 @@ internal static class PreparationDeclarations
         new("evaluation", Declarations.Training, Protection.Training)
         {
             Title = "Evaluation on held-out rows",
-            Server = "the total loss and error, and a noisy confusion matrix",
+            Server = "the total loss and error, the mean of the owners' AUCs, the target's mean and variance, and a noisy confusion matrix",
             Result = "the metrics",
         },
     ];

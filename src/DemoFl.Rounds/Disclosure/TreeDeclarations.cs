@@ -19,12 +19,18 @@ internal static class TreeDeclarations
         new("trees", "trees", Protection.ByName)
         {
             Title = "Boosted trees",
-            Server = "fine histograms of numeric columns, and the row count, gradient sum and Hessian sum of every bin and tree node",
-            Parties = "each column's occupied ranges, bin edges, splits, leaf values, rounded leaf sizes and validation metrics",
+            Server =
+                "fine histograms of numeric columns, and the row count, gradient sum and Hessian sum of every bin and tree node; "
+                + "of the held-out rows, the total loss and error, the target's mean and variance, a histogram of the final predictions "
+                + "without classes, and each class's count and rank sum",
+            Parties =
+                "each column's occupied ranges, bin edges, splits, leaf values, rounded leaf sizes, validation metrics, "
+                + "and bins of predictions with at least min-rows held-out rows",
             Result = "splits and leaf values",
             Caveat =
                 "A bin with one row shows the server that row's outcome. Bin edges and splits can show everyone a unique value or a rare "
-                + "category.",
+                + "category. A run with a server or node of release 3 also shows the server the held-out rows' classes in 1,000 bins of "
+                + "predictions.",
         },
         new(Private, "trees", Protection.Dp)
         {

@@ -64,11 +64,11 @@ internal sealed class RowShard
             var (tree, output) = (progress.Grown[_grown], _grown % _outputs);
             if (_sampled is not null)
             {
-                AddLeaves(tree, output, _partitions[output], progress);
+                AddLeaves(tree, output, _partitions[output], progress, _margins);
             }
 
             _unsampled.Reset(_order.AsSpan(_sampled ?? 0));
-            AddLeaves(tree, output, _unsampled, progress);
+            AddLeaves(tree, output, _unsampled, progress, _margins);
             if (++_grown % _outputs == 0)
             {
                 _sampled = null;
@@ -99,12 +99,28 @@ internal sealed class RowShard
         return histogram;
     }
 
-    public IEnumerable<(float[] Margins, float Target)> HeldOut() =>
-        _heldOut.Select(row => (_margins[(row * _outputs)..((row + 1) * _outputs)], _targets[row]));
+    public IEnumerable<(float[] Margins, float Target)> HeldOut() => HeldOut(_margins);
+
+    /// <summary>The held-out rows after an earlier boosting round, such as the best.</summary>
+    public IEnumerable<(float[] Margins, float Target)> HeldOut(TreeProgress progress, int rounds)
+    {
+        float[] margins = new float[_margins.Length];
+        Array.Fill(margins, TreeLoss.BaseMargin(progress.Task.Objective, progress.Base));
+        for (int tree = 0; tree < rounds * _outputs; tree++)
+        {
+            _unsampled.Reset(_heldOut);
+            AddLeaves(progress.Grown[tree], tree % _outputs, _unsampled, progress, margins);
+        }
+
+        return HeldOut(margins);
+    }
+
+    private IEnumerable<(float[] Margins, float Target)> HeldOut(float[] margins) =>
+        _heldOut.Select(row => (margins[(row * _outputs)..((row + 1) * _outputs)], _targets[row]));
 
     /// <summary>Adds a finished tree's leaf weights to the margins of a partition's rows.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private void AddLeaves(ImmutableArray<TreeNode> tree, int output, RowPartition partition, TreeProgress progress)
+    private void AddLeaves(ImmutableArray<TreeNode> tree, int output, RowPartition partition, TreeProgress progress, float[] margins)
     {
         partition.Follow(tree, progress);
         for (int node = 0; node < tree.Length; node++)
@@ -113,7 +129,7 @@ internal sealed class RowShard
             {
                 foreach (int row in partition[node])
                 {
-                    _margins[(row * _outputs) + output] += weight;
+                    margins[(row * _outputs) + output] += weight;
                 }
             }
         }

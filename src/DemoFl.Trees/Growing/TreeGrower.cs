@@ -15,6 +15,19 @@ internal sealed class TreeGrower(TreeProgress start, FloatRows values, float[] t
     );
     private readonly Workers _workers = workers;
 
+    private (int Rounds, (float[] Margins, float Target)[] Rows)? _heldOut;
+
+    /// <summary>The held-out rows with their margins after this many boosting rounds.</summary>
+    public IEnumerable<(float[] Margins, float Target)> HeldOut(TreeProgress progress, int rounds)
+    {
+        if (_heldOut?.Rounds != rounds)
+        {
+            _heldOut = (rounds, [.. _shards.SelectMany(shard => shard.HeldOut(progress, rounds))]);
+        }
+
+        return _heldOut.Value.Rows;
+    }
+
     /// <summary>Writes the party's histograms and validation counts into a zeroed answer.</summary>
     public void Answer(TreeProgress progress, LevelLayout layout, LevelSums answer, CancellationToken cancellation)
     {

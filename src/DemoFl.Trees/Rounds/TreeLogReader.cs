@@ -81,6 +81,8 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
 
     public TreeQuality Quality() => new(_log.ReadInt32(), _log.ReadDouble(), _log.ReadDouble(), _log.ReadDouble());
 
+    public ScoreRanking Ranking(TreeProgress progress) => ScoreRanking.Read(_log, progress);
+
     private SplitDecision? Decision(TreeProgress progress)
     {
         byte flags = _log.ReadByte();

@@ -10,4 +10,7 @@ internal enum TreeLogRecord : byte
 
     /// <summary>Marks a run with <see cref="Learning.TableMethod.Adaptive"/>, before <see cref="Spread"/>. It has no content.</summary>
     Adaptive = 5,
+
+    /// <summary>The whole <see cref="ScoreRanking"/> after one of its rounds.</summary>
+    Ranking = 16,
 }

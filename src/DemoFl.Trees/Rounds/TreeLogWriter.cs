@@ -96,6 +96,12 @@ internal sealed class TreeLogWriter : IDisposable
         _log.Write(quality.Score);
     }
 
+    public void Add(ScoreRanking ranking)
+    {
+        _log.Write((byte)TreeLogRecord.Ranking);
+        ranking.Write(_log);
+    }
+
     private void Write(TreeSplit split)
     {
         _log.Write7BitEncodedInt(split.Feature);

@@ -63,14 +63,21 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         }
         else
         {
-            var layout = LayoutOf(order, progress);
             if (_grower is null)
             {
                 _grower = new TreeGrower(progress, table.Values, table.Targets, Workers.All);
                 _read = (table with { Values = new FloatRows(1) }, own);
             }
 
-            _grower.Answer(progress, layout, LevelSums.Of(layout, answer), cancellation);
+            if (ScoreRanking.Pending(progress) is { } ranking && ranking.Length == order.Length)
+            {
+                answer = ranking.Measure(progress.Task.Objective, _grower.HeldOut(progress, ranking.Rounds));
+            }
+            else
+            {
+                var layout = LayoutOf(order, progress);
+                _grower.Answer(progress, layout, LevelSums.Of(layout, answer), cancellation);
+            }
         }
 
         return new ExactAnswer(answer) { Book = own };

@@ -19,10 +19,7 @@ internal static class TreePlots
             return report;
         }
 
-        string score = progress.Task.Objective.IsRegression ? "R2" : "AUC";
-        string best = quality is null
-            ? ""
-            : $" ({score} {NumberText.Of(quality.Score)} after {quality.Rounds}, lowest loss after {progress.BestRound})";
+        string best = quality is null ? "" : $" ({ScoreOf(progress, quality)}lowest loss after {progress.BestRound})";
         string title = $"Feature importance (gain) in %, after {progress.Round} boosting rounds{best}";
         return Of(progress.ToModel(), title) with { HeldOut = report.HeldOut };
     }
@@ -37,5 +34,17 @@ internal static class TreePlots
             Plot = new Plot(title, [.. features.Take(MostBars).Select(f => new PlotBar(f.Name, 100 * f.Gain / all))]),
             Drawing = TreePicture.Draw(model, model.Trees.Length - 1),
         };
+    }
+
+    private static string ScoreOf(TreeProgress progress, TreeQuality quality)
+    {
+        if (progress.Ranking is { Auc: >= 0 } ranking)
+        {
+            double error = Math.Ceiling(ranking.Error * 1e4) / 1e4;
+            return $"AUC {NumberText.Of(ranking.Auc)} ± {NumberText.Trimmed(error)} after {ranking.Rounds}, ";
+        }
+
+        string name = progress.Task.Objective.IsRegression ? "R2" : "AUC";
+        return double.IsNaN(quality.Score) ? "" : $"{name} {NumberText.Of(quality.Score)} after {quality.Rounds}, ";
     }
 }

@@ -51,13 +51,19 @@ internal sealed record TreeProgress
     /// <summary>Validation metrics per boosting round.</summary>
     public ImmutableList<TreeQuality> Qualities { get; init; } = [];
 
+    /// <summary>The latest state of the AUC's rounds; null before them.</summary>
+    public ScoreRanking? Ranking { get; private init; }
+
     /// <summary>Current boosting round, zero-based.</summary>
     public int Round => Grown.Count / Outputs;
 
     public int Outputs => TreeLoss.OutputsOf(Task.Objective);
 
-    /// <summary>The round with the lowest validation loss; the latest without validation.</summary>
-    public int BestRound => Qualities.Count == 0 ? Round : Qualities.MinBy(q => q.Loss)!.Rounds;
+    /// <summary>The round with the lowest validation loss; the latest without held-out rows.</summary>
+    public int BestRound => Qualities.Count == 0 || double.IsNaN(Qualities[0].Loss) ? Round : Qualities.MinBy(q => q.Loss)!.Rounds;
+
+    /// <summary>The boosting rounds of the model if the run ends now.</summary>
+    public int ModelRounds => Settings.Patience > 0 ? BestRound : Round;
 
     /// <summary>Whether a new tree is due and the current model has not been evaluated.</summary>
     public bool LacksQuality => Settings.HeldOut > 0 && Round > 0 && Growing[0].Depth == 0 && Qualities.LastOrDefault()?.Rounds != Round;
@@ -139,6 +145,7 @@ internal sealed record TreeProgress
                 TreeLogRecord.Cuts => progress.After(log.Cuts(Features.Length)),
                 TreeLogRecord.Level => progress.After(log.Level(progress)),
                 TreeLogRecord.Quality => progress with { Qualities = progress.Qualities.Add(log.Quality()) },
+                TreeLogRecord.Ranking => progress with { Ranking = log.Ranking(progress) },
                 _ => throw new InvalidDataException($"Unknown log record type {record}."),
             };
         }

@@ -40,14 +40,17 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     {
         var features = new TreeInputs(task.Schema).Features;
         long numbers = features.Count(f => !f.HasLevels),
-            quality = settings.HeldOut > 0 ? MeasureTally.LengthFor(task.Objective.Outputs) : 0;
+            quality = settings.HeldOut > 0 ? Math.Max(ErrorSums.Words, MeasureTally.LengthFor(task.Objective.Outputs)) : 0;
         long bins = (numbers * settings.Bins) + features.Where(f => f.HasLevels).Sum(f => f.Levels + 1L);
         long first = 2 + Math.Max(FloatOrder.Powers, task.Objective.Outputs) + (numbers * Math.Max(FloatOrder.Powers, QuantileGrid.Most));
-        return Math.Max(first, quality + (2 * bins * TreeLoss.OutputsOf(task.Objective) << (settings.Depth - 1)));
+        long ranking =
+            settings.HeldOut > 0 && !task.Objective.IsRegression ? (long)ScoreCells.Most * TreeLoss.OutputsOf(task.Objective) : 0;
+        return Math.Max(Math.Max(first, ranking), quality + (2 * bins * TreeLoss.OutputsOf(task.Objective) << (settings.Depth - 1)));
     }
 
     /// <summary>Number of protocol rounds if every tree reaches full depth.</summary>
-    public static int RoundsOf(TreeSettings settings) => checked(2 + (settings.Rounds * settings.Depth) + (settings.HeldOut > 0 ? 1 : 0));
+    public static int RoundsOf(TreeSettings settings) =>
+        checked(2 + (settings.Rounds * settings.Depth) + (settings.HeldOut > 0 ? 1 + ScoreRanking.MostRounds : 0));
 
     /// <inheritdoc/>
     public NextStep Next(SubjectState state)
@@ -59,9 +62,10 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                 {
                     Exactly = standing.Progress.Parties,
                     TakesAll = true,
-                    Release3Terms = standing.Progress.Stage == TreeStage.Spread
-                        ? new SubjectTerms(Name, state.Hash, new BinningLayout(standing.Progress).Length)
-                        : null,
+                    Release3Terms =
+                        standing.Progress.Stage == TreeStage.Spread
+                            ? new SubjectTerms(Name, state.Hash, new BinningLayout(standing.Progress).Length)
+                            : null,
                     Release3Drawback =
                         "the trees are grown as in release 3, which holds equal rows out together, gives a narrow column few bins and "
                         + "never splits a column that is ticked or blank",
@@ -92,7 +96,13 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             ? Take(standing, log => BinningRounds.Take(standing.Progress, order.Participants, integers, log))
             : Take(standing, log =>
             {
-                var layout = new LevelLayout(standing.Progress, KindOf(standing, rounds)!.Value);
+                if (KindOf(standing, rounds) is not { } kind)
+                {
+                    log.Add(ScoreRanking.Pending(standing.Progress)!.After(integers, standing.Progress.Settings.MinRows));
+                    return [];
+                }
+
+                var layout = new LevelLayout(standing.Progress, kind);
                 return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
             });
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0));
@@ -130,7 +140,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         state.Progress.Stage == TreeStage.Spread ? new BinningLayout(state.Progress).AdaptiveLength
         : state.Progress.Stage != TreeStage.Level ? new BinningLayout(state.Progress).Length
         : KindOf(state, rounds) is { } kind ? new LevelLayout(state.Progress, kind).Length
-        : null;
+        : ScoreRanking.Pending(state.Progress)?.Length;
 
     /// <summary>Ends the run when a party is lost: a sum without it would expose its data to a differencing attack.</summary>
     private static NextStep.End EndWithout(TreeProgress progress) =>

@@ -14,9 +14,9 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
-        (order.RingBits, order.Length) == (64, _measures.Length)
+        (order.RingBits, order.Length) == (64, _measures.LengthOf(MethodOf(order)))
             ? null
-            : $"evaluation needs {_measures.Length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
+            : $"evaluation needs {_measures.LengthOf(MethodOf(order))} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
 
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
@@ -24,11 +24,14 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
         var bytes = await content.BytesAsync(cancellation);
         return new ExactAnswer(
             await HeavyWork.OnThreadOfItsOwn(() =>
-                _measures.Measure(_model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
+                _measures.Measure(MethodOf(order), _model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
             )
         );
     }
 
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    private TableMethod MethodOf(RoundOrder order) =>
+        order.Length == _measures.LengthOf(TableMethod.Release3) ? TableMethod.Release3 : TableMethod.Adaptive;
 }

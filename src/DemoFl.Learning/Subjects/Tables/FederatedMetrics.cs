@@ -23,27 +23,30 @@ internal sealed class FederatedMetrics(Objective objective)
 
     private int MatrixClasses => objective.Outputs <= MaxClasses ? objective.Outputs : 0;
 
-    /// <summary>The answer length in 64-bit words.</summary>
-    public int Length => objective.IsRegression ? MeasureTally.LengthFor(1) : Sums + (MatrixClasses * MatrixClasses);
+    /// <summary>The answer length in 64-bit words. It tells the methods apart, so classification appends a zero to release 3's.</summary>
+    public int LengthOf(TableMethod method) =>
+        (objective.IsRegression, method) switch
+        {
+            (true, TableMethod.Release3) => Release3Errors.Words,
+            (true, _) => ErrorSums.Words,
+            _ => Sums + (MatrixClasses * MatrixClasses) + (method == TableMethod.Release3 ? 0 : 1),
+        };
 
     /// <summary>Computes one party's contribution.</summary>
-    public long[] Measure(Model model, ReadOnlySpan<float> parameters, Dataset heldOut, CancellationToken cancellation)
+    public long[] Measure(TableMethod method, Model model, ReadOnlySpan<float> parameters, Dataset heldOut, CancellationToken cancellation)
     {
-        var tally = heldOut.Count == 0 ? null : Evaluator.Tally(model, parameters, heldOut, cancellation, Environment.ProcessorCount);
-        if (objective.IsRegression)
+        if (objective.IsRegression && method == TableMethod.Release3)
         {
-            return tally?.ToIntegers() ?? new long[Length];
+            return Release3Errors.Measure(model, parameters, heldOut, cancellation);
         }
 
-        long[] answer = Measure(tally as ClassTally);
-        if (heldOut.Count > 0)
-        {
-            float[] probabilities = Evaluator.PredictOutputs(model, parameters, heldOut, cancellation, Environment.ProcessorCount);
-            answer[5] = (long)(Enumerable.Range(1, heldOut.Count).Sum(row => (double)probabilities[(row * model.Classes) - 1]) * One);
-            answer[6] = heldOut.Labels.Count(model.Classes - 1);
-        }
-
-        return answer;
+        float[] outputs =
+            heldOut.Count == 0 ? [] : Evaluator.PredictOutputs(model, parameters, heldOut, cancellation, Environment.ProcessorCount);
+        return objective.IsRegression
+            ? new ErrorSums(model.TargetScaleIn(parameters).Scale).Measure([
+                .. outputs.Select((value, row) => (value, heldOut.TargetOf(row))),
+            ])
+            : Measure(new ClassMetrics(outputs, heldOut.Labels.ToArray(), objective.Outputs), new long[LengthOf(method)]);
     }
 
     /// <summary>Turns the aggregate into a chart of metrics.</summary>
@@ -60,7 +63,7 @@ internal sealed class FederatedMetrics(Objective objective)
         string title = string.Create(CultureInfo.InvariantCulture, $"Model evaluation on {sum[0]:N0} held-out rows");
         if (objective.IsRegression)
         {
-            var numbers = (NumberTally)MeasureTally.FromIntegers(1, sum, scale.Scale);
+            var numbers = sum.Length == Release3Errors.Words ? Release3Errors.Read(sum, scale) : new ErrorSums(scale.Scale).Read(sum);
             return new Plot(
                 title,
                 [
@@ -94,26 +97,28 @@ internal sealed class FederatedMetrics(Objective objective)
         return new Plot(title, [.. bars]);
     }
 
-    private long[] Measure(ClassTally? tally)
+    /// <summary>The party's metrics are exact, and each is rounded once, so that a mean is off by less than 2^-24.</summary>
+    private long[] Measure(ClassMetrics metrics, long[] answer)
     {
-        long[] answer = new long[Length];
         var noise = new RandomDraws(RandomNumberGenerator.Fill);
         for (int cell = 0; cell < MatrixClasses * MatrixClasses; cell++)
         {
-            answer[Sums + cell] = (tally?.CountOf(cell / MatrixClasses, cell % MatrixClasses) ?? 0) + SmallestCount.Noise.Draw(noise);
+            answer[Sums + cell] = SmallestCount.Noise.Draw(noise);
         }
 
-        if (tally is not null)
+        int rows = metrics.Labels.Count,
+            last = objective.Outputs - 1;
+        for (int row = 0; row < rows && MatrixClasses > 0; row++)
         {
-            double auc = tally.Auc;
-            (answer[0], answer[1], answer[2]) = (
-                tally.Count,
-                (long)(tally.LogLoss * tally.Count * One),
-                (long)Math.Round(tally.Accuracy * tally.Count)
-            );
-            (answer[3], answer[4]) = double.IsNaN(auc) ? (0, 0) : ((long)(auc * tally.Count * One), tally.Count);
+            answer[Sums + (metrics.Labels[row] * MatrixClasses) + metrics.Predicted[row]]++;
         }
 
+        double auc = metrics.Auc;
+        (answer[0], answer[1], answer[2]) = (rows, rows == 0 ? 0 : Fixed(metrics.LogLoss() * rows), metrics.Correct);
+        (answer[3], answer[4]) = double.IsNaN(auc) ? (0, 0) : (Fixed(auc * rows), rows);
+        (answer[5], answer[6]) = (Fixed(metrics.Expected(last)), metrics.Labels.Count(label => label == last));
         return answer;
+
+        static long Fixed(double value) => (long)Math.Round(value * One);
     }
 }

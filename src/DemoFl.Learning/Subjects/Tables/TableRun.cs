@@ -56,9 +56,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         return Strategy is null ? next : StrategyMemory.Weigh(next, state);
 
         NextStep BeforeEnd(NextStep step) =>
-            step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners
-                ? Ask(Evaluation, state, _measures.Length)
-                : step;
+            step is NextStep.End { Succeeded: true } && !history.IsFinal && isJudgedByOwners ? AskEvaluation(state) : step;
     }
 
     /// <inheritdoc/>
@@ -140,6 +138,17 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         SubjectTerms TermsAt(ProtectionLevel? level) =>
             new(QueryLevels.SubjectOf(Preparation, level), state.Hash, _preparation.LengthAt(level));
     }
+
+    private NextStep.Ask AskEvaluation(SubjectState state) =>
+        new(
+            new SubjectQuestion(new SubjectTerms(Evaluation, state.Hash, _measures.LengthOf(TableMethod.Adaptive)))
+            {
+                Release3Terms = new SubjectTerms(Evaluation, state.Hash, _measures.LengthOf(TableMethod.Release3)),
+                Release3Drawback = task.Objective.IsRegression
+                    ? "the evaluation rounds errors to 1/4,096 of the target's scale"
+                    : "the evaluation's AUC counts probabilities within 0.001 as ties",
+            }
+        );
 
     private static NextStep.Ask Ask(string subject, SubjectState state, int length) =>
         new(new SubjectQuestion(new SubjectTerms(subject, state.Hash, length)));

@@ -2,8 +2,8 @@ using DemoFl.Learning;
 
 namespace DemoFl.Trees;
 
-/// <summary>Validation metrics on held-out rows, aggregated over all parties.</summary>
-internal static class TreeValidation
+/// <summary>Validation with <see cref="TableMethod.Release3"/>: a whole <see cref="MeasureTally"/> in each boosting round.</summary>
+internal static class Release3Validation
 {
     /// <summary>One party's validation counts for the current model.</summary>
     public static long[] Measure(TreeProgress progress, IEnumerable<(float[] Margins, float Target)> rows)

@@ -2,7 +2,7 @@ namespace DemoFl.Trees;
 
 /// <summary>Validation metrics on held-out rows.</summary>
 /// <param name="Rounds">Boosting rounds completed.</param>
-/// <param name="Loss">The mean log loss, or the root mean squared error.</param>
+/// <param name="Loss">The mean log loss, weighted by the class weights, or the root mean squared error.</param>
 /// <param name="Accuracy">Classification accuracy; NaN for regression.</param>
-/// <param name="Score">AUC for classification, R2 for regression; NaN if undefined.</param>
+/// <param name="Score">R2 for regression; NaN if undefined. For classification, the AUC in a run of release 3, and otherwise NaN.</param>
 public sealed record TreeQuality(int Rounds, double Loss, double Accuracy, double Score);

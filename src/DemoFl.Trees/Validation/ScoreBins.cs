@@ -1,0 +1,97 @@
+using System.Collections.Immutable;
+using DemoFl.Learning;
+
+namespace DemoFl.Trees;
+
+/// <summary>Bins of one class's probabilities, each with at least min-rows held-out rows of any class. Immutable.</summary>
+/// <param name="starts">The first value of each bin, as in <see cref="ScoreCells"/>.</param>
+/// <param name="ends">The number of rows up to the end of each bin.</param>
+/// <param name="falseTies">A bound on the pairs of a positive and a negative row that share a bin but not their probability.</param>
+/// <param name="largest">The rows of the largest bin that can have such a pair.</param>
+internal sealed class ScoreBins(ImmutableArray<int> starts, ImmutableArray<long> ends, double falseTies, long largest)
+{
+    /// <summary>A bin has at least one in this many rows. Finer ranks would disclose more and hardly change the AUC.</summary>
+    private const int Shares = 512;
+
+    /// <summary>Merges neighbouring cells, which together have at least <paramref name="minRows"/> rows.</summary>
+    public static ScoreBins Of(ScoreCells cells, long[] counts, int minRows)
+    {
+        long least = Math.Max(minRows, (counts.Sum() + Shares - 1) / Shares);
+        List<Bin> bins = [];
+        var open = default(Bin);
+        foreach (var (cell, rows) in counts.Index().Where(count => count.Item > 0))
+        {
+            // Too few rows for a bin join the smaller neighbour, with which they form fewer ties.
+            if (open.Rows > 0 && rows >= least && bins.Count > 0 && bins[^1].Rows < rows)
+            {
+                (bins[^1], open) = (bins[^1].And(open), default);
+            }
+
+            var next = new Bin(bins.Count == 0 ? 0 : cells.Starts[cell], rows, cells.WidthOf(cell) == 1 ? PairsOf(rows) : 0);
+            open = open.Rows > 0 ? open.And(next) : next;
+            if (open.Rows >= least)
+            {
+                bins.Add(open);
+                open = default;
+            }
+        }
+
+        bins[^1] = bins[^1].And(open);
+        long end = 0;
+        return new ScoreBins(
+            [.. bins.Select(bin => bin.Start)],
+            [.. bins.Select(bin => end += bin.Rows)],
+            bins.Sum(bin => bin.FalseTies),
+            bins.Max(bin => bin.FalseTies > 0 ? bin.Rows : 0)
+        );
+    }
+
+    /// <exception cref="ArgumentException">A bin has fewer than <paramref name="minRows"/> rows, or the bins are not in order.</exception>
+    public static ScoreBins Read(BinaryReader log, int minRows)
+    {
+        var starts = ScoreRanking.ReadList(log, Shares, _ => log.ReadInt32());
+        var ends = ScoreRanking.ReadList(log, Shares, _ => log.ReadInt64());
+        return
+            starts is [0, ..]
+            && starts.Length == ends.Length
+            && starts.Zip(starts.Skip(1)).All(pair => pair.First < pair.Second)
+            && ends.Prepend(0).Zip(ends).All(pair => pair.Second - pair.First >= minRows)
+            ? new ScoreBins(starts, ends, log.ReadDouble(), log.ReadInt64())
+            : throw new ArgumentException("The bins of the ranking are invalid.");
+    }
+
+    public void Write(BinaryWriter log)
+    {
+        ScoreRanking.WriteList(log, starts, log.Write);
+        ScoreRanking.WriteList(log, ends, log.Write);
+        log.Write(falseTies);
+        log.Write(largest);
+    }
+
+    /// <summary>Twice the one-based mid-rank of a probability's bin, which is an integer.</summary>
+    public long DoubledRankOf(float probability)
+    {
+        int bin = ScoreCells.IndexOf(starts, probability);
+        return (bin == 0 ? 0 : ends[bin - 1]) + 1 + ends[bin];
+    }
+
+    /// <summary>The AUC and a bound on its error: each false tie counts as half instead of 0 or 1.</summary>
+    public (double Auc, double Error) AucOf(double positives, double doubledRanks)
+    {
+        double negatives = ends[^1] - positives;
+        return (
+            ClassMetrics.AucOf(doubledRanks / 2, positives, negatives),
+            Math.Min(0.5, Math.Min(falseTies, Math.Min(positives, negatives) * largest) / (2 * positives * negatives))
+        );
+    }
+
+    private static double PairsOf(long rows) => rows * (rows - 1.0) / 2;
+
+    /// <summary>A bin in the making, with its pairs of rows that are known to have the same probability.</summary>
+    private readonly record struct Bin(int Start, long Rows, double TrueTies)
+    {
+        public double FalseTies => Math.Min(PairsOf(Rows) - TrueTies, Rows * (Rows / 4.0));
+
+        public Bin And(Bin next) => new(Start, Rows + next.Rows, TrueTies + next.TrueTies);
+    }
+}

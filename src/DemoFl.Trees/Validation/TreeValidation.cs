@@ -1,0 +1,76 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Trees;
+
+/// <summary>
+/// The metrics of each boosting round on held-out rows, summed over all parties. Regression sends <see cref="ErrorSums"/>. Classification
+/// sends the row count, the number of correct predictions, and the sums of the rows' class weights and weighted log losses.
+/// </summary>
+internal static class TreeValidation
+{
+    private const int WeightsAt = 2,
+        LossAt = WeightsAt + ExactSum.Words;
+
+    /// <summary>The number of values in a party's answer.</summary>
+    public static int LengthOf(TreeProgress progress) =>
+        progress.Method == TableMethod.Release3 ? MeasureTally.LengthFor(progress.Task.Objective.Outputs)
+        : progress.Task.Objective.IsRegression ? ErrorSums.Words
+        : LossAt + ExactSum.Words;
+
+    /// <summary>One party's sums for the current model.</summary>
+    public static long[] Measure(TreeProgress progress, IEnumerable<(float[] Margins, float Target)> rows)
+    {
+        var objective = progress.Task.Objective;
+        if (progress.Method == TableMethod.Release3)
+        {
+            return Release3Validation.Measure(progress, rows);
+        }
+
+        if (objective.IsRegression)
+        {
+            return new ErrorSums(progress.TargetUnit).Measure([.. rows.Select(r => (TreeLoss.Predict(objective, r.Margins)[0], r.Target))]);
+        }
+
+        long[] words = new long[LengthOf(progress)];
+        var (weights, loss) = (default(ExactSum), default(ExactSum));
+        foreach (var (margins, target) in rows)
+        {
+            float[] probabilities = TreeLoss.Predict(objective, margins);
+            double weight = objective.ClassWeights.IsDefaultOrEmpty ? 1 : objective.ClassWeights[(int)target];
+            words[0]++;
+            words[1] += SoftmaxLoss.ClassOf(probabilities) == (int)target ? 1 : 0;
+            weights.Add(weight);
+            loss.AddProduct(weight, ClassMetrics.LossOf(probabilities[(int)target]));
+        }
+
+        weights.Write(words.AsSpan(WeightsAt));
+        loss.Write(words.AsSpan(LossAt));
+        return words;
+    }
+
+    /// <summary>Computes the metrics from the aggregated sums. Without held-out rows they are NaN.</summary>
+    /// <exception cref="UnusableSumException">The sums are inconsistent.</exception>
+    public static TreeQuality Of(TreeProgress progress, ReadOnlySpan<long> sum)
+    {
+        if (progress.Method == TableMethod.Release3)
+        {
+            return Release3Validation.Of(progress, sum);
+        }
+
+        if (progress.Task.Objective.IsRegression)
+        {
+            var errors = new ErrorSums(progress.TargetUnit).Read(sum);
+            return new TreeQuality(progress.Round, errors.Rmse, double.NaN, errors.R2);
+        }
+
+        var (weights, loss) = (ExactSum.Read(sum[WeightsAt..]), ExactSum.Read(sum[LossAt..]));
+        return sum[1] < 0 || sum[1] > sum[0] || weights.Sign < 0 || loss.Sign < 0
+            ? throw new UnusableSumException(ScoreRanking.Inconsistent)
+            : new TreeQuality(
+                progress.Round,
+                weights.IsZero ? double.NaN : ExactSum.Ratio(loss, weights),
+                (double)sum[1] / sum[0],
+                double.NaN
+            );
+    }
+}
