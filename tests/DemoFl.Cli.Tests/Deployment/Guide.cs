@@ -12,7 +12,8 @@ internal sealed partial class Guide
     public static readonly string StandIns = Path.Combine(Repository.Root, "tests", "DemoFl.Cli.Tests", "Deployment", "StandIns");
 
     /// <summary>The pages of docs/operate that install or upgrade a deployment.</summary>
-    public static readonly string Page = Read("deployment.md") + Read("kubernetes.md") + Read("upgrading.md") + Read("upgrading-release-1.md");
+    public static readonly string Page =
+        Read("deployment.md") + Read("kubernetes.md") + Read("upgrading.md") + Read("upgrading-release-1.md");
 
     private readonly TemporaryFolder _folder;
 

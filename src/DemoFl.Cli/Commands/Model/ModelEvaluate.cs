@@ -31,7 +31,8 @@ internal static class ModelEvaluate
         {
             if (use.ReadAnswers(parsed, parsed.GetValue(all), ct) is var (file, name, task, answers, warnings))
             {
-                WriteAnswers(parsed, json, new() { ["file"] = file, ["model"] = name, ["warnings"] = TablePredictions.Warn(parsed, warnings) }, task, answers);
+                var named = new JsonObject { ["file"] = file, ["model"] = name, ["warnings"] = TablePredictions.Warn(parsed, warnings) };
+                WriteAnswers(parsed, json, named, task, answers);
                 return;
             }
 
@@ -41,12 +42,15 @@ internal static class ModelEvaluate
             {
                 model.RequireTargets(data);
                 var predictions = Evaluator.PredictOutputs(model, checkpoint.Values, data, ct, ModelUse.Threads);
-                WriteErrors(parsed, json, facts, RegressionMetrics.Of([.. predictions.Select((p, i) => ((double)p, (double)data.TargetOf(i)))]));
+                var rows = predictions.Select((prediction, i) => ((double)prediction, (double)data.TargetOf(i)));
+                WriteErrors(parsed, json, facts, RegressionMetrics.Of([.. rows]));
                 return;
             }
 
             var loss = Evaluator.Evaluate(model, checkpoint.Values, data, ct, ModelUse.Threads).Loss;
-            var metrics = model.Classes <= ClassTally.MaxClasses ? ClassMetrics.Of(model, checkpoint.Values, data, ModelUse.Threads, ct) : null;
+            var metrics = model.Classes <= ClassTally.MaxClasses
+                ? ClassMetrics.Of(model, checkpoint.Values, data, ModelUse.Threads, ct)
+                : null;
             var predicted = metrics?.Predicted ?? Evaluator.Predict(model, checkpoint.Values, data, ct, ModelUse.Threads);
             var confusion = Confusion.Of(data.Labels.ToArray(), predicted, model.Classes).Named(data.Names?.Classes);
             WriteClasses(parsed, json, facts, model.Objective, loss, metrics, confusion);
@@ -62,14 +66,17 @@ internal static class ModelEvaluate
             return;
         }
 
-        var metrics = new ClassMetrics([.. answers.SelectMany(a => a.Outputs.ToArray())], [.. answers.Select(a => (int)a.Target)], task.Objective.Outputs);
+        float[] probabilities = [.. answers.SelectMany(a => a.Outputs.ToArray())];
+        var metrics = new ClassMetrics(probabilities, [.. answers.Select(a => (int)a.Target)], task.Objective.Outputs);
         var confusion = Confusion.Of(metrics.Labels, metrics.Predicted, metrics.Classes).Named(task.Target.Levels);
-        WriteClasses(parsed, json, facts, task.Objective, answers.Any(a => float.IsNaN(a.Outputs.Span[0])) ? double.NaN : metrics.LogLoss(), metrics, confusion);
+        var loss = Array.Exists(probabilities, float.IsNaN) ? double.NaN : metrics.LogLoss();
+        WriteClasses(parsed, json, facts, task.Objective, loss, metrics, confusion);
     }
 
     private static void WriteErrors(ParseResult parsed, Option<bool> json, JsonObject facts, RegressionMetrics metrics)
     {
-        (facts["rmse"], facts["mae"], facts["r2"], facts["count"]) = (Known(metrics.Rmse), Known(metrics.Mae), Known(metrics.R2), metrics.Count);
+        (facts["rmse"], facts["mae"], facts["r2"]) = (Known(metrics.Rmse), Known(metrics.Mae), Known(metrics.R2));
+        facts["count"] = metrics.Count;
         Facts.Write(parsed, json, facts, output =>
         {
             output.WriteLine($"root mean squared error  {NumberText.Trimmed(metrics.Rmse, 6)}");
@@ -79,18 +86,19 @@ internal static class ModelEvaluate
         });
     }
 
-    private static void WriteClasses(
-        ParseResult parsed, Option<bool> json, JsonObject facts, Objective objective, double loss, ClassMetrics? metrics, Confusion confusion)
+    private static void WriteClasses(ParseResult parsed, Option<bool> json, JsonObject facts,
+        Objective objective, double loss, ClassMetrics? metrics, Confusion confusion)
     {
         double? weighted = null, auc = Known(metrics?.Auc), calibration = Known(metrics?.CalibrationError);
         if (metrics is not null && !objective.ClassWeights.IsDefaultOrEmpty && double.IsFinite(loss))
             (loss, weighted) = (metrics.LogLoss(), Known(metrics.LogLoss(objective.ClassWeights)));
-        (facts["loss"], facts["weightedLoss"], facts["accuracy"], facts["count"]) = (Known(loss), weighted, confusion.Accuracy, confusion.Count);
-        (facts["auc"], facts["calibrationError"]) = (auc, calibration);
+        (facts["loss"], facts["weightedLoss"], facts["accuracy"]) = (Known(loss), weighted, confusion.Accuracy);
+        (facts["count"], facts["auc"], facts["calibrationError"]) = (confusion.Count, auc, calibration);
         (facts["classes"], facts["confusion"]) = (confusion.ClassesJson(), confusion.MatrixJson());
         Facts.Write(parsed, json, facts, output =>
         {
-            output.WriteLine($"loss      {NumberText.Of(loss)}{(weighted is { } known ? $" ({NumberText.Of(known)} with the class weights)" : "")}");
+            var beside = weighted is { } known ? $" ({NumberText.Of(known)} with the class weights)" : "";
+            output.WriteLine($"loss      {NumberText.Of(loss)}{beside}");
             output.WriteLine($"accuracy  {NumberText.Percent(confusion.Accuracy)}");
             output.WriteLine($"count     {confusion.Count}");
             if (auc is { } area) output.WriteLine($"AUC       {NumberText.Of(area)}");

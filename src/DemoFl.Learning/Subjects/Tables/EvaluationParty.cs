@@ -14,9 +14,9 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
-        (order.RingBits, order.Length) == (64, _measures.LengthOf(MethodOf(order)))
+        _measures.LengthOf(MethodOf(order)) is var length && (order.RingBits, order.Length) == (64, length)
             ? null
-            : $"evaluation needs {_measures.LengthOf(MethodOf(order))} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
+            : $"evaluation needs {length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
 
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
