@@ -15,6 +15,7 @@ public sealed class LoopInbox<T>(T tick, int mail, TimeProvider clock)
     private const int MaxUrgent = 256;
 
     private static readonly object Nudge = new();
+    private static readonly TimeSpan TimerSlack = TimeSpan.FromMilliseconds(10);
 
     private readonly Channel<object> _mail = Channel.CreateBounded<object>(new BoundedChannelOptions(mail) { SingleReader = true });
     private readonly Channel<T> _urgent = Channel.CreateBounded<T>(
@@ -78,9 +79,7 @@ public sealed class LoopInbox<T>(T tick, int mail, TimeProvider clock)
                     continue;
                 }
 
-                item = deadline is { } due
-                    ? await _mail.Reader.ReadAsync(due - Now, clock, cancellation)
-                    : await _mail.Reader.ReadAsync(cancellation);
+                item = deadline is { } due ? await ReadUntilAsync(due, cancellation) : await _mail.Reader.ReadAsync(cancellation);
             }
 
             // Urgent items that arrived during the wait precede the tick.
@@ -94,5 +93,18 @@ public sealed class LoopInbox<T>(T tick, int mail, TimeProvider clock)
                 return next;
             }
         }
+    }
+
+    /// <summary>A timer takes a duration, so time that passes while it is set would delay it. The reader then wakes and sets it again.</summary>
+    private ValueTask<object?> ReadUntilAsync(TimeSpan due, CancellationToken cancellation)
+    {
+        var before = Now;
+        var reading = _mail.Reader.ReadAsync(due - before, clock, cancellation);
+        if (!reading.IsCompleted && Now - before > TimerSlack)
+        {
+            _mail.Writer.TryWrite(Nudge);
+        }
+
+        return reading;
     }
 }

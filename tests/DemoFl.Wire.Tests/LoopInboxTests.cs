@@ -60,6 +60,13 @@ public sealed class LoopInboxTests
         Assert.Equal(["quiet", Tick], [await next, await NextAsync()]);
     }
 
+    [Fact]
+    public async Task Next_DeadlinePassesWhileItsTimerIsSet_StillTicks()
+    {
+        var inbox = new LoopInbox<string>(Tick, 100, new JumpingClock());
+        Assert.Equal(Tick, await inbox.NextAsync(Deadline, default).AsTask().WaitAsync(TimeSpan.FromSeconds(30)));
+    }
+
     /// <summary>A flood of urgent items does not block writers, grow memory, or starve ticks and normal items.</summary>
     [Fact]
     public async Task Next_UrgentWithoutEnd_LetsTimeAndMailGetTheirTurn()
@@ -94,4 +101,13 @@ public sealed class LoopInboxTests
     }
 
     private Task<string> NextAsync() => _inbox.NextAsync(Deadline, default).AsTask();
+
+    private sealed class JumpingClock : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Advance(Deadline);
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }

@@ -118,8 +118,8 @@ internal sealed class PeerConnection(
     }
 
     /// <summary>
-    /// The time for a first session has passed. One that asked and was answered, and asks nothing now, is told to close, and closed when the next
-    /// deadline finds it still there.
+    /// The time for a first session has passed. One that asked and was answered is told to close, which lets an open call finish, and is closed when
+    /// the next deadline finds it still there.
     /// </summary>
     public void JoinDeadlinePassed()
     {
@@ -129,17 +129,16 @@ internal sealed class PeerConnection(
             return;
         }
 
-        if (Volatile.Read(ref _openCalls) == 0 && Volatile.Read(ref _answeredCalls) > 0)
+        bool wasAnswered = Volatile.Read(ref _answeredCalls) > 0;
+        if (wasAnswered && Interlocked.Exchange(ref _isClosing, 1) == 0)
         {
-            if (Interlocked.Exchange(ref _isClosing, 1) == 0)
-            {
-                connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
-            }
-            else
-            {
-                End(AuditKind.SlowReader, $"responses not read {limits.ClosePatience.TotalSeconds:0.###} s after the connection was told to close");
-            }
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+            return;
+        }
 
+        if (wasAnswered && Volatile.Read(ref _openCalls) == 0)
+        {
+            End(AuditKind.SlowReader, $"responses not read {limits.ClosePatience.TotalSeconds:0.###} s after the connection was told to close");
             return;
         }
 

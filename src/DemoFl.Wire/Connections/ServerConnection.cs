@@ -230,7 +230,10 @@ public sealed class ServerConnection : IDisposable
         // write.
         var options = new GrpcChannelOptions
         {
-            HttpClient = new HttpClient(new NonGrpcResponseHandler(_server, handler)) { Timeout = Timeout.InfiniteTimeSpan },
+            HttpClient = new HttpClient(new NonGrpcResponseHandler(_server, new IdleCloseHandler(handler)))
+            {
+                Timeout = Timeout.InfiniteTimeSpan,
+            },
             DisposeHttpClient = true,
         };
         CallLimits.Set(options);

@@ -59,13 +59,9 @@ public sealed class ServerRunTests : FolderTests
         await alice.UploadAsync(1, [1, 0, 0, 0, 0, 0, 0, 0], 10);
 
         // The receipt only says that the upload is queued. A late refusal queues behind it, and leaves the upload in the sum.
-        var late = new NodeMessage.Declined(new Round(1), "too late to matter");
-        await alice.SayAsync(late);
+        await alice.SayAsync(new NodeMessage.Declined(new Round(1), "too late to matter"));
         await server.Events.NextAsync<CoordinatorEvent.Refused>();
         clock.Advance(TimeSpan.FromSeconds(61));
-
-        // Wakes the loop if it was setting its timer while the clock jumped.
-        await Record.ExceptionAsync(() => alice.SayAsync(late));
 
         Assert.Equal((2, 1), await PartiesAsync(server));
         await server.FinishAsync(succeeded: true);

@@ -7,6 +7,9 @@ namespace DemoFl.Relay.Tests.Hostile;
 /// <summary>More connections and calls than there is room for.</summary>
 public sealed class ConnectionLimitTests : FolderTests
 {
+    /// <summary>A gRPC message of length 0.</summary>
+    private static readonly byte[] EmptyMessage = new byte[5];
+
     private readonly FakeTimeProvider _clock = Some.Clock();
 
     [Fact]
@@ -80,11 +83,30 @@ public sealed class ConnectionLimitTests : FolderTests
     public async Task Connection_ThatWasAnsweredAndIsIdle_IsClosedWithoutALine()
     {
         await using var server = await StartAsync(new HostLimits());
-        var client = new V1.Coordinator.CoordinatorClient(server.Connect());
-        await client.GetStatusAsync(new StatusRequest());
+        await using var connection = await AnsweredAsync(server);
+
         _clock.Advance(new HostLimits().JoinDeadline);
-        await client.GetStatusAsync(new StatusRequest());
+
+        Assert.Null(await connection.EndingAsync());
         Assert.Empty(AuditReader.Text(Folder["audit.jsonl"]));
+    }
+
+    [Fact]
+    public async Task Connection_ThatWasAnsweredAndAsksAtTheDeadline_IsToldToCloseFirst()
+    {
+        await using var server = await StartAsync(new HostLimits());
+        await using var connection = await AnsweredAsync(server);
+
+        // A watch is answered at once, and stays open.
+        await connection.SayAsync(
+            [.. Of(Headers, EndHeaders, 3, CallHeaders("/grpc.health.v1.Health/Watch")), .. Of(Data, EndStream, 3, EmptyMessage)]);
+        await connection.ExpectAsync(Data);
+        _clock.Advance(new HostLimits().JoinDeadline);
+
+        await connection.ExpectAsync(GoAway);
+        Assert.Empty(AuditReader.Text(Folder["audit.jsonl"]));
+        _clock.Advance(new HostLimits().ClosePatience);
+        await server.AuditedAsync("deadline_expired", "no session within 60 s");
     }
 
     [Fact]
@@ -115,6 +137,17 @@ public sealed class ConnectionLimitTests : FolderTests
     }
 
     private static Uri Plain(TestServer server) => new UriBuilder(server.Server.Address) { Scheme = Uri.UriSchemeHttp }.Uri;
+
+    /// <summary>A connection whose one call has ended: its trailers have arrived.</summary>
+    private static async Task<RawConnection> AnsweredAsync(TestServer server)
+    {
+        var connection = await RawConnection.GreetAsync(server.Server.Address);
+        await connection.SayAsync(
+            [.. Of(Headers, EndHeaders, 1, CallHeaders("/demofl.v1.Coordinator/GetStatus")), .. Of(Data, EndStream, 1, EmptyMessage)]);
+        await connection.ExpectAsync(Data);
+        await connection.ExpectAsync(Headers);
+        return connection;
+    }
 
     /// <summary>A connection that the server has taken.</summary>
     private static async Task<RawConnection> SettledAsync(TestServer server)
