@@ -17,6 +17,8 @@ public sealed class Histogram : IRoundSubject
 
     internal const string Task = "histogram";
 
+    private const double CrowdedShare = 0.9;
+
     /// <summary>Power-of-two edges of both signs, from 2^-20 to 2^62, which covers Unix time in nanoseconds.</summary>
     private static readonly double[] Powers =
     [
@@ -38,14 +40,7 @@ public sealed class Histogram : IRoundSubject
     /// <param name="bins">The number of bins: exact with a range, approximate without.</param>
     /// <param name="range">The first and last bin edge; null to derive them from the data.</param>
     public static SubjectState Begin(string column, int bins, (double From, double To)? range = null) =>
-        new HistogramState(
-            column,
-            bins,
-            range is var (from, to)
-                ? [.. Enumerable.Range(0, bins + 1).Select(i => i == bins ? to : from + (i * ((to - from) / bins)))]
-                : Powers,
-            null
-        ).ToState();
+        new HistogramState(column, bins, range is var (from, to) ? NiceBinEdges.Equal(from, to, bins) : Powers, null).ToState();
 
     /// <inheritdoc/>
     public NextStep Next(SubjectState state)
@@ -84,6 +79,21 @@ public sealed class Histogram : IRoundSubject
     {
         var current = HistogramState.In(state.Content);
         return current.Counts is null or [] ? new SubjectReport() : new SubjectReport { Plot = PlotOf(current, current.Counts) };
+    }
+
+    /// <summary>A warning if one bin hides the distribution, as for a narrow column far from zero or one with a long tail.</summary>
+    internal static IEnumerable<string> Warnings(HistogramState done)
+    {
+        long[] counts = done.Counts![..^1];
+        int fullest = Array.IndexOf(counts, counts.Max());
+        if (done.Bins > 2 && counts[fullest] > CrowdedShare * counts.Sum())
+        {
+            string range =
+                fullest > 0 && fullest < done.Edges.Length
+                    ? $"to {Text(done.Edges[fullest - 1])},{Text(done.Edges[fullest])}"
+                    : "to where most values lie";
+            yield return $"One bin has over {100 * CrowdedShare:0} % of the values of '{done.Column}'. To divide it, set range {range}.";
+        }
     }
 
     /// <summary>Removes edges until every bin has at least m rows or none. Small counts are never stored.</summary>

@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
@@ -40,8 +41,8 @@ public sealed class HistogramParty(Func<string, IReadOnlyList<double>> column) :
         }
 
         // The first edge that is above the value.
-        int found = Array.BinarySearch(edges, value);
+        int found = Rounding.Search(edges, value);
         int above = found >= 0 ? found + 1 : ~found;
-        return above == edges.Length && value == edges[^1] ? edges.Length - 1 : above;
+        return found == edges.Length - 1 ? found : above;
     }
 }

@@ -75,7 +75,7 @@ internal sealed class PrivateQueryLayout
         var (from, to) = (Schema.Fields[field].Minimum!.Value, Schema.Fields[field].Maximum!.Value);
         var inner =
             _query.Bins > 0
-                ? Enumerable.Range(0, _query.Bins).Select(bin => from + (bin * ((to - from) / _query.Bins)))
+                ? NiceBinEdges.Equal(from, to, _query.Bins)
                 : NiceBinEdges
                     .Between(from, to, QuantileBins)
                     .Select(e => Schema.Fields[field].Type == FieldType.Integer ? Math.Ceiling(e) : e);

@@ -15,6 +15,15 @@ internal static class NiceBinEdges
         return [.. Enumerable.Range(0, (int)(high - low) + 1).Select(i => Scaled((low + i) * step, exponent))];
     }
 
+    /// <summary>The edges of equal bins. Each is the double that its decimal text gives, so 0.3 and not 3 × 0.1.</summary>
+    public static double[] Equal(double from, double to, int bins)
+    {
+        double width = (to - from) / bins,
+            lastDigit = 1e-14 * Math.Max(Math.Abs(from), Math.Abs(to));
+        var inner = Enumerable.Range(1, bins - 1).Select(i => from + (i * width));
+        return [from, .. width > 1_000 * lastDigit && lastDigit > 1e-300 ? inner.Select(edge => Near(edge, lastDigit)) : inner, to];
+    }
+
     /// <summary>Rounds a value to a multiple of the largest readable step up to <paramref name="maxStep"/>.</summary>
     public static double Near(double value, double maxStep)
     {

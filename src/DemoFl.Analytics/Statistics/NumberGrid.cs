@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
@@ -36,7 +37,7 @@ internal sealed class NumberGrid(double[] edges)
     /// <summary>The index of a value's bin.</summary>
     public int PlaceOf(double value)
     {
-        int found = edges.AsSpan().BinarySearch(value);
+        int found = Rounding.Search(edges, value);
         return found < 0 ? ~found : found + 1;
     }
 

@@ -74,9 +74,12 @@ internal sealed class HistogramTask : QueryTask
 
         var plot = new Histogram().Show(new SubjectState(state)).Plot!;
         var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
+        string[] warnings = [.. Histogram.Warnings(HistogramState.In(state))];
+        var lines = PlotText.Of(plot).Concat(warnings.Select(warning => TextTable.Printable($"Warning: {warning}")));
         var result = new TaskResult(plot.Title, [bins])
         {
-            Text = output => output.WriteLine(string.Join(output.NewLine, PlotText.Of(plot))),
+            Warnings = warnings,
+            Text = output => output.WriteLine(string.Join(output.NewLine, lines)),
         };
         return HistogramState.In(state).Parties is { } parties
             ? result.AtLevel(ProtectionLevel.Audited, parties.Length)

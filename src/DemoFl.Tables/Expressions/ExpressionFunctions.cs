@@ -66,7 +66,7 @@ internal static class ExpressionFunctions
         var labels = edges.Zip(edges.Skip(1), (a, b) => isRightClosed ? $"({Text(a)}, {Text(b)}]" : $"[{Text(a)}, {Text(b)})");
         var interval = ExpressionOperators.Map(FieldType.Category, x, value =>
         {
-            int found = Array.BinarySearch(edges, value);
+            int found = x.Column is null ? Array.BinarySearch(edges, value) : Rounding.Search(edges, value);
             int level =
                 found < 0 ? ~found - 1
                 : isRightClosed ? found - 1

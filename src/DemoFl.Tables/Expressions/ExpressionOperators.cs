@@ -30,6 +30,9 @@ internal static class ExpressionOperators
 
     private static double Finite(double value) => double.IsFinite(value) ? value + 0.0 : double.NaN;
 
+    /// <summary>A column may come from a mapping's unit conversion, whose rounding must not show. Arithmetic rounds as in R.</summary>
+    private static bool AreEqual(RowExpression operand, double x, double y) => operand.Column is null ? x == y : Rounding.AreEqual(x, y);
+
     private static RowExpression Not(RowExpression condition) => Map(FieldType.YesNo, condition, x => 1 - x);
 
     /// <summary>One operand with the decisive value settles the result, even if the other is missing.</summary>
@@ -55,7 +58,7 @@ internal static class ExpressionOperators
             foreach (var choice in choices)
             {
                 double y = choice(row);
-                if (x == y)
+                if (AreEqual(value, x, y))
                 {
                     return 1;
                 }
@@ -91,7 +94,8 @@ internal static class ExpressionOperators
         }
 
         var (sign, orEqual) = (syntax.Value[0] == '<' ? -1 : 1, syntax.Value.EndsWith('='));
-        return Map(FieldType.YesNo, left, right, (x, y) => x.CompareTo(y) == sign || (orEqual && x == y) ? 1 : 0);
+        var column = left.Column is null ? right : left;
+        return Map(FieldType.YesNo, left, right, (x, y) => (AreEqual(column, x, y) ? orEqual : x.CompareTo(y) == sign) ? 1 : 0);
     }
 
     private static RowExpression Arithmetic(Syntax syntax, RowExpression left, RowExpression right)

@@ -60,6 +60,15 @@ public sealed class StudyReferenceTests : FolderTests
     }
 
     [Fact]
+    public async Task Ask_CurveInAnotherUnitOfTime_IsTheSame()
+    {
+        var months = await Trial.In(Folder).AskAsync("survival | formula=Surv(time, died) ~ 1 | step=1 | level=audited");
+        var years = await Trial.In(Folder).AskAsync("survival | formula=Surv(time / 12, died) ~ 1 | step=1/12 | level=audited");
+
+        Assert.Equal(months.Column("survival", "survival"), years.Column("survival", "survival"));
+    }
+
+    [Fact]
     public async Task ToPage_MarkupInAName_StaysText()
     {
         var result = await Trial.In(Folder).AskAsync("cox | formula=Surv(time, died) ~ `<b>` | derive=`<b>` = age > 50 | level=audited");

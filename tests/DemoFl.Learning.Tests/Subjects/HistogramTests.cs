@@ -103,6 +103,43 @@ public sealed class HistogramTests
         Assert.Throws<UnusableSumException>(() => _histogram.Take(state, OrderOf(state, 4), new RoundSum(3, vector, null, [])));
     }
 
+    [Theory]
+    [InlineData(0, 10)]
+    [InlineData(-3, 10)]
+    [InlineData(15_119, 100)]
+    [InlineData(1, 1e9)]
+    public async Task Run_ValuesOnDecimalEdges_OneInEachBin(int first, double perUnit)
+    {
+        var steps = Enumerable.Range(first, 20);
+        double[][] tables =
+        [
+            [.. steps.Select(i => i / perUnit)],
+            [.. steps.Select(i => i * (1 / perUnit))],
+        ];
+        var state = await PlayAsync(Histogram.Begin("x", 20, (first / perUnit, (first + 20) / perUnit)), tables);
+
+        var done = HistogramState.In(state.Content);
+        Assert.Equal(tables[0], done.Edges[..^1]);
+        Assert.Equal([0, .. Enumerable.Repeat(2L, 20), 0, 0], done.Counts!);
+        Assert.Empty(Histogram.Warnings(done));
+    }
+
+    [Fact]
+    public async Task Warnings_NarrowColumnFarFromZero_NameARangeThatDividesIt()
+    {
+        var state = await PlayAsync(
+            Histogram.Begin("longitude", 20),
+            [
+                [.. Enumerable.Range(0, 40).Select(i => 151.19 + (i / 1000.0))],
+            ]
+        );
+
+        Assert.Equal(
+            ["One bin has over 90 % of the values of 'longitude'. To divide it, set range to 150,155."],
+            Histogram.Warnings(HistogramState.In(state.Content))
+        );
+    }
+
     private async Task<SubjectState> PlayAsync(SubjectState state, double[][] tables)
     {
         while (_histogram.Next(state) is NextStep.Ask { Question: SubjectQuestion question })

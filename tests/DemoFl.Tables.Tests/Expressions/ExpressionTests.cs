@@ -45,6 +45,15 @@ public sealed class ExpressionTests
         Assert.Equal(expected, _scope.Bind(text).Evaluate([Missing, 50, 81, 1, 10, Missing]));
 
     [Theory]
+    [InlineData("cut(gap, [0, 0.3, 1])", 0)]
+    [InlineData("gap <= 0.3", 1)]
+    [InlineData("0.3 < gap", 0)]
+    [InlineData("gap in (0.2, 0.3)", 1)]
+    [InlineData("gap <= 0.2999999999999", 0)]
+    public void Evaluate_ColumnConvertedByAMapping_IsOnTheEdge(string text, double expected) =>
+        Assert.Equal(expected, _scope.Bind(text).Evaluate([Missing, 50, 81, 1, 10, 3 * 0.1]));
+
+    [Theory]
     [InlineData("missing(id)", "the key column")]
     [InlineData("arm == b", "a category needs quotes")]
     [InlineData("arm == 'd'", "has the categories")]

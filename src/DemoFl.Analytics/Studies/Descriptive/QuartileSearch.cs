@@ -72,7 +72,7 @@ internal sealed class QuartileSearch
     private Tabulation UpTo(double point)
     {
         double edge = ValueOf(point);
-        return _group.Where(_variable, $"<= {edge}", x => x <= edge) with
+        return _group.Where(_variable, $"<= {edge}", x => x <= edge || Rounding.AreEqual(x, edge)) with
         {
             Redact = count => [_upper.Keys.Where(rank => rank <= count[0]).DefaultIfEmpty().Max()],
         };

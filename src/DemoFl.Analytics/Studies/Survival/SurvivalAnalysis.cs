@@ -1,5 +1,6 @@
 using System.Globalization;
 using DemoFl.Learning;
+using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -10,6 +11,9 @@ internal sealed class SurvivalAnalysis : Analysis
     public const string Name = "survival";
 
     private const int MaxIntervals = 1_000;
+
+    /// <summary>The relative error of a grid time, which has 14 digits. A time of 1/12 is on the grid of that step.</summary>
+    private const double GridError = 1e-13;
 
     private readonly SurvivalOutcome _outcome;
     private readonly RowExpression[] _by;
@@ -99,20 +103,20 @@ internal sealed class SurvivalAnalysis : Analysis
     /// <summary>The counts of <see cref="SurvivalCurve"/>. At level strict, the few rows on an edge are not counted apart.</summary>
     private Tabulation ExitsOf(Study study, Tabulation intervals, double[] grid)
     {
-        var edges = study.IsStrict ? [] : grid.ToHashSet();
+        bool IsOnEdge(double time) => !study.IsStrict && Rounding.Search(grid, time, GridError) >= 0;
         string[] labels = [.. intervals.Labels.SelectMany(label => Enumerable.Repeat(label, SurvivalCurve.Exits))];
         return new Tabulation([.. Variables], labels, Classify) { Redact = exits => SurvivalCurve.WithoutTail(exits, study.MinRows) };
 
         Func<int, int> Classify(StudyRows rows)
         {
             var (intervalOf, (times, events)) = (intervals.Classify(rows), _outcome.ValuesOf(rows));
-            return row => intervalOf(row) is >= 0 and int at ? SurvivalCurve.CellOf(at, events[row] == 1, edges.Contains(times[row])) : -1;
+            return row => intervalOf(row) is >= 0 and int at ? SurvivalCurve.CellOf(at, events[row] == 1, IsOnEdge(times[row])) : -1;
         }
     }
 
     private Tabulation IntervalsOf(double[] edges) => new([_outcome.Time], [.. edges.Select(edge => $"{edge}"), "later"], rows =>
         {
             double[] times = _outcome.ValuesOf(rows).Times;
-            return row => Array.BinarySearch(edges, times[row]) is var found && found < 0 ? ~found : found;
+            return row => Rounding.Search(edges, times[row], GridError) is var found && found < 0 ? ~found : found;
         });
 }
