@@ -296,6 +296,9 @@ public sealed class JobValues
     public TableSchema ReadSchema(string path) => _hasRelease2Schema ? TableSchema.ReadAsRelease2(path) : TableSchema.Read(path);
 
     /// <summary>The tabular task of training or trees.</summary>
-    internal Learning.TableTask ReadTask() =>
-        new Learning.TableTask(ReadSchema(Schema), Loss, ClassWeights).Where(this.TextOf(CohortKeys.Where));
+    internal Learning.TableTask ReadTask()
+    {
+        var schema = Model == DemoFl.Trees.TreeRun.Subject ? ReadSchema(Schema) : ReadSchema(Schema).ForModels();
+        return new Learning.TableTask(schema, Loss, ClassWeights).Where(this.TextOf(CohortKeys.Where));
+    }
 }

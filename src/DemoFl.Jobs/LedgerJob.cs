@@ -17,7 +17,7 @@ public static class LedgerJob
             return null;
         }
 
-        var task = new TableTask(job.ReadSchema(job.Schema));
+        var task = new TableTask(job.ReadSchema(job.Schema).ForModels());
         string? objection = task.Objective.IsRegression
             ? $"'{task.Target.Name}' is numeric, but a ledger supports only classification; set another layout"
             : PublicBounds.Objection(task);
@@ -42,8 +42,11 @@ public static class LedgerJob
     }
 
     /// <summary>Preprocesses an owner's dataset by the schema's public bounds.</summary>
-    public static TrainTest Prepare(TableTask task, TrainTest rows) =>
-        new(PublicBounds.Prepared(task, rows.Train), PublicBounds.Prepared(task, rows.Test));
+    public static TrainTest Prepare(TableTask task, TrainTest rows)
+    {
+        PublicBounds.WarnOfLooseBounds("the ledger's data", task, rows.Train);
+        return new(PublicBounds.Prepared(task, rows.Train), PublicBounds.Prepared(task, rows.Test));
+    }
 
     /// <summary>The ledger terms that all parties must share.</summary>
     /// <param name="job">The job's settings.</param>

@@ -84,6 +84,20 @@ public sealed class CatalogueTests : FolderTests
     }
 
     [Fact]
+    public void ModelFile_ColumnThatFloat32CannotResolve_KeepsItsValues()
+    {
+        var schema = new TableSchema([new("serial", FieldType.Number), Cost], "cost");
+        var columns = new ModelColumns(schema, new Dictionary<string, Usual> { ["serial"] = new(1e9, 2) });
+        string path = Folder.Write("rows.csv", "serial,cost\n1000000001,1\n999999996,1\n,1\n");
+        Assert.Equal([0.5, -2], columns.Read(path).Rows.Select(row => row[1]));
+
+        File.WriteAllBytes(Folder["model"], new BoughtModel(columns, [1, 2], [0, 0.25]).ToSafetensors());
+        var model = TableModel.Open(Folder["model"]);
+        using var rows = model.OpenRows(path);
+        Assert.Equal([2f, -3f, 1.5f], model.Answer(rows).Select(answer => answer.Outputs.Span[0]));
+    }
+
+    [Fact]
     public void ModelFile_FractionInAColumnOfIntegers_IsNotReadAsBlank()
     {
         var schema = new TableSchema([Age with { Type = FieldType.Integer }, Cost], "cost");

@@ -84,6 +84,11 @@ internal static class SchemaExamples
             targets.Count == 0 ? throw new InvalidDataException($"{path}: no row has a value of '{task.Target.Name}', the target column.")
             : task.Objective.IsRegression ? new Dataset(features, [.. targets], names)
             : new Dataset(features, [.. targets.Select(t => (int)t)], task.Objective.Outputs, names);
+        if (forPrivacy)
+        {
+            PublicBounds.WarnOfLooseBounds(path, task, examples);
+        }
+
         return (examples, task.Filter is null ? null : FilterCounts.Of(rows));
     }
 

@@ -134,7 +134,7 @@ public sealed class ModelColumns
                 continue;
             }
 
-            prepared.Add([1, .. inputs.Select((x, i) => _usual[i].Scaled(x))]);
+            prepared.Add([1, .. inputs.Select((x, i) => _usual[i].Scaled(ExceedsFloat(i) ? rows[_inputs.All[i].Field] : x))]);
             labels.Add(label);
         }
 
@@ -155,6 +155,10 @@ public sealed class ModelColumns
         double[] own = [.. weights.Skip(1).Select((w, i) => w * Target.Spread / _usual[i].Spread)];
         return [Target.Centre + (weights[0] * Target.Spread) - own.Select((w, i) => w * _usual[i].Centre).Sum(), .. own];
     }
+
+    /// <summary>Whether a feature is a number that must be standardised before it is rounded to float32.</summary>
+    internal bool ExceedsFloat(int feature) =>
+        Schema.Fields[_inputs.All[feature].Field].IsNumeric && Rounding.ExceedsFloat(_usual[feature].Centre, _usual[feature].Spread);
 
     private static SchemaRows Open(string path, TableSchema schema, TableMapping? mapping, TableOptions? options)
     {

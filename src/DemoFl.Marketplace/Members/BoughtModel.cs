@@ -16,7 +16,7 @@ internal sealed class BoughtModel
     /// <param name="means">Standardised means, starting with the target's; null under release 2's rules.</param>
     public BoughtModel(ModelColumns columns, IReadOnlyList<double> weights, IReadOnlyList<double>? means)
     {
-        var (task, own, scales) = (new TableTask(SchemaOf(columns.Schema)), columns.InOwnUnits(weights), columns.Scales);
+        var (task, own, scales) = (new TableTask(SchemaOf(columns)), columns.InOwnUnits(weights), columns.Scales);
         var inputs = task.Inputs.All.Select((input, i) => InputOf(task.Schema.Fields[input.Field], input, own[i + 1], scales[i].Centre));
         Inputs = [.. inputs.Select((x, i) => means is null ? x : x with { Usual = scales[i].Centre + (scales[i].Spread * means[i + 1]) })];
         Intercept = own[0];
@@ -32,11 +32,12 @@ internal sealed class BoughtModel
         }
 
         // The tensors of PreparationLayer, then those of the dense layer.
+        Usual[] remaining = [.. scales.Select((s, i) => columns.ExceedsFloat(i) ? Usual.None : s)];
         double[] values =
         [
-            .. scales.Select(s => s.Centre),
-            .. scales.Select(s => 1 / s.Spread),
-            .. Inputs.Select(i => i.Usual),
+            .. remaining.Select(s => s.Centre),
+            .. remaining.Select(s => 1 / s.Spread),
+            .. Inputs.Select((x, i) => columns.ExceedsFloat(i) ? scales[i].Scaled(x.Usual) : x.Usual),
             columns.Target.Centre,
             columns.Target.Spread,
             .. dense,
@@ -63,11 +64,22 @@ internal sealed class BoughtModel
     /// Marks categories as imputed, so that a blank gets their frequencies. A yes/no target becomes a number with its own name: least
     /// squares gives a score, which a classifier's file would present as a probability.
     /// </summary>
-    private static TableSchema SchemaOf(TableSchema schema)
+    private static TableSchema SchemaOf(ModelColumns columns)
     {
+        var schema = columns.Schema;
         var target = schema.Fields[schema.Target!.Value];
         target = target.IsNumeric ? target : new SchemaField($"linear score of {target.Name}={target.Levels[1]}", FieldType.Number);
         var features = schema.Inputs.Select(i => schema.Fields[i]).Select(f => f.HasLevels ? f with { Fill = FillIn.MostFrequent } : f);
+        features = features.Select(f =>
+            f is { IsNumeric: true, IsScaled: true }
+            && columns.Usual.TryGetValue(f.Name, out var u)
+            && Rounding.ExceedsFloat(u.Centre, u.Spread)
+                ? f with
+                {
+                    FixedScale = (u.Centre, u.Spread),
+                }
+                : f
+        );
 
         // The owners may happen to have only integers in a column, but the model applies to fractions too.
         var fields = features.Append(target).Select(f => f.IsNumeric ? f with { Type = FieldType.Number } : f);

@@ -76,7 +76,7 @@ internal static class Bounds
     }
 
     /// <summary>Rounds down to 1, 2 or 5 times a power of ten.</summary>
-    private static double Down(double number)
+    public static double Down(double number)
     {
         double ten = TenBelow(number);
         return ShortNumber.Of(Steps.Select(n => n * ten).Last(n => n <= number * (1 + Tolerance)));

@@ -16,7 +16,11 @@ internal static class FieldDraft
 
     /// <param name="column">The column's value counts.</param>
     /// <param name="isTarget">Whether this is the target, which has no missing-value codes and, if binary, keeps both categories.</param>
-    public static SchemaField Of(ColumnTally column, bool isTarget) => NotationDraft.AddTo(Typed(column, isTarget), column);
+    public static SchemaField Of(ColumnTally column, bool isTarget)
+    {
+        var field = NotationDraft.AddTo(Typed(column, isTarget), column);
+        return isTarget ? field : FeatureDraft.AddTo(field, column);
+    }
 
     /// <summary>Joins questions; null if there is none.</summary>
     public static string? Asked(IEnumerable<string?> questions) => string.Join(' ', questions.OfType<string>()) is [_, ..] all ? all : null;

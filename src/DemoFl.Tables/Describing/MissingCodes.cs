@@ -161,7 +161,9 @@ internal static class MissingCodes
             :
             [
                 .. suspects.Where(s =>
-                    s == 0 ? genuine.ExcludesZero : genuine.IsFar(s) || (IsNines(s) && genuine.Lowest >= 0 && genuine.IsBeyondMiddle(s))
+                    s == 0
+                        ? genuine.ExcludesZero && !numbers.IsMostlyZero
+                        : genuine.IsFar(s) || (IsNines(s) && genuine.Lowest >= 0 && genuine.IsBeyondMiddle(s))
                 ),
             ];
     }

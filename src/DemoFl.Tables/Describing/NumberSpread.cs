@@ -46,6 +46,30 @@ internal sealed class NumberSpread
     /// <summary>Whether the quantity is strictly positive, so that zero would be an outlier.</summary>
     public bool ExcludesZero => Distinct >= FewNumbers && Lowest > 0 && IsFar(0);
 
+    /// <summary>
+    /// Whether a value above a bound continues a long right tail, as of claims or waiting times: on a logarithmic scale it is at most two
+    /// interquartile ranges above the bound.
+    /// </summary>
+    public bool IsInTail(double value, double bound)
+    {
+        var positive = new NumberSpread(_numbers.Where(n => n.Value > 0));
+        return positive.Distinct >= FewNumbers
+            && Highest > 4 * positive.Quantile(0.5)
+            && value > bound
+            && value <= bound * Math.Pow(positive.Quantile(0.75) / positive.Quantile(0.25), 2);
+    }
+
+    /// <summary>The mean and the population standard deviation.</summary>
+    public (double Mean, double Deviation) Moments()
+    {
+        double count = _numbers.Sum(n => n.Count),
+            mean = Lowest + _numbers.Sum(n => (n.Value - Lowest) * (n.Count / count));
+        return (mean, Math.Sqrt(_numbers.Sum(n => (n.Value - mean) * (n.Value - mean) * (n.Count / count))));
+    }
+
+    /// <summary>Whether over half of the rows have zero, as in a column of costs or doses.</summary>
+    public bool IsMostlyZero => 2 * _numbers.Where(n => n.Value == 0).Sum(n => n.Count) > _numbers.Sum(n => n.Count);
+
     private double GapTo(double value) => value < Lowest ? Lowest - value : value - Highest;
 
     private double InterquartileRange() => Quantile(0.75) - Quantile(0.25);

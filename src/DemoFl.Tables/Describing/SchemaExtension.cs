@@ -51,7 +51,17 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
             changes.AddRange(survey.Unused.Select(c => $"'{c}' is a new column"));
         }
 
-        return new SchemaExtension(Named(schema, fields.ToImmutable()), changes.ToImmutable()) { Notes = [.. survey.Notes] };
+        var outliers =
+            from f in schema.Fields.Index()
+            where
+                misfits[f.Item.Name]
+                    .Any(m =>
+                        (m.Kind == MisfitKind.TooSmall && fields[f.Index].Minimum == f.Item.Minimum)
+                        || (m.Kind == MisfitKind.TooLarge && fields[f.Index].Maximum == f.Item.Maximum)
+                    )
+            select $"'{f.Item.Name}' has values beyond its bounds that look like errors or another unit, so the bounds stay. "
+                + "If the values are right, widen its \"constraints\" in the schema.";
+        return new SchemaExtension(Named(schema, fields.ToImmutable()), changes.ToImmutable()) { Notes = [.. survey.Notes, .. outliers] };
     }
 
     private static TableSchema Named(TableSchema schema, ImmutableArray<SchemaField> fields) =>
@@ -136,10 +146,11 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
         long rows = misfits.Where(m => m.Kind == kind).Sum(m => m.Count);
         double[] outside = [.. numbers.Values.Where(v => v < field.Minimum || v > field.Maximum)];
         var within = numbers.Without(outside);
+        bool IsOutlier(double value) =>
+            within.IsFar(value) && (MissingCodes.IsCode(value) || !within.IsInTail(value, field.Maximum ?? double.PositiveInfinity));
         return rows >= FieldDraft.LeastRows
             || (
-                rows > 0
-                && (within.Distinct == 0 || !outside.Where(v => v < field.Minimum == (kind == MisfitKind.TooSmall)).All(within.IsFar))
+                rows > 0 && (within.Distinct == 0 || !outside.Where(v => v < field.Minimum == (kind == MisfitKind.TooSmall)).All(IsOutlier))
             );
     }
 

@@ -55,6 +55,10 @@ internal sealed record FieldDocument
 
     public bool? Scaled { get; set; }
 
+    public double? Center { get; set; }
+
+    public double? Scale { get; set; }
+
     public List<string>? Parts { get; set; }
 
     public string? Question { get; set; }

@@ -51,6 +51,12 @@ public sealed record SchemaField(string Name, FieldType Type)
 
     internal FieldNotation Notation { get; init; } = FieldNotation.Detected;
 
+    /// <summary>
+    /// Public constants that standardise the numbers before they are rounded to float32. Only <see cref="TableSchema.ForModels"/> takes
+    /// them from the file, so that earlier nodes still answer the tasks that do not need them.
+    /// </summary>
+    internal (double Center, double Scale)? FixedScale { get; init; }
+
     /// <summary>Whether <see cref="Minimum"/> itself is invalid.</summary>
     internal bool ExcludesMinimum { get; init; }
 

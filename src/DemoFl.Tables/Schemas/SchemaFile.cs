@@ -35,6 +35,8 @@ internal static class SchemaFile
             GroupChar = source.GroupChar,
             DetectMarks = source.DetectMarks,
             BareNumber = source.BareNumber,
+            Center = source.Center,
+            Scale = source.Scale,
             FalseValues = canonical.FalseValues?.Union(source.FalseValues ?? []).ToList(),
             TrueValues = canonical.TrueValues?.Union(source.TrueValues ?? []).ToList(),
             Constraints =

@@ -14,6 +14,9 @@ internal static class SchemaText
     /// </summary>
     private const string VersionGuard = " (needs DemoFl release 3 or later)";
 
+    /// <summary>Likewise for a field with a fixed scale, which release 3 would ignore.</summary>
+    private const string FixedScaleGuard = " (center and scale need DemoFl release 4 or later)";
+
     private static readonly (FieldType Type, string Name)[] Types =
     [
         (FieldType.Number, "number"),
@@ -50,8 +53,11 @@ internal static class SchemaText
         );
 
     /// <summary>JSON that parses to an equal schema, but that release 2 refuses.</summary>
-    public static string Guarded(TableSchema schema) =>
-        Of(schema, field => DocumentOf(field) with { Fill = Fills.First(f => f.Fill == field.Fill).Name + VersionGuard });
+    public static string Guarded(TableSchema schema) => Of(schema, field => DocumentOf(field) with { Fill = GuardedFill(field) });
+
+    /// <summary>The file's <c>center</c> and <c>scale</c>, or null.</summary>
+    public static (double Center, double Scale)? FixedScaleOf(SchemaField field) =>
+        field is { IsNumeric: true, Source: { Center: { } center, Scale: { } scale } } ? (center, scale) : null;
 
     public static string Of(SchemaField field) => Write(new SchemaDocument { Fields = [DocumentOf(field)] });
 
@@ -115,16 +121,21 @@ internal static class SchemaText
                 },
             MissingValues = field.Missing.IsEmpty ? null : [.. field.Missing.Select(Element)],
             Fill =
-                NeedsGuard(field) ? Fills.First(f => f.Fill == field.Fill).Name + VersionGuard
+                NeedsGuard(field) || field.FixedScale is not null ? GuardedFill(field)
                 : field.Fill == FillIn.Usual ? null
                 : Fills.First(f => f.Fill == field.Fill).Name,
             Indicator = field.Indicator ? true : null,
             Scaled = field.IsScaled ? null : false,
+            Center = field.FixedScale?.Center,
+            Scale = field.FixedScale?.Scale,
             Parts = field.Type == FieldType.Date ? [.. field.Parts.Select(p => p.ToString().ToLowerInvariant())] : null,
             Question = field.Question,
         };
 
     public static JsonElement Element(string text) => JsonSerializer.SerializeToElement(text, Readable.String);
+
+    private static string GuardedFill(SchemaField field) =>
+        Fills.First(f => f.Fill == field.Fill).Name + (field.FixedScale is null ? VersionGuard : FixedScaleGuard);
 
     private static bool NeedsGuard(SchemaField field) =>
         field.Notation.IsDeclared || field is { ExcludesMinimum: true, Minimum: not null } or { ExcludesMaximum: true, Maximum: not null };
@@ -165,7 +176,9 @@ internal static class SchemaText
         }
 
         var markers = (field.MissingValues ?? missing ?? []).Select(TextOf).ToLookup(m => MissingValue.Is(m));
-        string? fillName = field.Fill?.Replace(VersionGuard, "", StringComparison.Ordinal);
+        string? fillName = field
+            .Fill?.Replace(VersionGuard, "", StringComparison.Ordinal)
+            .Replace(FixedScaleGuard, "", StringComparison.Ordinal);
         var parsed = new SchemaField(name, type)
         {
             Description = field.Description,
@@ -190,7 +203,11 @@ internal static class SchemaText
                 : [.. field.Parts.Select(p => PartOf(name, p))],
             Question = field.Question,
         };
-        return WithExclusiveBounds(parsed, field.Constraints) with { Notation = FieldNotation.Of(field, parsed) };
+        return WithExclusiveBounds(parsed, field.Constraints) with
+        {
+            Notation = FieldNotation.Of(field, parsed),
+            FixedScale = field.Fill?.EndsWith(FixedScaleGuard, StringComparison.Ordinal) == true ? FixedScaleOf(parsed) : null,
+        };
     }
 
     /// <summary>Applies the exclusive bounds that are at least as tight as the inclusive ones.</summary>

@@ -77,6 +77,14 @@ public sealed record TableSchema
     /// </summary>
     public string ToFileJson() => SchemaText.Of(this, SchemaFile.DocumentOf);
 
+    /// <summary>The schema of a linear model or neural network, which applies the file's <c>center</c> and <c>scale</c>.</summary>
+    internal TableSchema ForModels() =>
+        new(
+            [.. Fields.Select((f, i) => i == Target ? f : f with { FixedScale = SchemaText.FixedScaleOf(f) })],
+            Target is { } target ? Fields[target].Name : null,
+            Identifier is { } identifier ? Fields[identifier].Name : null
+        );
+
     /// <summary>The fields that are neither the target nor yield a feature, each with the reason.</summary>
     public IEnumerable<(string Column, string Reason)> NotLearned() =>
         Fields

@@ -59,6 +59,18 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.Empty(Extend("ward,rooms,cholesterol,sick", 60, i => $"North,{i % 10},{4 + (i / 20d)},{i % 2}").Changes);
     }
 
+    [Theory]
+    [InlineData(900, true)]
+    [InlineData(90_000, false)]
+    public void Of_OneValueAboveALongTail_WidensTheBoundOrNamesTheColumn(double largest, bool widens)
+    {
+        var claims = new TableSchema([new("claim", FieldType.Number) { Minimum = 0, Maximum = 500 }]);
+        string table = Rows.Of("claim,note", 100, i => $"{(i == 0 ? largest : Math.Exp(i / 20.0)):0.00},x");
+        var extension = SchemaExtension.Of(Folder.Write("claims.csv", table), claims);
+        Assert.Equal(widens, extension.Schema.Fields[0].Maximum >= largest);
+        Assert.Equal(!widens, extension.Notes.Any(note => note.StartsWith("'claim' has values beyond", StringComparison.Ordinal)));
+    }
+
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>
         SchemaExtension.Of(Folder.Write("table.csv", Rows.Of(heading, count, row)), Agreed);
 }

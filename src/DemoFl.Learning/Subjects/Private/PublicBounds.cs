@@ -83,6 +83,34 @@ public static class PublicBounds
         return new Dataset(rows.Input, rows.Classes, features, labels);
     }
 
+    /// <summary>Tells the table's owner, and nobody else, of columns that scaling by their bounds leaves nearly constant.</summary>
+    internal static void WarnOfLooseBounds(string path, TableTask task, Dataset rows)
+    {
+        foreach (var (feature, input) in task.Inputs.All.Index().Where(i => i.Item.IsScaled))
+        {
+            Check(task.Schema.Fields[input.Field], row => rows.FeaturesOf(row)[feature]);
+        }
+
+        if (task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber)
+        {
+            Check(task.Target, rows.TargetOf);
+        }
+
+        void Check(SchemaField field, Func<int, float> valueOf)
+        {
+            var present = Enumerable.Range(0, rows.Count).Where(row => rows.FeaturesOf(row)[0] != Dataset.Blank);
+            float[] values = [.. present.Select(valueOf).Where(float.IsFinite)];
+            if (values.Length > 0 && values.Max() - values.Min() is > 0 and var width && 100 * width < field.Maximum - field.Minimum)
+            {
+                TableRead.Warn(
+                    path,
+                    $"the values of '{field.Name}' span under 1 % of its bounds, by which this job scales them, so the model can hardly "
+                        + "learn from them. Narrow its minimum and maximum in the schema."
+                );
+            }
+        }
+    }
+
     private static bool IsBounded(SchemaField field) => field.Minimum < field.Maximum;
 
     private static float MidpointOf(SchemaField field) => (float)((field.Minimum!.Value + field.Maximum!.Value) / 2);

@@ -19,6 +19,8 @@ internal sealed class TablePreparation
     /// <summary>A standard deviation below this fraction of the mean is the rounding error of a constant column.</summary>
     private const double MinRelativeStdDev = 1e-7;
 
+    private const int MaxNamed = 10;
+
     private readonly int _oldLength,
         _length;
 
@@ -72,7 +74,8 @@ internal sealed class TablePreparation
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out var target);
         var least = new SmallestCount(FullSupport, parties);
         List<string> ignored = [],
-            rough = [];
+            rough = [],
+            warnings = [];
         foreach (var column in Columns)
         {
             var (count, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
@@ -84,6 +87,7 @@ internal sealed class TablePreparation
             }
 
             (mean, stdDev) = isKnown ? (column.Field.HasLevels ? Math.Clamp(mean, 0, 1) : mean, stdDev) : (0, 0);
+            warnings.AddRange(isKnown && Unresolved(column, mean, stdDev) is { } warning ? [warning] : []);
             if (column.Feature is not { } feature)
             {
                 (mean, stdDev) = isKnown ? (mean, stdDev) : column.Bounds ?? default;
@@ -100,10 +104,29 @@ internal sealed class TablePreparation
             }
         }
 
-        return [.. Warnings(level, isNoisy: sum[0] != 0, ignored, rough)];
+        return [.. Warnings(level, isNoisy: sum[0] != 0, ignored, rough), .. warnings.Take(MaxNamed)];
     }
 
     private static bool HasSpread(double mean, double stdDev) => stdDev > MinRelativeStdDev * Math.Abs(mean);
+
+    /// <summary>A warning for a column whose values the model cannot tell apart, or null.</summary>
+    private static string? Unresolved(Column column, double mean, double stdDev)
+    {
+        if (stdDev > 0 && !Rounding.ExceedsFloat(mean, stdDev))
+        {
+            return null;
+        }
+
+        string name = $"'{column.Field.Name}'";
+        string remedy = column.Feature is null
+            ? "subtract a constant with \"offset\" in the mappings"
+            : "give it a \"center\" and a \"scale\" in the schema";
+        return stdDev > 0 ? $"the values of {name} lie too close together for float32, and are rounded; {remedy}"
+            : column.Field.Indicator ? null
+            : column.Feature is null ? $"the target {name} has one value as float32; if its values lie close together, {remedy}"
+            : $"the model ignores {name}, which has one value; if a blank means no, set \"indicator\": true in the schema"
+                + (column.Field.HasLevels ? "" : $", and if its values lie too close together for float32, {remedy}");
+    }
 
     private static IEnumerable<string> Warnings(ProtectionLevel? level, bool isNoisy, List<string> ignored, List<string> rough)
     {
@@ -129,7 +152,8 @@ internal sealed class TablePreparation
     }
 
     private static string Names(List<string> names) =>
-        string.Join(", ", names.Take(10).Select(name => $"'{name}'")) + (names.Count > 10 ? $" and {names.Count - 10} more" : "");
+        string.Join(", ", names.Take(MaxNamed).Select(name => $"'{name}'"))
+        + (names.Count > MaxNamed ? $" and {names.Count - MaxNamed} more" : "");
 
     /// <summary>A measured input, or without a feature index the target.</summary>
     internal sealed record Column(SchemaField Field, int? Feature, bool IsScaled)

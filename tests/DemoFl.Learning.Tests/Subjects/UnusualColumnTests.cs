@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Text;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning.Tests.Subjects;
+
+/// <summary>Columns that a model's preprocessing could lose: each is drafted so that it is learned from, or named in a warning.</summary>
+public sealed class UnusualColumnTests : FolderTests
+{
+    private const string Plain = """
+        {"target": "y", "fields": [{"name": "x", "type": "number"}, {"name": "y", "type": "number"}]}
+        """;
+
+    [Theory]
+    [InlineData("yes")]
+    [InlineData("1")]
+    [InlineData("7")]
+    public void Describe_OneValueOrBlank_AddsAnIndicator(string tick)
+    {
+        Assert.True(TableDescription.Of(Table(i => $"{(i % 3 == 0 ? tick : "")}"), "y").Fields[0].Indicator);
+        Assert.False(TableDescription.Of(Table(_ => $"{tick}"), "y").Fields[0].Indicator);
+    }
+
+    [Fact]
+    public void Describe_MostlyZeros_KeepsThemAsValues() =>
+        Assert.Empty(TableDescription.Of(Table(i => $"{(i % 3 == 0 ? 100 + i : 0)}"), "y").Fields[0].Missing);
+
+    [Fact]
+    public void Describe_ColumnThatFloat32CannotResolve_IsStandardisedBeforeItIsRounded()
+    {
+        string path = Table(i => $"{1e9 + (i / 4.0)}");
+        var schema = Parse(TableDescription.Of(path, "y").ToFileJson());
+        var task = TableTask.Parse(new TableTask(schema.ForModels()).Where("y >= 0").Text);
+
+        var rows = SchemaExamples.Read(path, task, null, new TableOptions()).Examples;
+        Assert.Equal(Enumerable.Range(0, 90).Select(i => ((i / 4f) - 10) / 5), Enumerable.Range(0, 90).Select(i => rows.FeaturesOf(i)[0]));
+        Assert.Empty(Warnings(task, path));
+
+        // Earlier nodes must refuse the model's schema, and only that.
+        Assert.Contains("release 4", task.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("release 4", new TableTask(schema).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1.0, "the values of 'x' lie too close together for float32")]
+    [InlineData(0.01, "the model ignores 'x', which has one value")]
+    public void Prepare_ColumnThatFloat32CannotResolve_Warns(double step, string warning) =>
+        Assert.StartsWith(
+            warning,
+            Assert.Single(Warnings(new TableTask(Parse(Plain)), Table(i => $"{1e9 + (i * step)}"))),
+            StringComparison.Ordinal
+        );
+
+    [Theory]
+    [InlineData(500, true)]
+    [InlineData(151, false)]
+    public void Read_UnderAnEpsilon_WarnsTheOwnerOfLooseBounds(double maximum, bool warns)
+    {
+        var (path, warnings) = (Table(i => $"{150 + (i / 100.0)}"), new ConcurrentBag<string>());
+        var fields = Parse(Plain).Fields;
+        var task = new TableTask(new TableSchema([fields[0] with { Minimum = 150, Maximum = maximum }, fields[1]], "y"));
+        TableRead.Warned += warnings.Add;
+        SchemaExamples.Read(path, task, null, new TableOptions(), forPrivacy: true);
+        TableRead.Warned -= warnings.Add;
+        Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: the values of 'x' span", StringComparison.Ordinal)));
+    }
+
+    private static TableSchema Parse(string json) => TableSchema.Parse(Encoding.UTF8.GetBytes(json));
+
+    private static List<string> Warnings(TableTask task, string path)
+    {
+        var (preparation, rows) = (new TablePreparation(task), SchemaExamples.Read(path, task, null, new TableOptions()).Examples);
+        const Privacy.ProtectionLevel Level = Privacy.ProtectionLevel.Audited;
+        return preparation.Apply(preparation.Measure(rows, Level, default), Level, 1, new float[PreparationLayer.LengthFor(1)]);
+    }
+
+    private string Table(Func<int, FormattableString> cell) =>
+        Folder.Write(
+            "table.csv",
+            "x,y\n" + string.Concat(Enumerable.Range(0, 90).Select(i => $"{FormattableString.Invariant(cell(i))},{i}.5\n"))
+        );
+}
