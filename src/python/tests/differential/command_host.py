@@ -1,0 +1,103 @@
+"""Runs the real commands, servers and nodes in one process (tests/DemoFl.CommandHost), which is several times cheaper than one each.
+
+As a script, `command_host.py SOCKET ARGUMENT...` stands in for the program, so that the Python package reaches the host too.
+"""
+
+import contextlib
+import json
+import os
+import queue
+import shlex
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+
+PATIENCE_SECONDS = 300
+
+
+class Command:
+    """A command in the host. Its output is in `events`, and its standard error in `errors`."""
+
+    def __init__(self, address, arguments, ended=None):
+        self.events, self.errors, self.code = [], [], None
+        self._changed = ended or queue.SimpleQueue()
+        self._socket = socket.socket(socket.AF_UNIX)
+        self._socket.connect(address)
+        self._socket.sendall(json.dumps([str(argument) for argument in arguments]).encode() + b"\n")
+        threading.Thread(target=self._read, daemon=True).start()
+
+    def wait(self, is_done=None):
+        while self.code is None and not (is_done and is_done()):
+            self._changed.get(timeout=PATIENCE_SECONDS)
+        return self
+
+    def end_input(self):
+        with contextlib.suppress(OSError):
+            self._socket.shutdown(socket.SHUT_WR)
+
+    def _read(self):
+        code = 134
+        with self._socket, self._socket.makefile(encoding="utf-8") as lines:
+            for stream, line in map(json.loads, lines):
+                if stream == 0:
+                    code = int(line)
+                    break
+                (self.events if stream == 1 else self.errors).append(line)
+                self._changed.put(None)
+        self.code = code
+        self._changed.put(None)
+
+
+class CommandHost(contextlib.ExitStack):
+    """While it is open, $DEMOFL leads to the host. `program` is the command for real processes."""
+
+    def __init__(self, assembly):
+        super().__init__()
+        self.program = shlex.join(["dotnet", os.path.join(os.path.dirname(assembly), "demofl.dll")])
+        self._address = os.path.join(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")), "socket")
+        host = self.enter_context(subprocess.Popen(["dotnet", assembly, self._address], stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        if host.stdout.readline().strip() != b"listening":
+            raise RuntimeError(f"{assembly} does not start")
+        self.enter_context(using_program(shlex.join([sys.executable, "-IS", __file__, self._address])))
+
+    def run(self, *arguments):
+        """Runs a command to its end."""
+        return Command(self._address, arguments).wait()
+
+    def federate(self, folder, keys, sites, *node_options):
+        """Runs a server with these job keys, and a node for each site's data. Returns the commands, the server's first."""
+        common, changed = ["--json", "--exit-with-input"], queue.SimpleQueue()
+        sets = [f"--set={key}={value}" for key, value in {"parties": len(sites), "election-window": "0ms", **keys}.items()]
+        server = Command(self._address, ["server", "--port=0", f"--folder={folder}", *sets, *common], changed)
+        nodes = []
+        try:
+            server.wait(lambda: any('"listening"' in line for line in server.events))
+            for address in [json.loads(line)["address"] for line in server.events if '"listening"' in line]:
+                for i, site in enumerate(sites):
+                    own = [f"--server={address}", f"--name=site-{i}", f"--data={site}", f"--keys={folder}-keys", "--threads=1"]
+                    nodes.append(Command(self._address, ["node", *own, *node_options, *common], changed))
+            server.wait(lambda: any(node.code for node in nodes))
+        finally:
+            for command in [server, *nodes]:
+                command.end_input()
+        return [command.wait() for command in [server, *nodes]]
+
+
+@contextlib.contextmanager
+def using_program(command):
+    """Makes the Python package start this command."""
+    before = os.environ.get("DEMOFL", "")
+    os.environ["DEMOFL"] = command
+    try:
+        yield
+    finally:
+        os.environ["DEMOFL"] = before
+
+
+if __name__ == "__main__":
+    done = Command(sys.argv[1], sys.argv[2:]).wait()
+    sys.stdout.writelines(f"{line}\n" for line in done.events)
+    sys.stderr.writelines(f"{line}\n" for line in done.errors)
+    sys.exit(done.code)

@@ -1,0 +1,91 @@
+"""What must hold of a model on a drawn table. Each check yields a sentence for each fault."""
+
+import numpy as np
+import pandas as pd
+import xgboost
+
+import demofl.trees
+from table_generator import CONTINUOUS
+from table_references import classes_of, labels_of, measure, scores
+
+TOLERANCE = 0.01
+SEEDS = (2, 20)
+
+
+def compare(table, predictions, reference):
+    """Each score on the fresh rows, with the reference's mean and the shortfall that is allowed: 0.01, or its range over seeds."""
+    labels = labels_of(table, table.fresh)
+    ours, theirs = scores(labels, predictions), []
+    for count in SEEDS:
+        theirs += [scores(labels, reference(seed)) for seed in range(len(theirs), count)]
+        known = pd.DataFrame(theirs)
+        rows = [(name, ours[name], known[name].mean(), max(TOLERANCE, known[name].max() - known[name].min())) for name in ours]
+        if all(mean - score <= TOLERANCE for _, score, mean, _ in rows):
+            break
+    return rows
+
+
+def evaluation(run, predictions):
+    """`model evaluate` has the rows at hand, so only the digits of the prediction file limit the agreement."""
+    labels = labels_of(run.table, run.table.fresh)
+    shown, true = run.evaluate(run.table.fresh), measure(labels, predictions)
+    if predictions.ndim == 2:
+        confidence, is_right = predictions.max(axis=1), predictions.argmax(axis=1) == labels
+        gaps = np.bincount(np.minimum(10 * confidence, 9).astype(int), confidence - is_right)
+        true["calibrationError"] = np.abs(gaps).sum() / len(labels)
+    for name, value in {**true, "count": len(labels)}.items():
+        if shown.get(name) is None or abs(shown[name] - value) > 1e-3 * (value if name in ("rmse", "mae") else 1):
+            yield f"model evaluate gives {name} {shown.get(name)}, and scikit-learn {value:.6g}"
+
+
+def held_out(run, predictions, shown, share):
+    """The held-out rows are secret, so their metrics must be those of as many fresh rows, within five standard errors."""
+    labels, random = labels_of(run.table, run.table.fresh), np.random.default_rng(0)
+    count = int(share * len(run.table.rows))
+    samples = [random.integers(len(labels), size=count) for _ in range(25)]
+    samples = [rows for rows in samples if len(set(labels[rows])) >= len(classes_of(run.table))]
+    if predictions.ndim == 2 and np.bincount(labels).min() * count < 10 * len(labels):
+        return
+    typical = pd.DataFrame([measure(labels[rows], predictions[rows]) for rows in samples])
+    for name, value in shown.items():
+        mean, error = typical[name].mean(), typical[name].std() * np.sqrt(1 + count / len(labels))
+        if value is None or not abs(value - mean) <= 5 * error + 1e-3 * abs(mean):
+            yield f"the held-out {name} is given as {value}, but is {mean:.4g} ± {error:.2g} on as many fresh rows"
+
+
+def one_prediction(run, is_trees):
+    """The command, Python and XGBoost agree on new rows, of which some lie beyond the bounds or have an unknown category."""
+    table, rows, unusual = run.table, run.table.fresh[:40].drop(columns=run.table.target), []
+    for name in table.inputs:
+        bounds = run.fields[name].get("constraints", {})
+        if table.kinds[name] in CONTINUOUS and {"minimum", "maximum"} <= set(bounds):
+            width = bounds["maximum"] - bounds["minimum"]
+            rows.loc[0:2, name], rows.loc[3:4, name] = bounds["maximum"] + np.ceil(width), bounds["minimum"] - np.ceil(width)
+            unusual.append(name)
+    known, rows = rows, rows.copy()
+    for name in table.inputs:
+        if table.kinds[name] in ("category", "many") and "categories" in run.fields[name]:
+            rows[name] = rows[name].cat.add_categories("annex")
+            rows.loc[39, name] = "annex"
+            unusual.append(name)
+
+    (command, warned), (python, warned_in_python) = run.predict(rows), run.predict_in_python(rows)
+    unit = table.rows[table.target].std() if command.ndim == 1 else 1
+    tolerance = 1e-5 * unit + 1e-6 * np.abs(command).max()
+    if np.abs(command - python).max() > tolerance:
+        yield f"the command and Python differ by {np.abs(command - python).max():.3g}"
+    for source, text in {"model predict": warned, "Result.predict": warned_in_python}.items():
+        if silent := [name for name in unusual if name not in text]:
+            yield f"{source} does not warn of values beyond the bounds or unknown categories in {', '.join(silent)}"
+    if is_trees:
+        booster = xgboost.Booster({"nthread": 1}, model_file=str(run.result.model_path))
+        exported = booster.predict(demofl.trees.dmatrix(booster, known[:39])).astype(float)
+        if command.ndim == 2:
+            exported = run.in_table_order(exported if exported.ndim == 2 else np.column_stack([1 - exported, exported]))
+        if np.abs(command[:39] - exported).max() > tolerance:
+            yield f"the command and the model in XGBoost differ by {np.abs(command[:39] - exported).max():.3g}"
+
+
+def is_explained(run, names):
+    """Whether the run warns that one of these columns has too few bins, or does not fit float32."""
+    return any(name in message and ("float32" in message or " bin" in message) for name in names for message in run.messages)
