@@ -3,7 +3,10 @@ using DemoFl.Tables;
 
 namespace DemoFl.Trees;
 
-/// <summary>Centralised training on one table. The result is bit-identical to federated training on the same rows.</summary>
+/// <summary>
+/// Centralised training on one table. The result is bit-identical to federated training on the same rows,
+/// unless equal rows are sampled or held out.
+/// </summary>
 public static class PooledTrees
 {
     /// <summary>Trains a model.</summary>

@@ -30,7 +30,7 @@ public sealed class PlantedPatientTests : FolderTests
         play.Join("b", [Planted]);
         var progress = TreeState.Of(await play.RunAsync()).Progress;
         int ward = 2 * (new LevelLayout(progress).Offsets[2] + 3);
-        long[] root = play.Seen[2].Sum;
+        long[] root = play.Seen.First(round => round.Stage == TreeStage.Level).Sum;
 
         Assert.InRange(progress.Cuts[1][^1], 76, 77);
         Assert.Equal((-1, 1L), (Math.Sign(root[ward]), progress.Units!.RowsOf(root[ward + 1])));

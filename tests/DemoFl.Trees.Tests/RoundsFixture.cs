@@ -20,6 +20,11 @@ internal sealed class RoundsFixture(
 
     public RunId Run { get; set; }
 
+    /// <summary>Release 3 acts as if one of its nodes were connected.</summary>
+    public TableMethod Method { get; set; } = TableMethod.Adaptive;
+
+    public string Warnings { get; private set; } = "";
+
     /// <summary>Deals the rows out to the owners, and restarts them.</summary>
     public RoundsFixture With(IEnumerable<string> lines)
     {
@@ -42,7 +47,8 @@ internal sealed class RoundsFixture(
             long[] revealed = order.Noise is { } noise ? Noised(sum, noise) : await ConcludeAsync(order, state, sum);
             var (vector, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
             new ExactAnswer([.. revealed, .. new long[order.Length - revealed.Length]]).Write(vector, lanes);
-            state = run.Take(state, order, new RoundSum(Nodes.Length, vector, lanes, [])).State;
+            var step = run.Take(state, order, new RoundSum(Nodes.Length, vector, lanes, []));
+            (state, Warnings) = (step.State, Warnings + (step.Notice as CoordinatorEvent.Warning)?.Reason);
         }
 
         return state;
@@ -67,7 +73,8 @@ internal sealed class RoundsFixture(
 
     private SubjectOrder OrderOf(SubjectState state)
     {
-        var terms = ((SubjectQuestion)((NextStep.Ask)run.Next(state)).Question).Terms;
+        var question = (SubjectQuestion)((NextStep.Ask)run.Next(state)).Question;
+        var terms = (Method == TableMethod.Release3 ? question.Release3Terms : null) ?? question.Terms;
         return new SubjectOrder(Run, new Round(1), terms, Layout.Rotating, [.. Nodes.Select(n => n.Id)], Nodes.Length, default, default);
     }
 

@@ -1,6 +1,6 @@
 namespace DemoFl.Trees.Tests;
 
-/// <summary>Model files are byte-identical regardless of row partitioning and restarts.</summary>
+/// <summary>Model files are byte-identical regardless of restarts and row order, and, without equal rows, of row partitioning.</summary>
 public sealed class SameTreesTests : FolderTests
 {
     private static readonly TreeSettings Few = new()
@@ -64,12 +64,15 @@ public sealed class SameTreesTests : FolderTests
     [InlineData("visits", 256, 5, 0.5, "d4114a54b358948e")]
     public void Grow_AnyNumberOfThreads_EqualsRelease2(string target, int bins, double lambda, double alpha, string digest)
     {
-        var (task, lines) = Of(target, rows: 25_001);
+        var task = Of(target).Task;
+        string[] lines = Patients.Lines(task, 25_001);
         var settings = Few with { Depth = 7, RowShare = 0.8, ColumnShare = 0.7, Bins = bins, Lambda = lambda, Alpha = alpha, Patience = 2 };
         var play = new TreeRunFixture(Folder, task, settings) { Method = TableMethod.Release3 };
         byte[] model = play.Pooled(lines, threads: 1);
         Assert.Equal(digest, Protocol.Hash256.Of(model).ToString()[..16]);
         Assert.Equal(model, play.Pooled(lines, threads: 3));
+        play.Method = TableMethod.Adaptive;
+        Assert.Equal(play.Pooled(lines, threads: 1), play.Pooled(lines.Reverse(), threads: 3));
     }
 
     [Fact]
@@ -82,7 +85,7 @@ public sealed class SameTreesTests : FolderTests
         Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(await play.GrowAsync()));
     }
 
-    private static (TableTask Task, string[] Lines) Of(string target, int rows = 900)
+    private static (TableTask Task, string[] Lines) Of(string target)
     {
         var task = target switch
         {
@@ -91,7 +94,7 @@ public sealed class SameTreesTests : FolderTests
             "days" => Patients.Days,
             _ => Patients.Visits,
         };
-        return (task, Patients.Lines(task, rows));
+        return (task, [.. Patients.Lines(task, 900).Distinct()]);
     }
 
     private static void JoinThree(TreeRunFixture play, string[] lines)

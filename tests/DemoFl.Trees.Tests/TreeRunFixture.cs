@@ -17,6 +17,8 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
     /// <summary>Each round's private party inputs, sorted by owner name.</summary>
     public List<PartyInput[]> Answers { get; } = [];
 
+    public string Warnings { get; private set; } = "";
+
     /// <summary>Minimum number of parties in round requests; null requires all.</summary>
     public int? KMin { get; set; }
 
@@ -69,7 +71,9 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
             "pooled.csv",
             string.Join('\n', lines.Prepend(string.Join(',', task.Schema.Fields.Select(f => f.Name)))) + "\n"
         );
-        return Bytes(PooledTrees.Grow(task, settings, PartyTable.Read(SourceOf(path), task, salt: null, default), threads, default, Method));
+        return Bytes(
+            PooledTrees.Grow(task, settings, PartyTable.Read(SourceOf(path), task, salt: null, default), threads, default, Method)
+        );
     }
 
     public static byte[] Bytes(BoostedTrees model)
@@ -110,6 +114,8 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
 
         var received = new RoundSum(_owners.Count, sum, lanes, []);
         Seen.Add((TreeState.Of(state).Progress.Stage, order.Length, received.Integers()));
-        return _run.Take(state, order, received).State;
+        var step = _run.Take(state, order, received);
+        Warnings += (step.Notice as CoordinatorEvent.Warning)?.Reason;
+        return step.State;
     }
 }

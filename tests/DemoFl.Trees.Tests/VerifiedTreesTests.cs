@@ -62,7 +62,7 @@ public sealed class VerifiedTreesTests : FolderTests
     {
         var (play, begin) = Start(Few with { Rounds = 1 });
         var (young, old) = (Enumerable.Repeat("20,1,a,no,no", 30), Enumerable.Repeat("80,1,a,no,yes", 30));
-        var state = await play.With([.. young, .. old]).RunAsync(begin, rounds: 3);
+        var state = await play.With([.. young, .. old]).RunAsync(begin, rounds: 4);
         var tree = JointTreeRun.ModelOf(await play.With([.. young, .. old.Take(1)]).RunAsync(state)).Trees[0];
         Assert.Equal((-1, 0), (Math.Sign(tree[1].Value), Math.Sign(tree[2].Value)));
     }
@@ -74,6 +74,8 @@ public sealed class VerifiedTreesTests : FolderTests
     {
         var (play, begin) = Start(Few with { Bins = bins });
         var edges = VerifiedTreeRun.TreesOf(await play.RunAsync(begin, rounds: 2)).Trees!.Cuts;
+        Assert.Equal(float.MinValue, edges[0][0]);
+        edges = [.. edges.Select(column => column.Skip(1).ToArray())];
         for (int column = 0; column < 2; column++)
         {
             var cells = Lines.Select(line => line.Split(',')[column]).Where(cell => cell != "");

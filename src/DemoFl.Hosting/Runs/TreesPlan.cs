@@ -57,7 +57,8 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder, R
         output.WriteLine(
             IRunPlan.Line("parties", $"{Job.Parties:N0} in {Math.Min(Job.Processes, Job.Parties):N0} processes, all of them in each sum")
         );
-        output.WriteLine(IRunPlan.Line("rounds", $"{Job.Rounds:N0}, in up to {Made.Rules.Rounds:N0} secure aggregations"));
+        string refinement = Job.IsPrivate ? "" : ", and a few more if bins need refining";
+        output.WriteLine(IRunPlan.Line("rounds", $"{Job.Rounds:N0}, in up to {Made.Rules.Rounds:N0} secure aggregations{refinement}"));
         output.WriteLine(
             IRunPlan.Line("layout", $"{(Job.Delivery.HasLeaders ? $"{Job.Delivery.Name}, {Job.Leaders} leaders" : "plain: no privacy")}")
         );

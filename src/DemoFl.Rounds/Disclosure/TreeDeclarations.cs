@@ -8,8 +8,10 @@ internal static class TreeDeclarations
     public const string Sealed = "sealed-trees";
 
     private const string JointView =
-        "splits, leaf values, the row count within a factor of two, and edges of bins of at least min-rows rows";
-    private const string JointLeader = "what a party learns, and which intervals of a public grid hold min-rows rows or a bin's share";
+        "splits, leaf values, the row count within a factor of two, edges of bins of at least min-rows rows, and the cells of a public "
+        + "grid that hold a bin's share and twice min-rows rows";
+    private const string JointLeader =
+        "what a party learns, and which intervals of a public grid, down to single values, hold min-rows rows or a bin's share";
     private const string JointResult = "splits, and exact leaf values over at least min-rows rows";
     private const string Overlap =
         "Leaves of different trees can differ by one row, and the direction of missing values can depend on one.";
@@ -20,11 +22,13 @@ internal static class TreeDeclarations
         {
             Title = "Boosted trees",
             Server =
-                "fine histograms of numeric columns, and the row count, gradient sum and Hessian sum of every bin and tree node; "
-                + "of the held-out rows, the total loss and error, the target's mean and variance, a histogram of the final predictions "
+                "fine histograms of numeric columns, down to single values where min-rows rows lie close together; the target's class "
+                + "counts, or its rough histogram, sum and sum of squares; "
+                + "the row count, gradient sum and Hessian sum of every bin and tree node; "
+                + "and, of the held-out rows, the total loss and error, the target's mean and variance, a histogram of the final predictions "
                 + "without classes, and each class's count and rank sum",
             Parties =
-                "each column's occupied ranges, bin edges, splits, leaf values, rounded leaf sizes, validation metrics, "
+                "each column's occupied and crowded ranges, bin edges, splits, leaf values, rounded leaf sizes, validation metrics, "
                 + "and bins of predictions with at least min-rows held-out rows",
             Result = "splits and leaf values",
             Caveat =
@@ -35,7 +39,7 @@ internal static class TreeDeclarations
         new(Private, "trees", Protection.Dp)
         {
             Title = "Boosted trees with an epsilon",
-            Server = "noisy histograms on a public grid, and noisy gradient and Hessian sums of randomly chosen leaves",
+            Server = "noisy histograms and counts of missing values, and noisy gradient and Hessian sums of randomly chosen leaves",
             Result = "a differentially private model",
             Caveat = "Allowing trees also allows exact ones, unless the policy sets max-epsilon or level dp.",
         },
@@ -52,7 +56,7 @@ internal static class TreeDeclarations
         new(Sealed, Sealed, Protection.ByName)
         {
             Title = "Coopetitive trees for the parties alone",
-            Server = "the number of bins and of tree nodes per level, and roughly of rows, but no sums and no model",
+            Server = "the number of bins, of refined columns and of tree nodes per level, and roughly of rows, but no sums and no model",
             Parties = JointView,
             Leader = JointLeader,
             Result = $"{JointResult}, to the parties only",

@@ -5,7 +5,7 @@ namespace DemoFl.Trees;
 /// <summary>
 /// Fine histogram grid from which a feature's bin edges are chosen. Each binade (sign and exponent) gets cells in proportion to its count.
 /// </summary>
-internal sealed class QuantileGrid
+internal sealed class QuantileGrid : ICellGrid
 {
     /// <summary>Target number of cells.</summary>
     private const int Cells = 4_096;
@@ -62,39 +62,48 @@ internal sealed class QuantileGrid
     }
 
     /// <summary>Cell index of a value. Its binade must be non-empty.</summary>
-    public int PlaceOf(float value)
+    public int CellOf(float value, float residual)
     {
         uint key = FloatOrder.PlaceOf(value);
         var (first, shift) = _powers[key >> FloatOrder.FractionBits];
         return first + (int)((key & ((1u << FloatOrder.FractionBits) - 1)) >> shift);
     }
 
-    /// <summary>Ascending quantile bin edges. A value equal to an edge falls in the upper bin.</summary>
-    /// <param name="counts">Value counts per cell, over all parties.</param>
-    /// <param name="parts">Maximum number of bins.</param>
-    public float[] Cuts(ReadOnlySpan<long> counts, int parts)
+    public List<CountedCell> Occupied(ReadOnlySpan<long> counts)
     {
-        long rest = 0;
-        foreach (long count in counts)
+        List<CountedCell> cells = [];
+        for (int cell = 0; cell < counts.Length; cell++)
         {
-            rest += count;
+            if (counts[cell] > 0)
+            {
+                int shift = _powers[_cellKeys[cell] >> FloatOrder.FractionBits].Shift;
+                cells.Add(new CountedCell((ulong)_cellKeys[cell] << FineOrder.ExtraBits, shift + FineOrder.ExtraBits, counts[cell]));
+            }
         }
 
-        var edges = new List<float>();
-        long inBin = 0;
+        return cells;
+    }
+
+    /// <summary>The first cell of each quantile bin but the first.</summary>
+    /// <param name="counts">The counts of non-empty cells.</param>
+    /// <param name="bins">Maximum number of bins.</param>
+    public static List<int> BinStarts(long[] counts, int bins)
+    {
+        List<int> starts = [];
+        var (rest, inBin) = (counts.Sum(), 0L);
         for (int cell = 0; cell < counts.Length; cell++)
         {
             // Spread the remaining values over the remaining bins, so that one heavy cell uses up only one bin.
-            int left = parts - edges.Count;
-            if (counts[cell] > 0 && inBin > 0 && left > 1 && ((2 * inBin) + counts[cell]) * left > 2 * rest)
+            int left = bins - starts.Count;
+            if (inBin > 0 && left > 1 && ((2 * inBin) + counts[cell]) * left > 2 * rest)
             {
-                edges.Add(FloatOrder.At(_cellKeys[cell]));
+                starts.Add(cell);
                 (rest, inBin) = (rest - inBin, 0);
             }
 
             inBin += counts[cell];
         }
 
-        return [.. edges];
+        return starts;
     }
 }

@@ -12,6 +12,9 @@ public static class XgboostFile
     /// <summary>The attribute that holds <see cref="TableTask.Text"/>.</summary>
     internal const string TableAttribute = "demofl_table";
 
+    /// <summary>The attribute that holds <see cref="TreeInputs.Origins"/>, separated by commas; absent if all are zero.</summary>
+    internal const string OriginsAttribute = "demofl_origins";
+
     /// <summary>XGBoost's parent index for a root node.</summary>
     private const int NoParent = int.MaxValue;
 
@@ -45,6 +48,11 @@ public static class XgboostFile
         to.BeginObject();
         to.Name("attributes");
         to.BeginObject();
+        if (model.Inputs.Origins.Any(origin => origin != 0))
+        {
+            Text(to, OriginsAttribute, string.Join(',', model.Inputs.Origins.Select(x => x.ToString("R", CultureInfo.InvariantCulture))));
+        }
+
         Text(to, TableAttribute, model.Task.Text);
         to.EndObject();
         Texts(to, "feature_names", features.Select(f => NameOf(f.Name)));

@@ -23,11 +23,14 @@ internal static class XgboostReader
 
             var model = Member(Member(learner, "gradient_booster"), "model");
             string[] scores = ((string)Member(learner, "learner_model_param")["base_score"]).Trim('[', ']').Split(',');
-            return ModelOf(
+            var trees = ModelOf(
                 TableTask.Parse((string)task),
                 [.. scores.Select(score => float.Parse(score, NumberStyles.Float, CultureInfo.InvariantCulture))],
                 [.. ((object[])model["trees"]).Select(t => TreeOf((Dictionary<string, object>)t))]
             );
+            return Member(learner, "attributes").TryGetValue(XgboostFile.OriginsAttribute, out object? origins)
+                ? trees.WithOrigins(OriginsIn((string)origins, trees.Inputs.Features.Length))
+                : trees;
         }
         catch (Exception e)
             when (e is KeyNotFoundException or InvalidCastException or FormatException or IndexOutOfRangeException or OverflowException)
@@ -51,6 +54,12 @@ internal static class XgboostReader
         }
 
         return new BoostedTrees(task, scores[0], [.. trees]);
+    }
+
+    private static ImmutableArray<double> OriginsIn(string text, int features)
+    {
+        ImmutableArray<double> origins = [.. text.Split(',').Select(origin => double.Parse(origin, CultureInfo.InvariantCulture))];
+        return origins.Length == features && origins.All(double.IsFinite) ? origins : throw new FormatException();
     }
 
     private static Dictionary<string, object> Member(Dictionary<string, object> of, string name) => (Dictionary<string, object>)of[name];

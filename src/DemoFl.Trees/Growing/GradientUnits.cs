@@ -9,8 +9,9 @@ namespace DemoFl.Trees;
 /// </summary>
 internal sealed class GradientUnits
 {
-    /// <summary>Fractional bits of a gradient.</summary>
-    public const int Bits = 24;
+    /// <summary>The most fractional bits: in an adaptive run, and in one of release 3.</summary>
+    private const int MostBits = 48,
+        Release3Bits = 24;
 
     /// <summary>Clipping bound of a gradient, in gradient units.</summary>
     public const double Most = 4;
@@ -25,13 +26,15 @@ internal sealed class GradientUnits
     /// <param name="objective">The learning objective.</param>
     /// <param name="countBits">Bit length of the total row count.</param>
     /// <param name="target">A power of two that bounds the target's magnitude; 1 for classification.</param>
+    /// <param name="method">An adaptive run uses all bits that the row count leaves, for offset or heavy-tailed targets.</param>
     /// <exception cref="InvalidDataException">There are too many rows for exact sums.</exception>
-    public GradientUnits(Objective objective, int countBits, double target)
+    public GradientUnits(Objective objective, int countBits, double target, TableMethod method)
     {
         double weight = objective.ClassWeights.IsDefaultOrEmpty
             ? 1
             : BitOperations.RoundUpToPowerOf2((uint)Math.Ceiling(objective.ClassWeights.Max()));
         _countBits = countBits;
+        Bits = Math.Min(method == TableMethod.Release3 ? Release3Bits : MostBits, 60 - _countBits);
         HessianBits = Math.Min(Bits, 60 - (2 * _countBits));
         if (HessianBits < FewestBits)
         {
@@ -41,8 +44,8 @@ internal sealed class GradientUnits
         }
 
         Gradient = target * weight;
-        ToGradient = (1 << Bits) / Gradient;
-        ToHessian = (1 << HessianBits) / (objective.Loss == LossKind.Poisson ? Gradient : weight);
+        ToGradient = (1L << Bits) / Gradient;
+        ToHessian = (1L << HessianBits) / (objective.Loss == LossKind.Poisson ? Gradient : weight);
 
         // The scales are powers of two, so their reciprocals are exact.
         (_fromGradient, _fromHessian) = (1 / ToGradient, 1 / ToHessian);
@@ -50,6 +53,12 @@ internal sealed class GradientUnits
 
     /// <summary>The gradient unit: target bound times class weight bound.</summary>
     public double Gradient { get; }
+
+    /// <summary>A lower bound on the row count, within a factor of two.</summary>
+    public long LeastRows => 1L << (_countBits - 1);
+
+    /// <summary>Fractional bits of a gradient.</summary>
+    public int Bits { get; }
 
     /// <summary>Fractional bits of a Hessian.</summary>
     public int HessianBits { get; }

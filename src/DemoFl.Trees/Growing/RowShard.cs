@@ -40,11 +40,12 @@ internal sealed class RowShard
     /// <param name="values">All of the party's rows.</param>
     /// <param name="first">The shard's first row.</param>
     /// <param name="targets">The target of each of the shard's rows.</param>
-    public RowShard(TreeProgress progress, FloatRows values, int first, float[] targets)
+    /// <param name="hashes">The <see cref="RowIdentities"/> of the shard's rows.</param>
+    public RowShard(TreeProgress progress, FloatRows values, int first, float[] targets, ulong[] hashes)
     {
         (_bins, _targets, _outputs) = (BinnedRows.Of(progress, values, first, targets.Length), targets, progress.Outputs);
         var rows = Enumerable.Range(0, targets.Length);
-        _hashes = [.. rows.Select(row => Subsampling.HashOf(values[first + row], targets[row]))];
+        _hashes = hashes;
         var isHeldOut = rows.ToLookup(row => Subsampling.IsHeldOut(_hashes[row], progress.Settings));
         (_training, _heldOut) = ([.. isHeldOut[false]], [.. isHeldOut[true]]);
         _order = [.. _training, .. _heldOut];

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using DemoFl.Learning;
 
 namespace DemoFl.Trees;
 
@@ -46,7 +47,12 @@ internal sealed class SplitSearch
     public SplitDecision? Best(ReadOnlySpan<long> pairs, double cover)
     {
         var all = Total(pairs);
-        var best = new Candidate(-1, 0, default, null, Math.Max(LeastGain, _settings.Gamma), []);
+        bool isAdaptive = _progress.Method == TableMethod.Adaptive;
+
+        // Gains scale with the square of the target, which may be tiny, or vary by a millionth of its size.
+        bool isScaled = isAdaptive && _progress.Task.Objective.Loss == LossKind.Squared;
+        double least = isScaled ? Math.Min(LeastGain, Math.Pow(LeastGain * _progress.TargetUnit, 2)) : LeastGain;
+        var best = new Candidate(-1, 0, default, null, Math.Max(least, _settings.Gamma), []);
         double before = GainOf(all);
         for (int i = 0; i < _layout.Columns.Length; i++)
         {
@@ -61,6 +67,11 @@ internal sealed class SplitSearch
             else
             {
                 TryThresholds(column, cells[..(2 * bins)], all, missing, before, ref best);
+            }
+
+            if (isAdaptive && missing.Packed != 0)
+            {
+                TryPresence(column, all, missing, before, ref best);
             }
         }
 
@@ -102,6 +113,17 @@ internal sealed class SplitSearch
             {
                 Try(column, bin, left.Plus(missing), all, before, isMissingLeft: true, ref best);
             }
+        }
+    }
+
+    /// <summary>Evaluates missing against present: all categories go right, or all numbers from bin 0 on.</summary>
+    private void TryPresence(int column, Sums all, Sums missing, double before, ref Candidate best)
+    {
+        double gain = best.Gain;
+        Try(column, 0, missing, all, before, isMissingLeft: true, ref best);
+        if (best.Gain > gain)
+        {
+            best = best with { Right = [.. Enumerable.Range(0, _progress.Features[column].Levels)] };
         }
     }
 
@@ -189,7 +211,7 @@ internal sealed class SplitSearch
             ? split with
             {
                 Bin = best.Bin,
-                Threshold = _progress.Cuts[best.Feature][best.Bin - 1],
+                Threshold = best.Bin == 0 ? float.MinValue : _progress.Cuts[best.Feature][best.Bin - 1],
             }
             : split with
             {

@@ -3,25 +3,11 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Trees;
 
-/// <summary>
-/// Row and column subsampling. Rows are sampled by a hash of their values, so the sample does not depend on which party holds them.
-/// </summary>
+/// <summary>Row and column subsampling. A row's draws follow from the seed and its <see cref="RowIdentities"/> alone.</summary>
 internal static class Subsampling
 {
     private const ulong HeldOut = 0x48454C44,
         Columns = 0x434F4C53;
-
-    /// <summary>Hash of a row's features and target.</summary>
-    public static ulong HashOf(ReadOnlySpan<float> values, float target)
-    {
-        ulong hash = Mixing.Of(BitConverter.SingleToUInt32Bits(target));
-        foreach (float value in values)
-        {
-            hash = Mixing.Of(hash ^ BitConverter.SingleToUInt32Bits(float.IsNaN(value) ? float.NaN : value + 0f));
-        }
-
-        return hash;
-    }
 
     /// <summary>Whether a row is held out for validation.</summary>
     public static bool IsHeldOut(ulong row, TreeSettings settings) => ShareOf(row, Mixing.Of(settings.Seed ^ HeldOut)) < settings.HeldOut;

@@ -4,16 +4,22 @@ namespace DemoFl.Trees;
 /// Party side of tree growth: applies committed splits and builds local histograms. Its state can be rebuilt from the log. Each thread
 /// works on one shard of the rows for a whole level. All sums are integers, so they do not depend on the number of shards.
 /// </summary>
-/// <param name="start">Supplies the bin edges.</param>
-/// <param name="values">The party's rows.</param>
-/// <param name="targets">The target of each row.</param>
-/// <param name="workers">Worker threads.</param>
-internal sealed class TreeGrower(TreeProgress start, FloatRows values, float[] targets, Workers workers)
+internal sealed class TreeGrower
 {
-    private readonly RowShard[] _shards = workers.DoRows(targets.Length, (from, to) =>
-        new RowShard(start, values, from, targets[from..to])
-    );
-    private readonly Workers _workers = workers;
+    private readonly RowShard[] _shards;
+    private readonly Workers _workers;
+
+    /// <param name="start">Supplies the bin edges.</param>
+    /// <param name="values">The party's rows.</param>
+    /// <param name="targets">The target of each row.</param>
+    /// <param name="workers">Worker threads.</param>
+    public TreeGrower(TreeProgress start, FloatRows values, float[] targets, Workers workers)
+    {
+        var shifted = values.Minus(start.Origins);
+        ulong[] hashes = RowIdentities.Of(start, shifted, targets, workers);
+        _shards = workers.DoRows(targets.Length, (from, to) => new RowShard(start, shifted, from, targets[from..to], hashes[from..to]));
+        _workers = workers;
+    }
 
     private (int Rounds, (float[] Margins, float Target)[] Rows)? _heldOut;
 

@@ -1,21 +1,28 @@
+using DemoFl.Learning;
 using DemoFl.Sharing.Replicated;
 
 namespace DemoFl.Trees;
 
 /// <summary>
-/// Bin edges that follow no single row. Leaders halve the public grid of <see cref="JointBinEdges"/> recursively, and learn only each
-/// interval's <see cref="Size"/>. They never look inside an interval with fewer than m rows. An edge separates two halves that hold at
-/// least m rows each, so every bin does too.
+/// Bin edges that follow no single row. Leaders halve a public <see cref="JointGrid"/> recursively, and learn only each interval's
+/// <see cref="Size"/>. They never look inside an interval with fewer than m rows. An edge separates two halves that hold at least m rows
+/// each, so every bin does too.
 /// </summary>
 internal static class GridBinEdges
 {
-    private const int Cells = JointBinEdges.Cells;
+    private const long AllKeys = 1L << 32;
 
-    /// <summary>Cells between two powers of two.</summary>
-    private const int Binade = Cells / FloatOrder.Powers;
+    /// <summary>Keys between two powers of two.</summary>
+    private const long Binade = AllKeys / FloatOrder.Powers;
 
-    /// <summary>The cell of the lowest float. As a feature's only edge, it separates missing values from all others.</summary>
-    private const int Lowest = Binade;
+    /// <summary>The key of the lowest float. As a feature's only edge, it separates missing values from all others.</summary>
+    private const long Lowest = Binade;
+
+    /// <summary>From this magnitude on, float32 resolves less than 0.01, and a crowded float may hide different values.</summary>
+    private const float LeastCoarse = 65_536;
+
+    /// <summary>A feature with this many bins needs no warning.</summary>
+    private const int EnoughBins = 16;
 
     /// <summary>Estimated rows by <see cref="Size"/>, in percent of an average bin.</summary>
     private static readonly int[] Weights = [0, 20, 75, 150];
@@ -35,31 +42,86 @@ internal static class GridBinEdges
         Full,
     }
 
-    /// <summary>Returns the bit length of the row count, then <paramref name="bins"/> cells per feature; the last one repeats.</summary>
-    public static async Task<long[]> ConcludeAsync(ReplicatedParty leader, long[] shares, int bins, int leastRows)
+    /// <summary>
+    /// Returns the bit length of the row count. Then, per grid, come max-bin - 1 edge keys, of which the last one repeats,
+    /// and as many crowded cells. Release 3 has cells for keys, and no crowded cells.
+    /// </summary>
+    public static async Task<long[]> ConcludeAsync(
+        ReplicatedParty leader,
+        long[] shares,
+        IReadOnlyList<JointGrid> grids,
+        TreeSettings settings,
+        TableMethod method
+    )
     {
-        int bits = await JointBinEdges.RowBitsAsync(leader, shares[0]);
-        long[] below = JointBinEdges.PrefixSums(shares);
-        Interval[] roots = [.. Enumerable.Range(0, (shares.Length - 1) / Cells).Select(column => new Interval(column, 0, Cells))];
-        var sizes = new Dictionary<Interval, Size>();
+        var (bits, bins) = (await JointBinEdges.RowBitsAsync(leader, shares[0]), settings.Bins - 1);
+        long[][] below = PrefixSums(shares, grids);
+        Interval[] roots = [.. grids.Select((_, column) => new Interval(column, 0, AllKeys))];
+        var (sizes, crowded) = (new Dictionary<Interval, Size>(), new List<Interval>());
         for (var open = roots; open.Length > 0; )
         {
             Interval[] halves = [.. open.SelectMany(interval => new[] { interval.Lower, interval.Upper })];
-            foreach (var (half, size) in halves.Zip(await SizesAsync(leader, halves, below, bins, leastRows)))
+            foreach (var (half, size) in halves.Zip(await SizesAsync(leader, halves, Count, bins, settings.MinRows)))
             {
                 sizes[half] = size;
             }
 
-            open = Array.FindAll(halves, half => half.Width > 1 && sizes[half] >= (half.Width > Binade ? Size.Small : Size.Full));
+            var large = halves
+                .Where(half => sizes[half] >= (half.Width > Binade ? Size.Small : Size.Full))
+                .ToLookup(half => grids[half.Column].Halves(half.From, half.Width));
+            crowded.AddRange(large[false].Where(cell => grids[cell.Column].IsDivisible(cell.From, cell.Width)));
+            open = [.. large[true]];
         }
 
-        return [bits, .. roots.SelectMany(root => Merge(BinsOf(root, sizes), bins))];
+        return [bits, .. roots.SelectMany(ResultOf)];
+
+        long Count(Interval of)
+        {
+            var (from, to) = grids[of.Column].CellsOf(of.From, of.Width);
+            return below[of.Column][to] - below[of.Column][from];
+        }
+
+        IEnumerable<long> ResultOf(Interval root)
+        {
+            var found = BinsOf(root, sizes);
+            var cells = crowded
+                .Where(cell => cell.Column == root.Column)
+                .Where(cell => grids[root.Column].Crowded.Length == 0 || (found.Count < EnoughBins && IsCoarse(cell)))
+                .Select(cell => cell.From / JointGrid.CellWidth)
+                .ToArray();
+            return method == TableMethod.Release3
+                ? Merge(found, bins).Select(key => key / JointGrid.CellWidth)
+                : Merge(found, bins).Concat(cells.Concat(Enumerable.Repeat(JointBinning.NoCell, bins)).Take(bins));
+        }
+
+        static bool IsCoarse(Interval cell) => Math.Abs(FloatOrder.At((uint)cell.From)) >= LeastCoarse;
     }
 
-    private static async Task<Size[]> SizesAsync(ReplicatedParty leader, Interval[] intervals, long[] below, int bins, long leastRows)
+    /// <summary>Per grid, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
+    private static long[][] PrefixSums(long[] shares, IReadOnlyList<JointGrid> grids)
     {
-        var rows = await leader.ShareAsync(Array.ConvertAll(intervals, Count));
-        var all = await leader.ShareAsync(Array.ConvertAll(intervals, interval => Count(new Interval(interval.Column, 0, Cells))));
+        var (below, at) = (grids.Select(grid => new long[grid.Length + 1]).ToArray(), 1);
+        foreach (long[] sums in below)
+        {
+            for (int cell = 1; cell < sums.Length; cell++)
+            {
+                sums[cell] = sums[cell - 1] + shares[at++];
+            }
+        }
+
+        return below;
+    }
+
+    private static async Task<Size[]> SizesAsync(
+        ReplicatedParty leader,
+        Interval[] intervals,
+        Func<Interval, long> count,
+        int bins,
+        long leastRows
+    )
+    {
+        var rows = await leader.ShareAsync(Array.ConvertAll(intervals, count.Invoke));
+        var all = await leader.ShareAsync(Array.ConvertAll(intervals, interval => count(new Interval(interval.Column, 0, AllKeys))));
         int width = Signs.WidthFor(long.MaxValue);
         var lacks = await Signs.OfAsync(
             leader,
@@ -74,12 +136,10 @@ internal static class GridBinEdges
         // Each of the three conditions implies the one before, so their number is the size.
         var conditions = (await leader.OpenAsync(SharedBits.Joined(has[0], larger))).Chunk(has[0].Own.Length).ToArray();
         return [.. intervals.Select((_, i) => (Size)conditions.Count(words => (words[i / 64] >> (i % 64) & 1) == 1))];
-
-        long Count(Interval of) => below[(of.Column * (Cells + 1)) + of.From + of.Width] - below[(of.Column * (Cells + 1)) + of.From];
     }
 
-    /// <summary>The finest bins in ascending order: the first cell and the estimated rows of each.</summary>
-    private static List<(int Cell, int Weight)> BinsOf(Interval interval, Dictionary<Interval, Size> sizes)
+    /// <summary>The finest bins in ascending order: the first key and the estimated rows of each.</summary>
+    private static List<(long Key, int Weight)> BinsOf(Interval interval, Dictionary<Interval, Size> sizes)
     {
         var bins = sizes.ContainsKey(interval.Lower) ? BinsOf(interval.Lower, sizes).Concat(BinsOf(interval.Upper, sizes)).ToList() : [];
         if (bins.Count == 0)
@@ -88,30 +148,30 @@ internal static class GridBinEdges
         }
 
         // The first bin starts with its interval, but not before its binade: 0 and 1 are separated at 1, and not at 2^-63.
-        bins[0] = (Math.Max(interval.From, bins[0].Cell / Binade * Binade), bins[0].Weight);
+        bins[0] = (Math.Max(interval.From, bins[0].Key / Binade * Binade), bins[0].Weight);
         return bins;
     }
 
     /// <summary>Merges the two smallest neighbours until few enough bins are left, and returns the edges between them.</summary>
-    private static IEnumerable<long> Merge(List<(int Cell, int Weight)> found, int bins)
+    private static IEnumerable<long> Merge(List<(long Key, int Weight)> found, int bins)
     {
         while (found.Count > bins)
         {
             int at = Enumerable.Range(0, found.Count - 1).MinBy(i => found[i].Weight + found[i + 1].Weight);
-            found[at] = (found[at].Cell, found[at].Weight + found[at + 1].Weight);
+            found[at] = (found[at].Key, found[at].Weight + found[at + 1].Weight);
             found.RemoveAt(at + 1);
         }
 
-        int[] cells = [.. found.Skip(1).Select(bin => bin.Cell).DefaultIfEmpty(Lowest)];
-        return Enumerable.Range(0, bins).Select(i => (long)cells[Math.Min(i, cells.Length - 1)]);
+        long[] keys = [.. found.Skip(1).Select(bin => bin.Key).DefaultIfEmpty(Lowest)];
+        return Enumerable.Range(0, bins).Select(i => keys[Math.Min(i, keys.Length - 1)]);
     }
 
-    private readonly record struct Interval(int Column, int From, int Width)
+    private readonly record struct Interval(int Column, long From, long Width)
     {
         public Interval Lower => new(Column, From, Width / 2);
 
         public Interval Upper => new(Column, From + (Width / 2), Width / 2);
 
-        public override string ToString() => $"{Width} cells from {From} of column {Column}";
+        public override string ToString() => $"{Width} keys from {From} of column {Column}";
     }
 }

@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Trees;
 
@@ -35,6 +36,15 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
         return new ExactAnswer(answer) { Book = book };
     }
 
+    /// <summary>Shows a warning to the owner, if there is one.</summary>
+    public void Warn(CoordinatorEvent.Warning? warning)
+    {
+        if (warning is not null)
+        {
+            TableRead.Warn(source().Path, $"{char.ToUpperInvariant(warning.Reason[0])}{warning.Reason[1..]}.");
+        }
+    }
+
     private static ExactAnswers EntryOf(RoundOrder order, JointProgress progress, PartyTable table) =>
         new(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
 
@@ -42,7 +52,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     {
         if (progress.Trees is not { } trees)
         {
-            return JointBinEdges.Answer(table, progress.Features);
+            return progress.Binning.Answer(table);
         }
 
         var (layout, _, units) = progress.Level();

@@ -18,35 +18,8 @@ internal static class JointBinEdges
     /// <summary>Answer length: the row count, then one histogram per numeric feature.</summary>
     public static int LengthOf(IReadOnlyList<TreeFeature> features) => checked(1 + (Cells * features.Count(f => !f.HasLevels)));
 
-    public static long[] Answer(PartyTable table, IReadOnlyList<TreeFeature> features)
-    {
-        long[] answer = new long[LengthOf(features)];
-        answer[0] = table.Values.Count;
-        int at = 1;
-        for (int column = 0; column < features.Count; column++)
-        {
-            if (features[column].HasLevels)
-            {
-                continue;
-            }
-
-            for (int row = 0; row < table.Values.Count; row++)
-            {
-                float value = table.Values[row, column];
-                if (!float.IsNaN(value))
-                {
-                    answer[at + (int)(FloatOrder.PlaceOf(value) >> (32 - CellBits))]++;
-                }
-            }
-
-            at += Cells;
-        }
-
-        return answer;
-    }
-
     /// <summary>Per feature, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
-    public static long[] PrefixSums(long[] shares)
+    private static long[] PrefixSums(long[] shares)
     {
         int columns = (shares.Length - 1) / Cells;
         long[] below = new long[columns * (Cells + 1)];

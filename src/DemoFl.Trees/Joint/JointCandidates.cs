@@ -4,26 +4,29 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// Split candidates, the same for every node: each bin edge of a numeric feature and each single category of a categorical one, with both
-/// default directions for missing values.
+/// default directions for missing values. An adaptive run also tries missing against present: by an edge below all numbers, or by the
+/// bin after the last category, which stands for all of them.
 /// </summary>
 internal sealed class JointCandidates
 {
     private readonly (int Offset, int Parts, bool HasLevels)[] _columns;
     private readonly int _width;
+    private readonly bool _splitsByPresence;
     private readonly Dictionary<JointSplit, int> _numbers;
 
     /// <param name="columns">
     /// Per feature: histogram offset, bin count including the final missing bin, and whether it is categorical.
     /// </param>
-    public JointCandidates(IReadOnlyList<(int Offset, int Parts, bool HasLevels)> columns)
+    /// <param name="splitsByPresence">Whether all categories of a feature together are a candidate.</param>
+    public JointCandidates(IReadOnlyList<(int Offset, int Parts, bool HasLevels)> columns, bool splitsByPresence = false)
     {
-        (_columns, _width) = ([.. columns], columns.Sum(c => c.Parts));
+        (_columns, _width, _splitsByPresence) = ([.. columns], columns.Sum(c => c.Parts), splitsByPresence);
         All =
         [
             .. _columns.SelectMany(
                 (column, index) =>
                     Enumerable
-                        .Range(column.HasLevels ? 0 : 1, Math.Max(0, column.Parts - (column.HasLevels ? 1 : 2)))
+                        .Range(column.HasLevels ? 0 : 1, Math.Max(0, column.Parts - (column.HasLevels ? (splitsByPresence ? 0 : 1) : 2)))
                         .SelectMany(bin => new[] { new JointSplit(index, bin, false), new JointSplit(index, bin, true) })
             ),
         ];
@@ -74,6 +77,12 @@ internal sealed class JointCandidates
                     lefts[at] = lefts[at - 1] + missing;
                     at++;
                 }
+
+                if (hasLevels && _splitsByPresence)
+                {
+                    lefts[at + 1] = missing;
+                    at += 2;
+                }
             }
         }
 
@@ -90,6 +99,6 @@ internal sealed class JointCandidates
 
 /// <summary>A split as it is revealed.</summary>
 /// <param name="Column">Index among the sampled features.</param>
-/// <param name="Part">The first bin that goes right, or the single category that does.</param>
+/// <param name="Part">The first bin that goes right, or the single category that does; the number of categories for all.</param>
 /// <param name="IsMissingLeft">Default direction for missing values.</param>
 internal sealed record JointSplit(int Column, int Part, bool IsMissingLeft);

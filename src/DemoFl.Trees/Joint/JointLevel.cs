@@ -164,11 +164,11 @@ internal static class JointLevel
         TreeSplit SplitOf(JointSplit split)
         {
             int column = layout.Columns[split.Column];
-            var known = new TreeSplit(column, split.IsMissingLeft, 0);
+            var (known, levels) = (new TreeSplit(column, split.IsMissingLeft, 0), progress.Features[column].Levels);
             return progress.Features[column].HasLevels
                 ? known with
                 {
-                    Right = [split.Part],
+                    Right = split.Part == levels ? [.. Enumerable.Range(0, levels)] : [split.Part],
                 }
                 : known with
                 {

@@ -17,7 +17,8 @@ internal sealed record JointProgress
     /// <summary>Magic prefix of a sealed run's log.</summary>
     public const string SealedName = Name + ",\"sealed\":true";
 
-    private JointProgress(TableTask task, TreeSettings settings) => (Task, Settings) = (task, settings);
+    private JointProgress(TableTask task, TreeSettings settings) =>
+        (Task, Settings, Binning) = (task, settings, JointBinning.Begin(task) with { Origins = [] });
 
     public TableTask Task { get; }
 
@@ -25,6 +26,12 @@ internal sealed record JointProgress
 
     /// <summary>Participants of the first round; empty before it.</summary>
     public ImmutableArray<NodeId> Parties { get; private init; } = [];
+
+    /// <summary>The run's method, which the roll call fixes.</summary>
+    public TableMethod Method { get; private init; }
+
+    /// <summary>The grids of the next binning round, and the results so far.</summary>
+    public JointBinning Binning { get; private init; }
 
     /// <summary>The row count is below 2^RowBits.</summary>
     public int RowBits { get; private init; }
@@ -38,7 +45,7 @@ internal sealed record JointProgress
     public ImmutableArray<TreeFeature> Features => new TreeInputs(Task.Schema).Features;
 
     /// <summary>The finished trees; null until bin edges are known.</summary>
-    public BoostedTrees? Model => Trees is null ? null : new BoostedTrees(Task, Trees.Base, [.. Trees.Grown]);
+    public BoostedTrees? Model => Trees is null ? null : new BoostedTrees(Task, Trees.Base, [.. Trees.Grown]).WithOrigins(Binning.Origins);
 
     /// <summary>Encodes the log's header line.</summary>
     /// <exception cref="InvalidDataException">Coopetitive trees do not support the task.</exception>
@@ -70,7 +77,23 @@ internal sealed record JointProgress
     /// <exception cref="InvalidDataException">The lines do not continue this log.</exception>
     public JointProgress And(ReadOnlyMemory<byte> more) => JsonLog.Apply(this, more, (progress, line) => progress.And(line));
 
-    /// <summary>Encodes the leaders' result of the current round.</summary>
+    /// <summary>The state after a roll call that begins an adaptive run.</summary>
+    public JointProgress AsAdaptive() => this with { Method = TableMethod.Adaptive, Binning = JointBinning.Begin(Task) };
+
+    /// <summary>Applies the leaders' result of the current round.</summary>
+    /// <exception cref="InvalidDataException">The result does not continue this log.</exception>
+    public JointProgress With(ImmutableArray<NodeId> parties, long[] concluded)
+    {
+        if (Trees is not null || Method == TableMethod.Release3)
+        {
+            return And(LineOf(parties, concluded));
+        }
+
+        var next = this with { Binning = Binning.With(concluded[1..], Settings.Bins - 1) };
+        return next.Binning.Grids.IsEmpty ? next.And(Cut(parties, (int)concluded[0], next.Binning.Edges)) : next;
+    }
+
+    /// <summary>Encodes the leaders' result of a level, or of the binning round of earlier releases.</summary>
     public byte[] LineOf(IEnumerable<NodeId> parties, long[] concluded) =>
         Trees is null
             ? Cut(parties, (int)concluded[0], JointBinEdges.CutsOf(concluded, Features, Settings.Bins - 1))
@@ -95,9 +118,10 @@ internal sealed record JointProgress
     public (LevelLayout Layout, JointCandidates Candidates, JointUnits Units) Level()
     {
         var layout = new LevelLayout(Trees!, LevelKind.WithoutParents);
-        var candidates = new JointCandidates([
-            .. layout.Columns.Select((column, i) => (layout.Offsets[i], Trees!.BinsOf(column), Trees.Features[column].HasLevels)),
-        ]);
+        var candidates = new JointCandidates(
+            [.. layout.Columns.Select((column, i) => (layout.Offsets[i], Trees!.BinsOf(column), Trees.Features[column].HasLevels))],
+            splitsByPresence: Method == TableMethod.Adaptive
+        );
         return (layout, candidates, new JointUnits(RowBits, candidates.All.Count));
     }
 
@@ -133,10 +157,14 @@ internal sealed record JointProgress
                     Task,
                     Settings,
                     parties,
-                    new GradientUnits(Task.Objective, bits, JointScale.TargetUnitOf(Task)),
+                    new GradientUnits(Task.Objective, bits, JointScale.TargetUnitOf(Task), Method),
                     [.. edges.Select(c => c!.AsArray().Select(x => (float)x!).ToArray())],
                     BaseOf(Task)
-                ),
+                ) with
+                {
+                    Method = Method,
+                    Origins = Binning.Origins,
+                },
             };
         }
 

@@ -121,5 +121,5 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
     }
 
     internal static int LengthOf(JointProgress progress) =>
-        progress.Trees is null ? JointBinEdges.LengthOf(progress.Features) : JointLevel.LengthOf(progress.Level().Layout);
+        progress.Trees is null ? progress.Binning.Length : JointLevel.LengthOf(progress.Level().Layout);
 }

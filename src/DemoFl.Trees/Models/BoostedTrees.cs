@@ -11,7 +11,7 @@ namespace DemoFl.Trees;
 public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<ImmutableArray<TreeNode>> Trees) : ITableModel
 {
     /// <summary>Maps rows to feature vectors.</summary>
-    public TreeInputs Inputs { get; } = new(Task.Schema);
+    public TreeInputs Inputs { get; private init; } = new(Task.Schema);
 
     /// <summary>Margins per row: one per class for more than two classes, otherwise 1.</summary>
     public int Outputs { get; } = TreeLoss.OutputsOf(Task.Objective);
@@ -45,6 +45,9 @@ public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<Imm
             );
         }
     }
+
+    /// <summary>The same trees on features from which these values are subtracted; empty for none.</summary>
+    internal BoostedTrees WithOrigins(ImmutableArray<double> origins) => this with { Inputs = new(Task.Schema) { Origins = origins } };
 
     private static TreeNode LeafOf(ImmutableArray<TreeNode> tree, ReadOnlySpan<float> row)
     {

@@ -11,9 +11,19 @@ public static class SplitText
     public static string Of(TreeSplit split, TreeInputs inputs)
     {
         string name = inputs.Features[split.Feature].Name;
+        bool isOneSided = split.Right.IsEmpty
+            ? split.Threshold == float.MinValue
+            : split.Right.Length == inputs.Features[split.Feature].Levels;
+        if (isOneSided && split.IsMissingLeft)
+        {
+            return $"{name} is missing";
+        }
+
         if (split.Right.IsEmpty)
         {
-            return $"{name} < {NumberText.Trimmed(split.Threshold, 5)}";
+            double origin = inputs.Origins[split.Feature];
+            string shift = origin == 0 ? "" : $" {(origin > 0 ? '-' : '+')} {NumberText.Trimmed(Math.Abs(origin), 17)}";
+            return $"{name}{shift} < {NumberText.Trimmed(split.Threshold, 5)}";
         }
 
         string[] levels = [.. split.Right.Take(CategoriesShown).Select(category => inputs.LevelOf(split.Feature, category))];

@@ -31,21 +31,43 @@ public sealed class TreeInputs
     public string LevelOf(int feature, int level) =>
         _sources[feature] is { Part: { } part } ? DateLevels.Of(part)[level] : _sources[feature].Of.Levels[level];
 
-    /// <summary>Writes the current row's feature vector.</summary>
+    /// <summary>Per feature, the value that is subtracted before rounding to float32; 0 unless float32 cannot resolve the column.</summary>
+    internal ImmutableArray<double> Origins
+    {
+        get => field.IsDefaultOrEmpty ? field = [.. new double[_sources.Length]] : field;
+        init;
+    }
+
+    /// <summary>Writes the current row's feature vector. A column that float32 cannot resolve is measured from its origin.</summary>
     public void Write(SchemaRows row, Span<float> values)
     {
+        var origins = Origins;
         for (int i = 0; i < _sources.Length; i++)
         {
-            double value = row[_sources[i].Field];
-            values[i] =
-                _sources[i].Part is { } part && part != DatePart.Day && !double.IsNaN(value)
-                    ? DateLevels.PlaceOf(part, value)
-                    : (float)value;
+            values[i] = (float)(ValueOf(row, i) - origins[i]);
         }
     }
 
+    /// <summary>Writes the current row's features in double precision, without origins.</summary>
+    internal void WriteUnrounded(SchemaRows row, Span<double> values)
+    {
+        for (int i = 0; i < _sources.Length; i++)
+        {
+            values[i] = ValueOf(row, i);
+        }
+    }
+
+    /// <summary>Whether the schema allows only integers in a feature.</summary>
+    internal bool IsInteger(int feature) => FieldOf(feature).Type is FieldType.Integer or FieldType.YesNo;
+
     /// <summary>The column that a feature comes from.</summary>
     internal SchemaField FieldOf(int feature) => _sources[feature].Of;
+
+    private double ValueOf(SchemaRows row, int feature)
+    {
+        double value = row[_sources[feature].Field];
+        return _sources[feature].Part is { } part && part != DatePart.Day && !double.IsNaN(value) ? DateLevels.PlaceOf(part, value) : value;
+    }
 
     private static IEnumerable<(int, SchemaField, DatePart?)> SourcesOf(int index, SchemaField field) =>
         field.Type == FieldType.Date ? field.Parts.Select(part => (index, field, (DatePart?)part)) : [(index, field, null)];

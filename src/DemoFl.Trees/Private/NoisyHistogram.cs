@@ -1,54 +1,146 @@
-using DemoFl.Tables;
-
 namespace DemoFl.Trees;
 
 /// <summary>
 /// A numeric column's distribution, from noisy counts in equal cells between the schema's bounds. Public bounds are often far too wide, and
-/// thresholds drawn uniformly between them would miss the data. Immutable.
+/// thresholds drawn uniformly between them would miss the data. If a few adjacent cells hold nearly all rows, later rounds count an
+/// <see cref="Inner"/> histogram of those cells. That choice is post-processing, and costs no budget. Immutable.
 /// </summary>
-internal sealed class NoisyHistogram
+/// <param name="Minimum">The start of the first cell.</param>
+/// <param name="Width">The width of a cell.</param>
+/// <param name="IsInteger">Whether the column has only integer values.</param>
+internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteger)
 {
     public const int Cells = 32;
 
     /// <summary>A count within this many standard deviations of zero is taken for noise.</summary>
-    private const double Significance = 2.5;
+    public const double Significance = 2.5;
 
-    private readonly double[] _shares;
-    private readonly double _minimum;
-    private readonly double _width;
+    /// <summary>Adjacent cells are crowded if they hold this share of all counts, and this many standard deviations of the noise.</summary>
+    private const double CrowdedShare = 0.85,
+        CrowdedDeviations = 10;
 
-    /// <param name="field">The column.</param>
-    /// <param name="counts">The noisy counts. If none is significant, the distribution is uniform.</param>
-    /// <param name="deviation">The standard deviation of their noise.</param>
-    public NoisyHistogram(SchemaField field, double[] counts, double deviation)
+    /// <summary>Values of ordinary magnitude that stay crowded through this many rounds are taken to be equal.</summary>
+    private const int RoundsOfEqual = 4,
+        OrdinaryMagnitude = 65_536;
+
+    /// <summary>The numbers of adjacent cells that can be crowded.</summary>
+    private static readonly int[] Spans = [1, 2, 4];
+
+    /// <summary>The share of each cell. If no count is significant, the distribution is uniform.</summary>
+    private double[] Shares { get; init; } = [.. Enumerable.Repeat(1.0 / Cells, Cells)];
+
+    private double[] Counts { get; init; } = new double[Cells];
+
+    private int Rounds { get; init; }
+
+    /// <summary>The crowded cells; a count of 0 for none.</summary>
+    private (int First, int Count) Crowded { get; init; }
+
+    private NoisyHistogram? Inner { get; init; }
+
+    private bool IsInner { get; init; }
+
+    private int AllRounds => Rounds + (Inner?.AllRounds ?? 0);
+
+    private NoisyHistogram Innermost => Inner?.Innermost ?? this;
+
+    /// <summary>Whether most values remain in one or two cells, in which they may differ.</summary>
+    public bool HasFewCells =>
+        Innermost is { Crowded.Count: 1 or 2, IsDivisible: true } last
+        && (AllRounds < RoundsOfEqual || Math.Abs(last.Minimum) >= OrdinaryMagnitude);
+
+    /// <summary>The value to subtract so that float32 resolves the column; usually 0.</summary>
+    public double Origin =>
+        Innermost is var last && (last.Crowded.Count == 0 || !last.IsInner || (IsInteger && last.Minimum > 1 << 24))
+            ? FineOrder.OriginOf(last.Minimum, last.Minimum + (Cells * last.Width))
+            : 0;
+
+    /// <summary>The column's mean and standard deviation, with values spread evenly within each cell.</summary>
+    public (double Mean, double Deviation) Moments
     {
-        double[] kept = Array.ConvertAll(counts, count => Math.Max(0, count - (Significance * deviation)));
-        double all = kept.Sum();
-        _shares = Array.ConvertAll(kept, count => all > 0 ? count / all : 1.0 / Cells);
-        (_minimum, _width) = (field.Minimum!.Value, WidthOf(field));
-        double centre = _shares.Select((share, cell) => share * (cell + 0.5)).Sum();
-        double variance = _shares.Select((share, cell) => share * (cell + 0.5 - centre) * (cell + 0.5 - centre)).Sum();
-        (Mean, Deviation) = (_minimum + (centre * _width), Math.Sqrt(variance + (1.0 / 12)) * _width);
+        get
+        {
+            // An inner histogram that is crowded itself shows equal values, whose spread would understate that of the column.
+            if (Inner is { Innermost.Crowded.Count: 0, Moments: var (mean, deviation) })
+            {
+                (double Share, double Mean, double Variance)[] parts =
+                [
+                    .. Shares.Select(
+                        (share, cell) =>
+                            IsCrowded(cell)
+                                ? (share, mean, deviation * deviation)
+                                : (share, Minimum + ((cell + 0.5) * Width), Width * Width / 12)
+                    ),
+                ];
+                double all = parts.Sum(part => part.Share * part.Mean);
+                return (all, Math.Sqrt(parts.Sum(part => part.Share * (part.Variance + Math.Pow(part.Mean - all, 2)))));
+            }
+
+            double centre = Shares.Select((share, cell) => share * (cell + 0.5)).Sum();
+            double variance = Shares.Select((share, cell) => share * (cell + 0.5 - centre) * (cell + 0.5 - centre)).Sum();
+            return (Minimum + (centre * Width), Math.Sqrt(variance + (1.0 / 12)) * Width);
+        }
     }
 
-    public double Mean { get; }
+    private bool IsDivisible => !IsInteger || Width > 1;
 
-    /// <summary>The column's standard deviation, with values spread evenly within each cell.</summary>
-    public double Deviation { get; }
+    /// <summary>A value's cell in the next round's counts; null if it lies outside the innermost histogram.</summary>
+    public int? CellOf(double value)
+    {
+        int cell = Math.Clamp((int)((value - Minimum) / Width), 0, Cells - 1);
+        return Inner is null ? cell
+            : IsCrowded(cell) ? Inner.CellOf(value)
+            : null;
+    }
 
-    public static int CellOf(SchemaField field, float value) =>
-        Math.Clamp((int)((value - field.Minimum!.Value) / WidthOf(field)), 0, Cells - 1);
+    /// <summary>Adds a round's counts.</summary>
+    /// <param name="counts">The noisy counts.</param>
+    /// <param name="deviation">The standard deviation of their noise.</param>
+    /// <param name="refines">Whether the next round counts crowded cells in an inner histogram.</param>
+    public NoisyHistogram With(long[] counts, double deviation, bool refines)
+    {
+        if (Inner is not null)
+        {
+            return this with { Inner = Inner.With(counts, deviation, refines) };
+        }
+
+        var (sums, noise) = (Counts.Select((count, cell) => count + counts[cell]).ToArray(), deviation * Math.Sqrt(Rounds + 1));
+        double[] kept = Array.ConvertAll(sums, count => Math.Max(0, count - (Significance * noise)));
+        if (IsInner && 2 * kept.Sum() < sums.Sum())
+        {
+            // The rows are known to be here, but spread so thinly that most cells look like noise.
+            kept = Array.ConvertAll(sums, count => Math.Max(0, count));
+        }
+
+        var (all, least) = (kept.Sum(), Math.Max(CrowdedShare * sums.Sum(), CrowdedDeviations * noise));
+        var crowded = Spans
+            .Select(span => (First: Enumerable.Range(0, Cells - span + 1).MaxBy(first => sums[first..(first + span)].Sum()), Count: span))
+            .FirstOrDefault(cells => sums[cells.First..(cells.First + cells.Count)].Sum() >= least);
+        return this with
+        {
+            Counts = sums,
+            Rounds = Rounds + 1,
+            Shares = Array.ConvertAll(kept, count => all > 0 ? count / all : 1.0 / Cells),
+            Crowded = crowded,
+            Inner =
+                refines && crowded.Count > 0 && IsDivisible
+                    ? new(Minimum + (crowded.First * Width), Width * crowded.Count / Cells, IsInteger) { IsInner = true }
+                    : null,
+        };
+    }
 
     public double Quantile(double share)
     {
-        int cell = 0;
-        for (; cell < Cells && share >= _shares[cell]; cell++)
+        var (cell, rest) = (0, share);
+        for (; cell < Cells && rest >= Shares[cell]; cell++)
         {
-            share -= _shares[cell];
+            rest -= Shares[cell];
         }
 
-        return _minimum + ((cell < Cells ? cell + (share / _shares[cell]) : Cells) * _width);
+        return Inner is not null && IsCrowded(cell)
+            ? Inner.Quantile((share - Shares[..Crowded.First].Sum()) / Shares.Skip(Crowded.First).Take(Crowded.Count).Sum())
+            : Minimum + ((cell < Cells ? cell + (rest / Shares[cell]) : Cells) * Width);
     }
 
-    private static double WidthOf(SchemaField field) => (field.Maximum!.Value - field.Minimum!.Value) / Cells;
+    private bool IsCrowded(int cell) => cell >= Crowded.First && cell < Crowded.First + Crowded.Count;
 }

@@ -34,7 +34,7 @@ internal sealed class NoisyLeaves
             2 => (1.0, 3.0),
             _ => (0.7, 1.0),
         };
-        (_objective, _clip) = (objective, ResidualClip * target?.Deviation ?? 1);
+        (_objective, _clip) = (objective, ResidualClip * target?.Moments.Deviation ?? 1);
         (_gradientUnit, _hessianUnit) = (gradient * Norm / _clip, hessian * Norm);
         var weights = objective.ClassWeights;
         _weights = weights.IsDefaultOrEmpty ? null : [.. weights.Select(weight => (double)weight / weights.Max())];

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using DemoFl.Learning;
 using DemoFl.Tables;
 
@@ -43,33 +44,47 @@ internal sealed class PrivateColumns
 
     public TreeInputs Inputs { get; }
 
+    /// <summary>The histograms before any count, by feature index, in the order of a round's counts.</summary>
+    public ImmutableArray<KeyValuePair<int, NoisyHistogram>> Histograms =>
+        [
+            .. _numeric.Select(column =>
+                KeyValuePair.Create(
+                    column.Feature,
+                    new NoisyHistogram(
+                        column.Field.Minimum!.Value,
+                        (column.Field.Maximum!.Value - column.Field.Minimum.Value) / NoisyHistogram.Cells,
+                        column.Field.Type == FieldType.Integer
+                    )
+                )
+            ),
+        ];
+
+    /// <summary>Counts per column in a histogram round. An adaptive run adds one for missing values.</summary>
+    public static int CellsOf(TableMethod method) => NoisyHistogram.Cells + (method == TableMethod.Adaptive ? 1 : 0);
+
     /// <summary>Number of counts in a histogram round.</summary>
-    public int Length => _numeric.Length * NoisyHistogram.Cells;
+    public int LengthOf(TableMethod method) => _numeric.Length * CellsOf(method);
 
     /// <summary>A party's counts. Replacing a row changes at most two cells per column, so each counts sensitivity / sqrt(2 k).</summary>
-    public long[] Answer(PartyTable table)
+    public long[] Answer(PartyTable table, IReadOnlyDictionary<int, NoisyHistogram> histograms, TableMethod method)
     {
-        var (answer, unit) = (new long[Length], (long)(GaussianRounds.Sensitivity / Math.Sqrt(2.0 * _numeric.Length)));
-        foreach (var (index, (feature, field)) in _numeric.Index())
+        var (answer, unit) = (new long[LengthOf(method)], (long)(GaussianRounds.Sensitivity / Math.Sqrt(2.0 * _numeric.Length)));
+        foreach (var (index, (feature, _)) in _numeric.Index())
         {
+            var histogram = histograms[feature];
             for (int row = 0; row < table.Targets.Length; row++)
             {
-                float value = feature == Target ? table.Targets[row] : table.Values[row, feature];
-                if (!float.IsNaN(value))
+                double value = feature == Target ? table.Targets[row] : table.Values[row, feature];
+                value += feature != Target && method == TableMethod.Adaptive ? table.Values.ResidualOf(row, feature) : 0;
+                if ((double.IsNaN(value) ? NoisyHistogram.Cells : histogram.CellOf(value)) is { } cell && cell < CellsOf(method))
                 {
-                    answer[(index * NoisyHistogram.Cells) + NoisyHistogram.CellOf(field, value)] += unit;
+                    answer[(index * CellsOf(method)) + cell] += unit;
                 }
             }
         }
 
         return answer;
     }
-
-    /// <summary>The histograms by feature index.</summary>
-    public Dictionary<int, NoisyHistogram> Histograms(double[] counts, double deviation) =>
-        _numeric
-            .Zip(counts.Chunk(NoisyHistogram.Cells))
-            .ToDictionary(column => column.First.Feature, column => new NoisyHistogram(column.First.Field, column.Second, deviation));
 
     private static bool IsBounded(SchemaField field) =>
         field is { Minimum: >= -Largest, Maximum: <= Largest } && field.Minimum < field.Maximum;

@@ -18,6 +18,12 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
     /// <summary>Magic prefix of the log.</summary>
     public static ReadOnlySpan<byte> Name => "{\"dpTrees\":1,"u8;
 
+    /// <summary>The length of a blank round that begins an adaptive run; that of release 3 is 1.</summary>
+    public const int AdaptiveBlank = 2;
+
+    /// <summary>The run's method, which the blank round fixes.</summary>
+    public TableMethod Method { get; private init; }
+
     public PrivateColumns Columns { get; } = new(Task);
 
     /// <summary>Finished boosting rounds: the split of each level, and a tree per output.</summary>
@@ -31,21 +37,28 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
 
     /// <summary>The next round's vector length.</summary>
     public int Length =>
-        IsBlank ? 1
+        IsBlank ? AdaptiveBlank
         : IsGrowing ? (2 * Outputs) << Settings.Depth
-        : Columns.Length;
+        : Columns.LengthOf(Method);
 
-    public float Base => (float)(Histograms.GetValueOrDefault(PrivateColumns.Target)?.Mean ?? 0.5);
+    public float Base => (float)(Histograms.GetValueOrDefault(PrivateColumns.Target)?.Moments.Mean ?? 0.5);
 
     public NoisyLeaves Leaves => new(Task.Objective, Histograms.GetValueOrDefault(PrivateColumns.Target));
 
-    public BoostedTrees Model => new(Task, Base, [.. Grown.SelectMany(round => round.Trees)]);
+    public BoostedTrees Model => new BoostedTrees(Task, Base, [.. Grown.SelectMany(round => round.Trees)]).WithOrigins(Origins);
+
+    /// <summary>The distribution of each numeric column, by feature index; empty before the blank round.</summary>
+    public ImmutableSortedDictionary<int, NoisyHistogram> Histograms { get; private init; } =
+        ImmutableSortedDictionary<int, NoisyHistogram>.Empty;
+
+    /// <summary>Per feature, the value that is subtracted before rounding to float32.</summary>
+    public ImmutableArray<double> Origins =>
+        [.. Columns.Inputs.Features.Select((_, i) => Method == TableMethod.Adaptive ? Histograms.GetValueOrDefault(i)?.Origin ?? 0 : 0)];
 
     private int Entries { get; init; }
 
-    private double[]? Counts { get; init; }
-
-    private Dictionary<int, NoisyHistogram> Histograms { get; init; } = [];
+    /// <summary>The sum of all rounds' noisy counts of missing values, by feature index.</summary>
+    private ImmutableDictionary<int, double> Missing { get; init; } = ImmutableDictionary<int, double>.Empty;
 
     /// <exception cref="InvalidDataException">The log is malformed.</exception>
     public static PrivateProgress Read(ReadOnlyMemory<byte> log) =>
@@ -74,7 +87,14 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
             }
         );
 
-    public TreeSplit[] NextSplits() => RandomSplits.Of(Columns.Inputs, Histograms, Settings, Grown.Count);
+    public TreeSplit[] NextSplits() => RandomSplits.Of(this);
+
+    /// <summary>Whether a numeric feature has significantly more missing values than noise.</summary>
+    public bool HasMissing(int feature) =>
+        Missing.GetValueOrDefault(feature) > NoisyHistogram.Significance * Deviation * Math.Sqrt(HistogramRounds);
+
+    /// <summary>Whether the next round may have this vector length.</summary>
+    public bool Accepts(int length) => length == Length || (IsBlank && length == 1);
 
     /// <summary>Applies newly appended lines.</summary>
     /// <exception cref="InvalidDataException">The lines do not continue this log.</exception>
@@ -83,17 +103,27 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
 
     private PrivateProgress With(long[] sum)
     {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(sum.Length, Length);
+        ArgumentOutOfRangeException.ThrowIfEqual(Accepts(sum.Length), false);
         var next = this with { Entries = Entries + 1 };
         if (IsBlank)
         {
-            return next;
+            var method = sum.Length == AdaptiveBlank ? TableMethod.Adaptive : TableMethod.Release3;
+            return next with { Method = method, Histograms = Columns.Histograms.ToImmutableSortedDictionary() };
         }
 
         if (!IsGrowing)
         {
-            double[] counts = [.. sum.Select((count, i) => count + (Counts?[i] ?? 0))];
-            return next with { Counts = counts, Histograms = Columns.Histograms(counts, Deviation * Math.Sqrt(Entries)) };
+            bool refines = Method == TableMethod.Adaptive && !next.IsGrowing;
+            foreach (var ((feature, _), counts) in Columns.Histograms.Zip(sum.Chunk(PrivateColumns.CellsOf(Method))))
+            {
+                next = next with
+                {
+                    Histograms = next.Histograms.SetItem(feature, Histograms[feature].With(counts, Deviation, refines)),
+                    Missing = next.Missing.SetItem(feature, Missing.GetValueOrDefault(feature) + counts[NoisyHistogram.Cells..].Sum()),
+                };
+            }
+
+            return next;
         }
 
         var (splits, leaves) = (NextSplits(), Leaves);

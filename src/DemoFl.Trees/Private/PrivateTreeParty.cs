@@ -45,7 +45,7 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
 
     private PartyAnswer Answer(RoundOrder order, PrivateProgress progress, CancellationToken cancellation)
     {
-        if (order.Length != progress.Length)
+        if (!progress.Accepts(order.Length))
         {
             throw new NoAnswerException(
                 $"vector length mismatch: expected {progress.Length} values, but the round requests {order.Length}"
@@ -56,11 +56,20 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
         _table ??= PartyTable.Read(source(), progress.Task, salt: null, cancellation, clamps: true);
         return progress.IsBlank
             ? new BlankAnswer()
-            : new ExactAnswer(progress.IsGrowing ? LeafSums(progress, _table, cancellation) : progress.Columns.Answer(_table));
+            : new ExactAnswer(
+                progress.IsGrowing
+                    ? LeafSums(progress, _table, cancellation)
+                    : progress.Columns.Answer(_table, progress.Histograms, progress.Method)
+            );
     }
 
     private long[] LeafSums(PrivateProgress progress, PartyTable table, CancellationToken cancellation)
     {
+        if (_margins is null)
+        {
+            _table = table = table with { Values = table.Values.Minus(progress.Origins) };
+        }
+
         var (rows, outputs) = (table.Targets.Length, progress.Outputs);
         _margins ??= [.. Enumerable.Repeat(TreeLoss.BaseMargin(progress.Task.Objective, progress.Base), checked(rows * outputs))];
         for (; _applied < progress.Grown.Count; _applied++)

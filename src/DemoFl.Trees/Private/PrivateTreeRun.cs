@@ -27,7 +27,7 @@ internal sealed class PrivateTreeRun : IRoundSubject
     public SubjectState Begin => new(_first.Header());
 
     /// <summary>Upper bound on a round's vector length.</summary>
-    public long LongestAnswer => Math.Max(_first.Columns.Length, (2L * _first.Outputs) << _first.Settings.Depth);
+    public long LongestAnswer => Math.Max(_first.Columns.LengthOf(TableMethod.Adaptive), (2L * _first.Outputs) << _first.Settings.Depth);
 
     /// <summary>The standard deviation of the noise on a leaf's sums, in rows with the largest possible gradient.</summary>
     public double NoiseInRows => 2 * _first.Deviation / GaussianRounds.Sensitivity;
@@ -36,7 +36,7 @@ internal sealed class PrivateTreeRun : IRoundSubject
     /// <exception cref="InvalidDataException">A column has no public bounds, or the loss is not supported.</exception>
     public static PrivateTreeRun? Calibrate(TableTask task, TreeSettings settings, PrivacyBudget budget, int leaders)
     {
-        int histograms = new PrivateColumns(task).Length == 0 ? 0 : (settings.Rounds + RoundsPerHistogram - 1) / RoundsPerHistogram;
+        int histograms = new PrivateColumns(task).Histograms.IsEmpty ? 0 : (settings.Rounds + RoundsPerHistogram - 1) / RoundsPerHistogram;
         return GaussianRounds.Calibrate(budget, histograms + settings.Rounds, blankRounds: 1) is { } noise
             ? new PrivateTreeRun(new PrivateProgress(task, settings, histograms, GaussianRounds.Deviation(noise, leaders)), budget, noise)
             : null;
@@ -58,6 +58,8 @@ internal sealed class PrivateTreeRun : IRoundSubject
                 new SubjectQuestion(new SubjectTerms(Name, state.Hash, progress.Length) { Noise = Noise })
                 {
                     TakesAll = progress.IsBlank,
+                    Release3Terms = progress.IsBlank ? new SubjectTerms(Name, state.Hash, 1) { Noise = Noise } : null,
+                    Release3Drawback = "the trees are grown as in release 3, which gives a column few thresholds if its bounds are wide",
                     Until = new Expiry(new Round((ulong)Noise.Rounds), expired),
                 }
             );
@@ -66,7 +68,11 @@ internal sealed class PrivateTreeRun : IRoundSubject
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         byte[] line = PrivateProgress.LineOf(sum.Integers());
-        return new SubjectStep(new State([.. state.Content.Span, .. line], Read(state).And(line)), new RoundTotals(0, 0, 0, 0, 0));
+        var after = Read(state).And(line);
+        return new SubjectStep(new State([.. state.Content.Span, .. line], after), new RoundTotals(0, 0, 0, 0, 0))
+        {
+            Notice = after is { Method: TableMethod.Adaptive, IsGrowing: true, Grown.Count: 0 } ? TreeWarnings.OfPrivate(after) : null,
+        };
     }
 
     public TaskProgress? ProgressOf(SubjectState state) => new(Read(state).Grown.Count, _first.Settings.Rounds, "boosting round");

@@ -12,9 +12,13 @@ internal static class RandomSplits
     /// <summary>A numeric feature has many useful thresholds, so it gets more turns than a categorical one.</summary>
     private const int NumericTurns = 3;
 
-    /// <summary>One split per level of a boosting round's trees.</summary>
-    public static TreeSplit[] Of(TreeInputs inputs, IReadOnlyDictionary<int, NoisyHistogram> histograms, TreeSettings settings, int round)
+    /// <summary>One in this many splits of a numeric feature with missing values separates those from all others.</summary>
+    private const int SplitsPerPresence = 4;
+
+    /// <summary>One split per level of the next boosting round's trees.</summary>
+    public static TreeSplit[] Of(PrivateProgress progress)
     {
+        var (inputs, histograms, settings, round) = (progress.Columns.Inputs, progress.Histograms, progress.Settings, progress.Grown.Count);
         int[] turns = [.. inputs.Features.SelectMany((_, i) => Enumerable.Repeat(i, histograms.ContainsKey(i) ? NumericTurns : 1))];
         return [.. Enumerable.Range(round * settings.Depth, settings.Depth).Select(Split)];
 
@@ -30,7 +34,17 @@ internal static class RandomSplits
 
             // A feature without a histogram is yes or no.
             double share = (random.Next() >> 11) / (double)(1L << 53);
-            return split with { Threshold = (float)(histograms.GetValueOrDefault(split.Feature)?.Quantile(share) ?? 1) };
+            double threshold = histograms.GetValueOrDefault(split.Feature)?.Quantile(share) ?? 1;
+            return progress.HasMissing(split.Feature) && random.Below(SplitsPerPresence) == 0
+                ? split with
+                {
+                    Threshold = float.MinValue,
+                    IsMissingLeft = true,
+                }
+                : split with
+                {
+                    Threshold = (float)(threshold - progress.Origins[split.Feature]),
+                };
         }
     }
 

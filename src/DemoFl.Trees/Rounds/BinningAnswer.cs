@@ -1,8 +1,9 @@
 using System.Runtime.CompilerServices;
+using DemoFl.Learning;
 
 namespace DemoFl.Trees;
 
-/// <summary>A party's vector for the two binning rounds that precede training.</summary>
+/// <summary>A party's vector for the binning rounds that precede training.</summary>
 internal static class BinningAnswer
 {
     /// <summary>Features counted in one pass over the rows: few enough that their histograms stay in the cache.</summary>
@@ -12,25 +13,33 @@ internal static class BinningAnswer
     {
         var layout = new BinningLayout(progress);
         answer[0] = table.Values.Count;
-        int[] numeric = [.. Enumerable.Range(0, progress.Features.Length).Where(column => !progress.Features[column].HasLevels)];
-        int[][] groups = [.. numeric.Chunk(ColumnsPerPass)];
-        workers.Do(groups.Length, group => Count(progress, layout, table.Values, groups[group], answer));
+        var counted = Enumerable
+            .Range(0, progress.Features.Length)
+            .Where(column =>
+                progress.Stage == TreeStage.Spread ? !progress.Features[column].HasLevels : progress.Grids[column] is not null
+            );
+        int[][] groups = [.. counted.Chunk(ColumnsPerPass)];
+        workers.Do(groups.Length, group => Count(progress, layout, table, groups[group], answer));
         WriteTargets(progress, table.Targets, answer.AsSpan(layout.Target));
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static void Count(TreeProgress progress, BinningLayout layout, FloatRows values, int[] columns, long[] answer)
+    private static void Count(TreeProgress progress, BinningLayout layout, PartyTable table, int[] columns, long[] answer)
     {
         bool isSpread = progress.Stage == TreeStage.Spread;
-        for (int row = 0; row < values.Count; row++)
+        for (int row = 0; row < table.Values.Count; row++)
         {
-            var cells = values[row];
+            var cells = table.Values[row];
             foreach (int column in columns)
             {
                 float value = cells[column];
                 if (!float.IsNaN(value))
                 {
-                    answer[layout[column] + (isSpread ? FloatOrder.PowerOf(value) : progress.Grids[column]!.PlaceOf(value))]++;
+                    int cell =
+                        isSpread ? FloatOrder.PowerOf(value)
+                        : progress.Grids[column] is QuantileGrid first ? first.CellOf(value, 0)
+                        : progress.Grids[column]!.CellOf(value, table.Values.ResidualOf(row, column));
+                    answer[layout[column] + cell]++;
                 }
             }
         }
@@ -47,7 +56,12 @@ internal static class BinningAnswer
             }
             else if (progress.Stage == TreeStage.Cuts && isNumber)
             {
-                answer[0] += (long)Math.Round(target / progress.TargetUnit * (1 << GradientUnits.Bits));
+                var (scaled, one) = (target / progress.TargetUnit, 1L << progress.Units!.Bits);
+                answer[0] += (long)Math.Round(scaled * one);
+                if (progress.Method == TableMethod.Adaptive)
+                {
+                    answer[1] += (long)Math.Round(scaled * scaled * one);
+                }
             }
             else if (!isNumber && progress.Stage == TreeStage.Cuts)
             {

@@ -1,6 +1,8 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Trees;
 
-/// <summary>Vector layout of the two binning rounds: row count, a histogram per numeric feature, then target statistics.</summary>
+/// <summary>Vector layout of the binning rounds: row count, a histogram per numeric feature, then target statistics.</summary>
 internal sealed class BinningLayout
 {
     private readonly int[] _columns;
@@ -21,22 +23,26 @@ internal sealed class BinningLayout
                 + (
                     progress.Features[i].HasLevels ? 0
                     : isSpread ? FloatOrder.Powers
-                    : progress.Grids[i]!.Length
+                    : progress.Grids[i]?.Length ?? 0
                 )
             );
         }
 
         Target = Length;
         Length += isSpread ? (objective.IsRegression ? FloatOrder.Powers : 0) : objective.Outputs;
+        Length += !isSpread && objective.IsRegression && progress.Method == TableMethod.Adaptive ? 1 : 0;
     }
 
-    /// <summary>Offset of the target statistics: counts per binade in round one; the target sum or class counts in round two.</summary>
+    /// <summary>
+    /// Offset of the target statistics: counts per binade in round one. Later rounds have class counts, or the target's sum and, in an
+    /// adaptive run, its sum of squares.
+    /// </summary>
     public int Target { get; }
 
     /// <summary>Vector length.</summary>
     public int Length { get; }
 
-    /// <summary>Length of a first round that begins a run with <see cref="Learning.TableMethod.Adaptive"/>. The extra value is zero.</summary>
+    /// <summary>Length of a first round that begins a run with <see cref="TableMethod.Adaptive"/>. The extra value is zero.</summary>
     public int AdaptiveLength => Length + 1;
 
     /// <summary>Offset of a feature's histogram.</summary>

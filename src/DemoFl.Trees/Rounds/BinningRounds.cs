@@ -5,11 +5,12 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Trees;
 
-/// <summary>Coordinator side of the two binning rounds.</summary>
+/// <summary>Coordinator side of the binning rounds.</summary>
 internal static class BinningRounds
 {
     /// <summary>Keeps the base probability away from 0 and 1, so that its log-odds are finite.</summary>
-    private const double LeastShare = 1e-4;
+    private const double LeastShare = 1e-6,
+        Release3LeastShare = 1e-4;
 
     /// <summary>Logs the round's result. Returns no parent histograms, since no node is split yet.</summary>
     /// <exception cref="UnusableSumException">There are too few rows.</exception>
@@ -55,25 +56,36 @@ internal static class BinningRounds
         );
     }
 
-    /// <summary>Computes the bin edges and the base score.</summary>
+    /// <summary>Computes the base score, and each counted feature's bin edges or next grid.</summary>
     private static void Cut(TreeProgress progress, long[] sum, TreeLogWriter log)
     {
-        var (layout, objective) = (new BinningLayout(progress), progress.Task.Objective);
-        float[][] edges =
-        [
-            .. progress.Features.Select(
-                (_, i) => progress.Grids[i] is { } grid ? grid.Cuts(sum.AsSpan(layout[i], grid.Length), progress.Settings.Bins - 1) : []
-            ),
-        ];
-        log.AddBinEdges((float)Base(objective, sum.AsSpan(layout.Target), sum[0], progress.TargetUnit), edges);
+        var (layout, settings, inputs) = (new BinningLayout(progress), progress.Settings, new TreeInputs(progress.Task.Schema));
+        float start = (float)Base(progress, sum.AsSpan(layout.Target), sum[0]);
+        var cells = progress.Grids.Select((grid, i) => grid?.Occupied(sum.AsSpan(layout[i], grid.Length)));
+        if (progress.Method == TableMethod.Release3)
+        {
+            log.AddBinEdges(start, [.. cells.Select(own => Release3Edges(own ?? [], settings.Bins - 1))]);
+            return;
+        }
+
+        var features = cells.Select(
+            (own, i) => own is null ? null : new QuantileBins(settings.Bins - 1, settings.MinRows, inputs.IsInteger(i)).After(own)
+        );
+        log.AddBins(start, features.OfType<FeatureBins>());
     }
 
-    private static double Base(Objective objective, ReadOnlySpan<long> target, long rows, double unit)
+    private static float[] Release3Edges(List<CountedCell> cells, int bins) =>
+        [.. QuantileGrid.BinStarts([.. cells.Select(cell => cell.Count)], bins).Select(cell => FineOrder.FloatAt(cells[cell].Start))];
+
+    private static double Base(TreeProgress progress, ReadOnlySpan<long> target, long rows)
     {
+        var (objective, unit, isRelease3) = (progress.Task.Objective, progress.TargetUnit, progress.Method == TableMethod.Release3);
+        double least = isRelease3 ? Release3LeastShare : LeastShare;
         if (objective.IsRegression)
         {
-            double mean = target[0] / (double)(1 << GradientUnits.Bits) * unit / rows;
-            return objective.Loss == LossKind.Poisson ? Math.Max(mean, LeastShare * unit) : mean;
+            // The mean of counts is at least half the unit over the rows, unless all are zero.
+            double mean = target[0] / (double)(1L << progress.Units!.Bits) * unit / rows;
+            return objective.Loss == LossKind.Poisson ? Math.Max(mean, least * unit / (isRelease3 ? 1 : rows)) : mean;
         }
 
         if (objective.Outputs > 2)
@@ -88,6 +100,6 @@ internal static class BinningRounds
             (no, yes) = (no * objective.ClassWeights[0], yes * objective.ClassWeights[1]);
         }
 
-        return Math.Clamp(yes / (yes + no), LeastShare, 1 - LeastShare);
+        return Math.Clamp(yes / (yes + no), least, 1 - least);
     }
 }

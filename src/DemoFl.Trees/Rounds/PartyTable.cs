@@ -31,7 +31,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
 
         var schema = task.Schema;
         var inputs = new TreeInputs(schema);
-        var (values, targets, row) = (new FloatRows(inputs.Features.Length), new List<float>(), new float[inputs.Features.Length]);
+        var (values, targets, row) = (new FloatRows(inputs.Features.Length), new List<float>(), new double[inputs.Features.Length]);
         int target = schema.Target!.Value;
         var fields = schema.Inputs.Add(target);
         var versions = salt is { } secret ? fields.ToDictionary(f => schema.Fields[f].Name, _ => new ColumnVersion(secret)) : [];
@@ -47,7 +47,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             cancellation.ThrowIfCancellationRequested();
             if (number % source.Parts == source.Part && !double.IsNaN(rows[target]))
             {
-                inputs.Write(rows, row);
+                inputs.WriteUnrounded(rows, row);
                 values.Add(row);
                 targets.Add((float)rows[target]);
                 foreach (int field in versions.Count > 0 ? fields : [])

@@ -58,17 +58,12 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
             : throw new ArgumentException("The target scale or histogram grid is invalid.");
     }
 
-    public (float Base, float[][] Cuts) Cuts(int features) =>
-        (
-            _log.ReadSingle(),
-            [
-                .. Enumerable
-                    .Range(0, features)
-                    .Select(_ =>
-                        (float[])[.. Enumerable.Range(0, Bounded(_log.ReadInt32(), TreeSettings.MaxBins)).Select(_ => _log.ReadSingle())]
-                    ),
-            ]
-        );
+    public (float Base, FeatureBins?[] Features) Cuts(int features) =>
+        (_log.ReadSingle(), [.. Enumerable.Range(0, features).Select(_ => new FeatureBins(Edges()))]);
+
+    /// <summary>The base score, and a result for each feature that has a grid.</summary>
+    public (float Base, FeatureBins?[] Features) Bins(ImmutableArray<ICellGrid?> grids) =>
+        (_log.ReadSingle(), [.. grids.Select(grid => grid is null ? null : Feature())]);
 
     public ImmutableArray<GrowingTree> Level(TreeProgress progress) =>
         [
@@ -82,6 +77,16 @@ internal sealed class TreeLogReader(ReadOnlyMemory<byte> content) : IDisposable
     public TreeQuality Quality() => new(_log.ReadInt32(), _log.ReadDouble(), _log.ReadDouble(), _log.ReadDouble());
 
     public ScoreRanking Ranking(TreeProgress progress) => ScoreRanking.Read(_log, progress);
+
+    private FeatureBins Feature()
+    {
+        int count = Bounded(_log.Read7BitEncodedInt(), QuantileGrid.Most);
+        var segments = Enumerable.Repeat(_log, count).Select(log => new GridSegment(log.ReadUInt64(), log.ReadByte(), log.ReadByte()));
+        var feature = count == 0 ? new FeatureBins(Edges(), _log.ReadDouble()) : new FeatureBins([]) { Grid = new([.. segments]) };
+        return double.IsFinite(feature.Origin) ? feature : throw new ArgumentException("A feature's origin is invalid.");
+    }
+
+    private float[] Edges() => [.. Enumerable.Range(0, Bounded(_log.ReadInt32(), TreeSettings.MaxBins)).Select(_ => _log.ReadSingle())];
 
     private SplitDecision? Decision(TreeProgress progress)
     {

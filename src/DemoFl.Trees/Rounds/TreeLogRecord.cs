@@ -11,6 +11,9 @@ internal enum TreeLogRecord : byte
     /// <summary>Marks a run with <see cref="Learning.TableMethod.Adaptive"/>, before <see cref="Spread"/>. It has no content.</summary>
     Adaptive = 5,
 
+    /// <summary>Replaces <see cref="Cuts"/> in an adaptive run: the base score, and edges or a finer grid per feature.</summary>
+    Bins = 6,
+
     /// <summary>The whole <see cref="ScoreRanking"/> after one of its rounds.</summary>
     Ranking = 16,
 }

@@ -47,10 +47,28 @@ internal sealed class TreeLogWriter : IDisposable
     {
         _log.Write((byte)TreeLogRecord.Cuts);
         _log.Write(start);
-        foreach (float[] column in edges)
+        Array.ForEach(edges, Write);
+    }
+
+    /// <summary>Writes the base score, and the result for each feature that had a grid in the round.</summary>
+    public void AddBins(float start, IEnumerable<FeatureBins> features)
+    {
+        _log.Write((byte)TreeLogRecord.Bins);
+        _log.Write(start);
+        foreach (var feature in features)
         {
-            _log.Write(column.Length);
-            Array.ForEach(column, _log.Write);
+            _log.Write7BitEncodedInt(feature.Grid?.Segments.Length ?? 0);
+            foreach (var (key, shift, bits) in feature.Grid?.Segments ?? [])
+            {
+                _log.Write(key);
+                _log.Write([shift, bits]);
+            }
+
+            if (feature.Grid is null)
+            {
+                Write(feature.Edges);
+                _log.Write(feature.Origin);
+            }
         }
     }
 
@@ -100,6 +118,12 @@ internal sealed class TreeLogWriter : IDisposable
     {
         _log.Write((byte)TreeLogRecord.Ranking);
         ranking.Write(_log);
+    }
+
+    private void Write(float[] edges)
+    {
+        _log.Write(edges.Length);
+        Array.ForEach(edges, _log.Write);
     }
 
     private void Write(TreeSplit split)

@@ -27,8 +27,8 @@ internal sealed record TreeProgress
     /// <summary>Participants of the first round. Only they may answer later rounds.</summary>
     public ImmutableArray<NodeId> Parties { get; private init; } = [];
 
-    /// <summary>Fine histogram grid per feature; null for a categorical one.</summary>
-    public ImmutableArray<QuantileGrid?> Grids { get; private init; } = [];
+    /// <summary>Fine histogram grid per feature; null for a categorical one, and once its bin edges are final.</summary>
+    public ImmutableArray<ICellGrid?> Grids { get; private init; } = [];
 
     /// <summary>Fixed-point scales of gradients and Hessians.</summary>
     public GradientUnits? Units { get; private init; }
@@ -38,6 +38,9 @@ internal sealed record TreeProgress
 
     /// <summary>Ascending bin edges per feature; empty for a categorical one.</summary>
     public ImmutableArray<float[]> Cuts { get; private init; } = [];
+
+    /// <summary>Per feature, the value that is subtracted before rounding to float32; empty or zeros for none.</summary>
+    public ImmutableArray<double> Origins { get; init; } = [];
 
     /// <summary>Base score.</summary>
     public float Base { get; private init; }
@@ -130,7 +133,7 @@ internal sealed record TreeProgress
     public BoostedTrees ToModel(int? rounds = null)
     {
         var trees = Growing.All(g => g.Nodes.Length == 1) ? Grown : Grown.AddRange(Growing.Select(g => g.Nodes));
-        return new BoostedTrees(Task, Base, [.. trees.Take((rounds ?? int.MaxValue / Outputs) * Outputs)]);
+        return new BoostedTrees(Task, Base, [.. trees.Take((rounds ?? int.MaxValue / Outputs) * Outputs)]).WithOrigins(Origins);
     }
 
     private TreeProgress And(TreeLogReader log)
@@ -142,7 +145,8 @@ internal sealed record TreeProgress
             {
                 TreeLogRecord.Adaptive => progress with { Method = TableMethod.Adaptive },
                 TreeLogRecord.Spread => progress.After(log.Spread(Features)),
-                TreeLogRecord.Cuts => progress.After(log.Cuts(Features.Length)),
+                TreeLogRecord.Cuts when progress.Stage == TreeStage.Cuts => progress.After(log.Cuts(Features.Length)),
+                TreeLogRecord.Bins when progress.Stage == TreeStage.Cuts => progress.After(log.Bins(progress.Grids)),
                 TreeLogRecord.Level => progress.After(log.Level(progress)),
                 TreeLogRecord.Quality => progress with { Qualities = progress.Qualities.Add(log.Quality()) },
                 TreeLogRecord.Ranking => progress with { Ranking = log.Ranking(progress) },
@@ -160,17 +164,24 @@ internal sealed record TreeProgress
             Parties = record.Parties,
             Grids = [.. record.Bits.Select(bits => bits is null ? null : new QuantileGrid(bits))],
             TargetUnit = record.TargetUnit,
-            Units = new GradientUnits(Task.Objective, record.CountBits, record.TargetUnit),
+            Units = new GradientUnits(Task.Objective, record.CountBits, record.TargetUnit, Method),
+            Cuts = [.. Features.Select(_ => Array.Empty<float>())],
+            Origins = [.. Features.Select(_ => 0.0)],
         };
 
-    private TreeProgress After((float Base, float[][] Cuts) record) =>
-        this with
+    private TreeProgress After((float Base, FeatureBins?[] Features) record)
+    {
+        bool isFinal = Array.TrueForAll(record.Features, feature => feature?.Grid is null);
+        return this with
         {
             Base = record.Base,
-            Cuts = [.. record.Cuts],
-            Stage = TreeStage.Level,
-            Growing = GrowingTree.Seeds(Outputs),
+            Grids = [.. record.Features.Select(feature => feature?.Grid)],
+            Cuts = [.. record.Features.Select((feature, i) => feature?.Edges ?? Cuts[i])],
+            Origins = [.. record.Features.Select((feature, i) => feature?.Origin ?? Origins[i])],
+            Stage = isFinal ? TreeStage.Level : TreeStage.Cuts,
+            Growing = isFinal ? GrowingTree.Seeds(Outputs) : [],
         };
+    }
 
     private TreeProgress After(ImmutableArray<GrowingTree> grown)
     {

@@ -4,8 +4,8 @@ using DemoFl.Protocol;
 namespace DemoFl.Trees;
 
 /// <summary>
-/// Federated boosted trees, coordinator side. Two rounds find the bin edges, then each tree level takes one round. Sums are revealed only
-/// over one fixed set of parties, and the trees do not depend on how rows are partitioned.
+/// Federated boosted trees, coordinator side. A few rounds find the bin edges, then each tree level takes one round. Sums are revealed
+/// only over one fixed set of parties. Unless equal rows are sampled or held out, the trees do not depend on how rows are partitioned.
 /// </summary>
 /// <param name="rounds">Number of boosting rounds.</param>
 /// <param name="patience">Time to wait for an absent party before ending with the trees so far; null waits indefinitely.</param>
@@ -48,7 +48,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         return Math.Max(Math.Max(first, ranking), quality + (2 * bins * TreeLoss.OutputsOf(task.Objective) << (settings.Depth - 1)));
     }
 
-    /// <summary>Number of protocol rounds if every tree reaches full depth.</summary>
+    /// <summary>Number of protocol rounds if every tree reaches full depth, without the few that refine crowded bins.</summary>
     public static int RoundsOf(TreeSettings settings) =>
         checked(2 + (settings.Rounds * settings.Depth) + (settings.HeldOut > 0 ? 1 + ScoreRanking.MostRounds : 0));
 
@@ -66,9 +66,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                         standing.Progress.Stage == TreeStage.Spread
                             ? new SubjectTerms(Name, state.Hash, new BinningLayout(standing.Progress).Length)
                             : null,
-                    Release3Drawback =
-                        "the trees are grown as in release 3, which holds equal rows out together, gives a narrow column few bins and "
-                        + "never splits a column that is ticked or blank",
+                    Release3Drawback = TreeWarnings.Release3Drawback,
                     Without = patience is { } time ? new Abandonment(time, EndWithout(standing.Progress)) : null,
                 }
             )
@@ -105,7 +103,14 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                 var layout = new LevelLayout(standing.Progress, kind);
                 return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
             });
-        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0));
+        bool isBinned =
+            standing.Progress.Stage == TreeStage.Cuts && next.Progress is { Stage: TreeStage.Level, Method: TableMethod.Adaptive };
+        return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
+        {
+            Notice = isBinned
+                ? TreeWarnings.AfterBinning(next.Progress, integers[0], integers.AsSpan(new BinningLayout(standing.Progress).Target))
+                : null,
+        };
     }
 
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ internal enum TreeStage
     /// <summary>Row count and value counts per binade (sign and exponent).</summary>
     Spread,
 
-    /// <summary>Value counts on a finer grid, from which bin edges are chosen.</summary>
+    /// <summary>Value counts on a finer grid, from which bin edges are chosen. Repeated while cells are crowded.</summary>
     Cuts,
 
     /// <summary>Gradient histograms of the open nodes.</summary>

@@ -5,11 +5,14 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// The state of a coopetitive run in format 2: the header of <see cref="JointProgress"/>, then a <see cref="SignedResult"/> per round. The
-/// rounds are a roll call, the key agreement if the run is sealed, the bin edges, and the tree levels. Immutable.
+/// rounds are a roll call, the key agreement if the run is sealed, one or two for the bin edges, and the tree levels. Immutable.
 /// </summary>
 /// <param name="Progress">The trees. In a sealed run, the server's copy never advances beyond the header.</param>
 internal sealed record VerifiedLog(JointProgress Progress)
 {
+    /// <summary>The length of a roll call that begins an adaptive run. Its result has one value, and that of release 3 has none.</summary>
+    public const int AdaptiveRollCall = SignedResult.Overhead + 1;
+
     public ImmutableArray<NodeId> Parties { get; private init; } = [];
 
     public SignedResult Last { get; private init; } = new(0, 0, []);
@@ -36,12 +39,15 @@ internal sealed record VerifiedLog(JointProgress Progress)
     public VerifiedLog With(SignedResult entry, ModelKey? key)
     {
         long[]? values =
-            entry.Values.Length == 0 || NeedsKey ? null
+            entry.Values.Length == 0 || NeedsRollCall || NeedsKey ? null
             : Progress.IsSealed ? key?.Decrypt(entry.Values)
             : entry.Values;
         return this with
         {
-            Progress = values is null ? Progress : Progress.And(Progress.LineOf(Parties, values)),
+            Progress =
+                values is not null ? Progress.With(Parties, values)
+                : NeedsRollCall && entry.Values.Length > 0 ? Progress.AsAdaptive()
+                : Progress,
             Parties = NeedsRollCall ? entry.Parties : Parties,
             Last = entry,
             Entries = Entries + 1,

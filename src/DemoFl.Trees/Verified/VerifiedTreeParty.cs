@@ -25,10 +25,16 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
         }
 
         // Every finished tree is saved, because a run that loses a party has no last round.
-        bool isBlank = order.Length == SignedResult.Overhead;
+        bool isBlank = log.NeedsRollCall || order.Length == SignedResult.Overhead;
         if (progress is { IsSealed: true, Trees.Round: > 0 } && (isBlank || log.Last.Trees != _known?.Log.Last.Trees))
         {
             node.SaveModel(order.Run, TreesFile.Json, file => XgboostFile.Write(progress.Model!, file, isBinary: false), isFinal: isBlank);
+        }
+
+        if (progress.IsSealed && _known?.IsContinuedBy(order.Run, content) == true)
+        {
+            // The server cannot read a sealed run, so each party warns its owner.
+            answers.Warn(TreeWarnings.OfJoint(_known.Log.Progress, progress, isLast: isBlank));
         }
 
         _known = view;
@@ -65,7 +71,7 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
         if (log.NeedsRollCall)
         {
             int next = progress.IsSealed ? ModelKey.Words * order.Participants.Length : JointTreeRun.LengthOf(progress);
-            return new SignedResult(0, next, []) { Parties = order.Participants };
+            return new SignedResult(0, next, order.Length == VerifiedLog.AdaptiveRollCall ? [1] : []) { Parties = order.Participants };
         }
 
         if (log.NeedsKey)
@@ -79,9 +85,9 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
         }
 
         long[] values = progress.Trees is null
-            ? await GridBinEdges.ConcludeAsync(leader, shares, progress.Settings.Bins - 1, progress.Settings.MinRows)
+            ? await GridBinEdges.ConcludeAsync(leader, shares, progress.Binning.Grids, progress.Settings, progress.Method)
             : await JointLevel.ConcludeAsync(progress, leader, shares, isRelease2: false);
-        var after = progress.And(progress.LineOf(log.Parties, values));
+        var after = progress.With(log.Parties, values);
         if (view.Key is { } key)
         {
             // The leaders draw the nonce together, because all three must sign the same ciphertext.
@@ -90,7 +96,7 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
             values = key.Encrypt(values, await RevealSumAsync(leader, random));
         }
 
-        return new SignedResult(after.Trees!.Round, JointTreeRun.LengthOf(after), values);
+        return new SignedResult(after.Trees?.Round ?? 0, JointTreeRun.LengthOf(after), values);
     }
 
     private static async Task<long[]> RevealSumAsync(ReplicatedParty leader, long[] shares) =>
@@ -109,7 +115,7 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
         ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, least);
         int expected = SignedResult.Overhead + log.Last.Next;
         bool isDelivery = progress.IsSealed && log.Last.Trees > 0 && order.Length == SignedResult.Overhead;
-        return order.Length == expected || isDelivery
+        return order.Length == expected || isDelivery || (log.NeedsRollCall && order.Length == VerifiedLog.AdaptiveRollCall)
             ? view
             : throw new NoAnswerException($"vector length mismatch: expected {expected} values, but the round requests {order.Length}");
     }

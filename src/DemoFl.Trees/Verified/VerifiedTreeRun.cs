@@ -22,9 +22,12 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
     /// <summary>Upper bound on a round's vector length.</summary>
     public long LongestAnswer(TableTask task, TreeSettings settings) =>
         SignedResult.Overhead
-        + Math.Max(JointTreeRun.LongestAnswer(task, settings), isSealed ? ModelKey.Words * RoundSpec.MaxParticipants : 0);
+        + Math.Max(
+            Math.Max(JointTreeRun.LongestAnswer(task, settings), JointBinning.LongestAnswer(task)),
+            isSealed ? ModelKey.Words * RoundSpec.MaxParticipants : 0
+        );
 
-    /// <summary>Number of protocol rounds if every tree reaches full depth.</summary>
+    /// <summary>Number of protocol rounds if every tree reaches full depth, without the one that refines crowded bins.</summary>
     public int RoundsOf(TreeSettings settings) => checked((isSealed ? 4 : 2) + (rounds * settings.Depth));
 
     public NextStep Next(SubjectState state)
@@ -44,9 +47,12 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
         }
 
         int length = SignedResult.Overhead + (isGrown ? 0 : log.Last.Next);
+        var terms = new SubjectTerms(isSealed ? Name : TreeDeclarations.Verified, state.Hash, length);
         return new NextStep.Ask(
-            new SubjectQuestion(new SubjectTerms(isSealed ? Name : TreeDeclarations.Verified, state.Hash, length))
+            new SubjectQuestion(log.NeedsRollCall ? terms with { Length = VerifiedLog.AdaptiveRollCall } : terms)
             {
+                Release3Terms = log.NeedsRollCall ? terms : null,
+                Release3Drawback = TreeWarnings.Release3Drawback,
                 Exactly = log.Parties,
                 TakesAll = true,
                 PartiesLead = true,
@@ -65,13 +71,15 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
         }
 
         var log = LogOf(state);
-        return JointTreeRun.Step(order, sum, () =>
+        var step = JointTreeRun.Step(order, sum, () =>
         {
             var entry = SignedResult.FromVector(sum.Integers()) with { Parties = log.NeedsRollCall ? order.Participants : [] };
             return entry is { Trees: >= 0, Next: > 0 and <= TreeRun.MostValues }
                 ? new State([.. state.Content.Span, .. entry.ToLine()], log.With(entry, key: null))
                 : throw new InvalidDataException("the next round's length is out of range");
         });
+        var after = LogOf(step.State);
+        return step with { Notice = TreeWarnings.OfJoint(log.Progress, after.Progress, isLast: after.Last.Trees >= rounds) };
     }
 
     public TaskProgress? ProgressOf(SubjectState state) =>

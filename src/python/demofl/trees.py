@@ -57,4 +57,7 @@ def encode(booster: Any, table: Any) -> np.ndarray:
             features.update({name: [np.nan if value is None else coder(value) for value in values] for name, coder in coders.items()})
     # XGBoost rejects the infinity that a number beyond float32 would become.
     most = np.finfo(np.float32).max
-    return np.array([features[name] for name in booster.feature_names], dtype=np.float64).clip(-most, most).astype(np.float32).T
+    # A column that float32 cannot resolve is measured from an origin.
+    origins = np.array((booster.attr("demofl_origins") or "0").split(","), dtype=np.float64)
+    matrix = np.array([features[name] for name in booster.feature_names], dtype=np.float64).T - origins
+    return matrix.clip(-most, most).astype(np.float32)

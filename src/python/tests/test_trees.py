@@ -53,3 +53,9 @@ def test_cells_beyond_the_schema_are_read_as_by_the_command_with_a_warning(colum
 def test_a_table_that_does_not_fit_is_refused(table, message):
     with pytest.raises(ValueError, match=message):
         trees.encode(BOOSTER, table)
+
+
+def test_origins_are_subtracted_before_rounding():
+    attributes = {"demofl_table": BOOSTER.attr("demofl_table"), "demofl_origins": "1000000000,0"}
+    booster = SimpleNamespace(attr=attributes.get, feature_names=["dose (mg)", "group"])
+    np.testing.assert_array_equal(trees.encode(booster, {"dose [mg]": [1e9 + 0.25], "group": ["A"]}), [[0.25, 2]])

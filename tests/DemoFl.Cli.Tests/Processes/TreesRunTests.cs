@@ -11,7 +11,7 @@ public sealed class TreesRunTests : FolderTests
 
     private static readonly string[] Rows =
     [
-        .. Enumerable.Range(0, 400).Select(i => $"{i % 97},{(i % 3 == 0 ? "a" : "b")},{(i % 97 > 40 ? 10 : 2) + (i % 3 == 0 ? 5 : 0)}"),
+        .. Enumerable.Range(0, 400).Select(i => $"{i % 97}.{i / 97},{(i % 3 == 0 ? "a" : "b")},{(i % 97 > 40 ? 10 : 2) + (i % 3 * 5)}"),
     ];
 
     [Fact]

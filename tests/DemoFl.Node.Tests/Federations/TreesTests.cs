@@ -4,14 +4,14 @@ using DemoFl.Trees.Tests;
 
 namespace DemoFl.Node.Tests.Federations;
 
-/// <summary>Real federations train trees that are byte-identical to those from pooled data, despite failures.</summary>
+/// <summary>Real federations train trees that are byte-identical to those from pooled distinct rows, despite failures.</summary>
 public sealed class TreesTests : FolderTests
 {
     private const int Owners = 4;
 
     private static readonly TreeSettings Settings = new() { Rounds = 4, Depth = 4 };
     private static readonly TableTask Task = Patients.Sick;
-    private static readonly string[] Lines = Patients.Lines(Task, 1_200);
+    private static readonly string[] Lines = [.. Patients.Lines(Task, 1_200).Distinct()];
 
     private readonly string[] _keys = new string[Owners];
 

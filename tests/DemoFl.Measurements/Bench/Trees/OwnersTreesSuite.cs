@@ -65,7 +65,7 @@ internal sealed class OwnersTreesSuite : ISuite
             var table = PartyTable.Read(Datasets.TableOf(owner, DatasetLimits.None), task, salt: null, CancellationToken.None);
             for (int row = 0; row < table.Values.Count; row++)
             {
-                all.Add(table.Values[row]);
+                all.Add(Array.ConvertAll(table.Values[row].ToArray(), value => (double)value));
             }
 
             targets.AddRange(table.Targets);

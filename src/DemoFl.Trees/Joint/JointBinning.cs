@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using DemoFl.Learning;
+
+namespace DemoFl.Trees;
+
+/// <summary>
+/// The public state of adaptive coopetitive binning. The first round counts every numeric feature. If it finds crowded cells, a second
+/// round subdivides them and replaces the edges of those features. Immutable.
+/// </summary>
+/// <param name="Grids">The grids of the next round; empty once the edges are final.</param>
+/// <param name="Edges">Bin edges per feature so far.</param>
+/// <param name="Origins">Per feature, the value that is subtracted before rounding to float32.</param>
+internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableArray<float[]> Edges, ImmutableArray<double> Origins)
+{
+    /// <summary>Pads the list of a feature's crowded cells.</summary>
+    public const long NoCell = -1;
+
+    /// <summary>A refinement round of more features would be too long.</summary>
+    private const int MostRefined = (TreeRun.MostValues / (2 * JointBinEdges.Cells)) - 1;
+
+    /// <summary>Features whose values may still differ within a crowded cell of the refinement round.</summary>
+    public ImmutableArray<int> Unresolved { get; private init; } = [];
+
+    /// <summary>Answer length: the row count, then each grid's counts.</summary>
+    public int Length => checked(1 + Grids.Sum(grid => grid.Length));
+
+    /// <summary>The state before the first round. The data is secret, so origins come from the schema's bounds.</summary>
+    public static JointBinning Begin(TableTask task)
+    {
+        var inputs = new TreeInputs(task.Schema);
+        var features = Enumerable.Range(0, inputs.Features.Length);
+        return new(
+            [.. features.Where(f => !inputs.Features[f].HasLevels).Select(f => new JointGrid(f, inputs.IsInteger(f), []))],
+            [.. features.Select(_ => Array.Empty<float>())],
+            [
+                .. features.Select(f =>
+                    !inputs.Features[f].HasLevels && inputs.FieldOf(f) is { Minimum: { } low, Maximum: { } high }
+                        ? FineOrder.OriginOf(low, high)
+                        : 0
+                ),
+            ]
+        );
+    }
+
+    /// <summary>Upper bound on the refinement round's length.</summary>
+    public static long LongestAnswer(TableTask task) => 1 + (2L * JointBinEdges.Cells * Math.Min(MostRefined, Begin(task).Grids.Length));
+
+    public long[] Answer(PartyTable table)
+    {
+        var (values, answer, at) = (table.Values.Minus(Origins), new long[Length], 1);
+        answer[0] = values.Count;
+        foreach (var grid in Grids)
+        {
+            for (int row = 0; row < values.Count; row++)
+            {
+                if (values[row, grid.Feature] is var value && !float.IsNaN(value))
+                {
+                    grid.Count(value, answer.AsSpan(at));
+                }
+            }
+
+            at += grid.Length;
+        }
+
+        return answer;
+    }
+
+    /// <summary>Applies the result of <see cref="GridBinEdges"/>: per grid, <paramref name="bins"/> keys and crowded cells.</summary>
+    public JointBinning With(long[] concluded, int bins)
+    {
+        var (edges, next, unresolved) = (Edges.ToBuilder(), new List<JointGrid>(), ImmutableArray.CreateBuilder<int>());
+        ArgumentOutOfRangeException.ThrowIfNotEqual(concluded.Length, 2 * bins * Grids.Length);
+        foreach (var (grid, result) in Grids.Zip(concluded.Chunk(2 * bins)))
+        {
+            // No value is below the lowest float, so that edge separates missing values from all others.
+            var found = result[..bins].Select(key => FloatOrder.At((uint)key)).Where(float.IsFinite);
+            edges[grid.Feature] = [.. found.Prepend(float.MinValue).Distinct()];
+            int[] crowded = [.. result[bins..].Where(cell => cell != NoCell).Select(cell => (int)(ushort)cell).Distinct().Order()];
+            if (crowded.Length > 0 && grid.Crowded.Length == 0 && next.Count < MostRefined)
+            {
+                next.Add(grid with { Crowded = crowded });
+            }
+            else if (crowded.Length > 0)
+            {
+                unresolved.Add(grid.Feature);
+            }
+        }
+
+        return new([.. next], edges.ToImmutable(), Origins) { Unresolved = [.. Unresolved, .. unresolved] };
+    }
+}

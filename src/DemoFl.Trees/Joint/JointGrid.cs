@@ -1,0 +1,53 @@
+using System.Numerics;
+
+namespace DemoFl.Trees;
+
+/// <summary>
+/// The public grid of one numeric feature in a binning round: <see cref="JointBinEdges.Cells"/> cells by the top 16 bits of the
+/// <see cref="FloatOrder"/> key. In the refinement round as many more follow, which the crowded cells share equally. Immutable.
+/// </summary>
+/// <param name="Feature">Feature index.</param>
+/// <param name="IsInteger">Whether the feature has only integer values.</param>
+/// <param name="Crowded">The cells that are subdivided, ascending; empty in the first round.</param>
+internal sealed record JointGrid(int Feature, bool IsInteger, int[] Crowded)
+{
+    /// <summary>Keys per cell of the first round.</summary>
+    public const long CellWidth = 1L << CellShift;
+
+    private const int CellShift = 16;
+
+    public int Length => Crowded.Length == 0 ? JointBinEdges.Cells : 2 * JointBinEdges.Cells;
+
+    /// <summary>Log2 of the keys per subdivision.</summary>
+    private int FineShift => BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)Crowded.Length));
+
+    /// <summary>Adds a value to its cell and, if that is crowded, to its subdivision.</summary>
+    public void Count(float value, Span<long> counts)
+    {
+        uint key = FloatOrder.PlaceOf(value);
+        counts[(int)(key >> CellShift)]++;
+        if (IsCrowded(key))
+        {
+            counts[FineCellOf(key)]++;
+        }
+    }
+
+    /// <summary>The cells of an aligned range of keys that the grid resolves.</summary>
+    public (int From, int To) CellsOf(long key, long width) =>
+        width >= CellWidth
+            ? ((int)(key >> CellShift), (int)((key + width) >> CellShift))
+            : (FineCellOf(key), FineCellOf(key) + (int)(width >> FineShift));
+
+    /// <summary>Whether the grid resolves the halves of an aligned range of keys.</summary>
+    public bool Halves(long key, long width) => width > CellWidth || (IsCrowded(key) && width > 1L << FineShift);
+
+    /// <summary>Whether a range of keys can hold different values of the feature.</summary>
+    public bool IsDivisible(long key, long width) =>
+        BitOperations.Log2((ulong)width) + FineOrder.ExtraBits > FineOrder.FinestBits((ulong)key << FineOrder.ExtraBits, IsInteger);
+
+    private bool IsCrowded(long key) => Array.BinarySearch(Crowded, (int)(key >> CellShift)) >= 0;
+
+    private int FineCellOf(long key) =>
+        JointBinEdges.Cells
+        + (int)((((long)Array.BinarySearch(Crowded, (int)(key >> CellShift)) << CellShift) + (key % CellWidth)) >> FineShift);
+}

@@ -1,0 +1,108 @@
+using System.Globalization;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Reporting;
+
+namespace DemoFl.Trees;
+
+/// <summary>Warnings about data that the number formats of trees do not suit. They use only what the server has learned anyway.</summary>
+internal static class TreeWarnings
+{
+    public const string Release3Drawback =
+        "the trees are grown as in release 3, which draws equal rows together, gives a narrow column few bins and can miss that a blank "
+        + "cell is informative";
+
+    /// <summary>In squared target units. The standard deviation is then below 64 steps of float32.</summary>
+    private const double LeastVariance = 1.0 / (1L << 36);
+
+    /// <summary>A typical row's Hessian needs this many fixed-point steps.</summary>
+    private const double LeastHessianSteps = 8;
+
+    /// <summary>One event for any number of warnings; null for none.</summary>
+    public static CoordinatorEvent.Warning? Of(params IEnumerable<string?> reasons) =>
+        string.Join(". Also, ", reasons.OfType<string>()) is { Length: > 0 } all ? new(all) : null;
+
+    /// <summary>The warnings of exact trees, once their bins are final.</summary>
+    /// <param name="progress">The state after the last binning round.</param>
+    /// <param name="rows">The number of rows.</param>
+    /// <param name="target">That round's target statistics.</param>
+    public static CoordinatorEvent.Warning? AfterBinning(TreeProgress progress, long rows, ReadOnlySpan<long> target) =>
+        Of(Origins(progress.Features, progress.Origins), NarrowTarget(progress, rows, target), RareEvents(progress));
+
+    /// <summary>The warnings of coopetitive trees after a round.</summary>
+    /// <param name="before">The state before it.</param>
+    /// <param name="after">The state after it.</param>
+    /// <param name="isLast">Whether all trees have grown.</param>
+    public static CoordinatorEvent.Warning? OfJoint(JointProgress before, JointProgress after, bool isLast)
+    {
+        if (after is not { Method: TableMethod.Adaptive, Trees: { } trees })
+        {
+            return null;
+        }
+
+        if (before.Trees is null)
+        {
+            var unresolved = after.Binning.Unresolved.Select(feature => trees.Features[feature].Name);
+            return Of(Origins(trees.Features, trees.Origins), FewBins(unresolved));
+        }
+
+        return isLast && after.Task.Objective.IsRegression && trees.Grown.TrueForAll(tree => tree.Length == 1)
+            ? Of(
+                $"no tree has a split. Coopetitive trees scale '{TextTable.Printable(after.Task.Target.Name)}' by its minimum and maximum "
+                    + "in the schema, so set those close to its values"
+            )
+            : null;
+    }
+
+    /// <summary>The warnings of private trees, once their histograms are final.</summary>
+    public static CoordinatorEvent.Warning? OfPrivate(PrivateProgress progress)
+    {
+        var (features, crowded) = (progress.Columns.Inputs.Features, progress.Histograms.Where(column => column.Value.HasFewCells));
+        return Of(
+            Origins(features, progress.Origins),
+            FewBins(crowded.Select(column => column.Key == PrivateColumns.Target ? progress.Task.Target.Name : features[column.Key].Name))
+        );
+    }
+
+    private static string? FewBins(IEnumerable<string> columns) =>
+        string.Join(", ", columns.Select(name => $"'{TextTable.Printable(name)}'")) is { Length: > 0 } names
+            ? $"too few bins for {names}: many values lie within one bin. Unless they are equal, set the column's minimum and maximum in "
+                + "the schema close to its values, or subtract a constant from it at every site"
+            : null;
+
+    private static string? Origins(IEnumerable<TreeFeature> features, IEnumerable<double> origins)
+    {
+        var shifted = features.Zip(origins).Where(column => column.Second != 0);
+        string list = string.Join(
+            ", ",
+            shifted.Select(c => string.Create(CultureInfo.InvariantCulture, $"{c.Second:R} from '{TextTable.Printable(c.First.Name)}'"))
+        );
+        return list.Length == 0
+            ? null
+            : $"XGBoost's float32 cannot hold the thresholds of every column, so the model subtracts {list}. DemoFl and "
+                + "demofl.trees.dmatrix do that for you; subtract it yourself if you pass rows to XGBoost in another way";
+    }
+
+    private static string? NarrowTarget(TreeProgress progress, long rows, ReadOnlySpan<long> target)
+    {
+        double scale = (double)(1L << progress.Units!.Bits) * rows;
+        return progress.Task.Objective.IsRegression && target[1] > 0 && (target[1] / scale) - Math.Pow(target[0] / scale, 2) < LeastVariance
+            ? $"the target '{TextTable.Printable(progress.Task.Target.Name)}' varies too little around {NumberText.Trimmed(progress.Base)} "
+                + "for float32, in which trees predict. Subtract a constant from it at every site"
+            : null;
+    }
+
+    /// <summary>The Hessian's resolution falls with the square of the row count.</summary>
+    private static string? RareEvents(TreeProgress progress)
+    {
+        var (objective, mean) = (progress.Task.Objective, (double)progress.Base);
+        double hessian =
+            objective.Outputs == 2 ? mean * (1 - mean)
+            : objective.Loss == LossKind.Poisson ? mean
+            : 0.25;
+        return hessian * progress.Units!.ToHessian < LeastHessianSteps
+            ? "the events are too rare for exact Hessian sums over this many rows, so leaf values are imprecise. Use a sample of the rows "
+                + "without an event"
+            : null;
+    }
+}

@@ -1,0 +1,137 @@
+using DemoFl.Tables;
+using static DemoFl.Trees.Tests.Columns;
+
+namespace DemoFl.Trees.Tests;
+
+/// <summary>The bins and scales of exact trees follow the data, wherever it lies. Each case also shows that release 3 fails it.</summary>
+public sealed class AdaptiveBinsTests : FolderTests
+{
+    private static readonly TableTask Unbounded = TaskOf(new SchemaField("x", FieldType.Number), -1e30, 1e30);
+    private static readonly TreeSettings Few = new()
+    {
+        Rounds = 5,
+        Depth = 2,
+        LearningRate = 0.8,
+        HeldOut = 0,
+    };
+
+    [Theory]
+    [InlineData(151.19, 0.004, false)]
+    [InlineData(1.7e9, 259_200, false)]
+    [InlineData(-1e-6, 1e-10, false)]
+    [InlineData(1e9, 1, true)]
+    [InlineData(-1e9, 300, true)]
+    [InlineData(1000, 1e-5, true)]
+    public async Task Bins_OfANarrowColumn_AreQuantiles(double start, double width, bool hasOrigin)
+    {
+        // One row in a hundred has the placeholder 0.
+        double X(double u) => u < 0.01 ? 0 : start + (width * u);
+        var (lines, fresh) = (Lines(6000, X, Band), Lines(2000, X, Band, seed: 2));
+        var play = Play(Unbounded, Few, lines);
+        var progress = TreeProgress.Read((await play.RunAsync()).Content);
+
+        Assert.InRange(progress.Cuts[0].Length, 200, 254);
+        Assert.InRange(Explained(Folder, progress.ToModel(), fresh), 0.97, 1);
+        Assert.Equal(hasOrigin, play.Warnings.Contains("float32 cannot hold the thresholds", StringComparison.Ordinal));
+        Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(progress.ToModel()));
+        play.Method = TableMethod.Release3;
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), fresh), -1, 0.5);
+    }
+
+    [Fact]
+    public async Task Bins_OfFewLargeValues_SeparateAllWithoutAnOrigin()
+    {
+        var play = Play(Unbounded, Few, Lines(3000, u => 2000.1 + Math.Floor(u * 20), Band));
+        var progress = TreeState.Of(await play.RunAsync()).Progress;
+        Assert.Equal((19, 0, ""), (progress.Cuts[0].Length, progress.Origins[0], play.Warnings));
+    }
+
+    /// <summary>All parties read the log, so a grid must not close in on a small group.</summary>
+    [Theory]
+    [InlineData(9, false)]
+    [InlineData(10, true)]
+    public async Task Cell_WithFewerThanMinRows_IsNotRefined(int rows, bool isRefined)
+    {
+        var play = Play(Unbounded, Few, [.. Lines(200, u => u, Band), .. Lines(rows, u => 77.7 + (u / 1000), Band)]);
+        await play.RunAsync();
+        Assert.Equal(isRefined, play.Seen.Count(round => round.Stage == TreeStage.Cuts) > 1);
+    }
+
+    [Fact]
+    public async Task Run_RestartedInEveryRefinement_IsTheSame()
+    {
+        var play = Play(Unbounded, Few, Lines(900, u => 1e9 + u, Band));
+        byte[] undisturbed = TreeRunFixture.Bytes(await play.GrowAsync());
+        play.Between = state =>
+        {
+            play.Restart(0);
+            return new SubjectState(state.Content);
+        };
+        Assert.Equal(undisturbed, TreeRunFixture.Bytes(await play.GrowAsync()));
+    }
+
+    [Theory]
+    [InlineData(FieldType.Number)]
+    [InlineData(FieldType.Category)]
+    public async Task Split_WhereOnlyPresenceMatters_IsMissingAgainstPresent(FieldType type)
+    {
+        var task = TaskOf(new SchemaField("x", type) { Levels = type == FieldType.Category ? ["0", "1", "2"] : [] });
+        string[] lines = Lines(900, u => u < 0.5 ? double.NaN : Math.Floor((u - 0.5) * 6), u => u < 0.5 ? 1 : 0);
+        var play = Play(task, Few with { Rounds = 1, Depth = 1, LearningRate = 1 }, lines);
+        var model = await play.GrowAsync();
+
+        Assert.Equal("x is missing", SplitText.Of(model.Trees[0][0].Split!, model.Inputs));
+        Assert.InRange(Explained(Folder, model, lines), 0.99, 1);
+        play.Method = TableMethod.Release3;
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.6);
+    }
+
+    [Fact]
+    public async Task Gradients_OfATinyTarget_AreLearned()
+    {
+        string[] lines = Lines(900, u => u, u => 1e-9 * Band(u));
+        var play = Play(Unbounded, Few, lines);
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), 0.97, 1);
+        play.Method = TableMethod.Release3;
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.1);
+    }
+
+    [Fact]
+    public async Task Gradients_BesideAHugeTarget_AreLearned()
+    {
+        string[] lines = Lines(900, u => u, Band);
+        var settings = Few with { Rounds = 12, Depth = 4, MinRows = 1, Lambda = 0 };
+        var play = Play(Unbounded, settings, [.. lines, "2,1e8", "3,-1e8"]);
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), 0.97, 1);
+        play.Method = TableMethod.Release3;
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), double.MinValue, 0.1);
+    }
+
+    [Theory]
+    [InlineData(1e4, false)]
+    [InlineData(1e9, true)]
+    public async Task Target_ThatFloat32CannotResolve_IsWarnedOf(double offset, bool warns)
+    {
+        var play = Play(Unbounded, Few, Lines(900, u => u, u => offset + Band(u)));
+        await play.GrowAsync();
+        Assert.Equal(warns, play.Warnings.Contains("the target 'y' varies too little", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(24, true)]
+    public void Hessians_OfRareEventsInVeryManyRows_AreWarnedOf(int countBits, bool warns)
+    {
+        var units = new GradientUnits(Patients.Sick.Objective, countBits, 1, TableMethod.Adaptive);
+        var progress = TreeProgress.Cut(Patients.Sick, Few, [], units, [], start: 1e-4f);
+        Assert.Equal(warns, TreeWarnings.AfterBinning(progress, 1, []) is not null);
+    }
+
+    private TreeRunFixture Play(TableTask task, TreeSettings settings, string[] lines)
+    {
+        var play = new TreeRunFixture(Folder, task, settings);
+        play.Join("a", lines[..100]);
+        play.Join("b", lines[100..]);
+        return play;
+    }
+}
