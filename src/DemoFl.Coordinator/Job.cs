@@ -70,7 +70,7 @@ public sealed record Job(
     public IRoundSubject About =>
         Subject
         ?? (
-            Rules.Noise is { Plan: not null } ? new PrivateTrainerRun(Rules)
+            Rules.Noise is { Plan: not null } ? new PrivateTrainerRun(Rules, Parameters)
             : Rules.Noise is not null ? new PrivateTraining(Rules, Model!, HeldOut)
             : Rule is null ? AboutAverages
             : Rule(AboutAverages)
@@ -96,7 +96,7 @@ public sealed record Job(
     {
         get
         {
-            var facts = new Dictionary<string, string> { ["model"] = Rules.Training.Model };
+            var facts = new Dictionary<string, string>(Parameters.Buffers.Metadata) { ["model"] = Rules.Training.Model };
             if (Table is not null)
             {
                 facts[TableTask.Fact] = Table.Text;

@@ -35,7 +35,7 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, ReadOnlyM
 
         var start = Read(job.Start, job);
         int odd = PlainDifferences.IndexOfNonFinite(start.Values.Span);
-        string? tensor = start.Layout.Tensors.Where((_, t) => start.Layout.OffsetOf(t) <= odd).LastOrDefault()?.Name;
+        string? tensor = odd < 0 ? null : start.Layout.TensorAt(odd).Name;
         return odd < 0 ? start : throw new SettingsException(
             $"start: {job.Start} holds {start.Values.Span[odd]} at parameter {odd}, in '{tensor}'. Export a model whose values are finite.");
     }
@@ -74,7 +74,8 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, ReadOnlyM
     private static StartModel Read(string path, FileStream file)
     {
         file.Position = 0;
-        var (layout, values, _) = Safetensors.Load(file);
+        var (layout, values, metadata) = Safetensors.Load(file);
+        layout = new ParameterLayout(layout.Tensors) { Buffers = new ModelBuffers(layout, metadata) };
         file.Position = 0;
         return new StartModel(path, layout, values.Values, Convert.ToHexStringLower(SHA256.HashData(file)));
     }

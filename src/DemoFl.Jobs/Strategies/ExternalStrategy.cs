@@ -132,6 +132,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
         {
             Model = model,
             Tensors = { layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
+            Buffers = { layout.Buffers.Names },
             Round = round.Round.Value,
             Asked = { round.Asked.Select(IdOf) },
             Parties = (uint)round.Parties,

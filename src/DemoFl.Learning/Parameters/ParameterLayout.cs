@@ -50,6 +50,16 @@ public sealed class ParameterLayout
     /// <summary>Where tensor <paramref name="index"/> starts in the vector, in elements.</summary>
     public int OffsetOf(int index) => _offsets[index];
 
+    /// <summary>The tensors that are not trained: by their names, unless a start file lists them.</summary>
+    internal ModelBuffers Buffers
+    {
+        get => field ??= new ModelBuffers(this, ImmutableDictionary<string, string>.Empty);
+        init;
+    }
+
+    /// <summary>The tensor that holds an element of the vector.</summary>
+    internal TensorShape TensorAt(int element) => _tensors.Where((_, t) => _offsets[t] <= element).Last();
+
     /// <summary>The position of each tensor in the vector.</summary>
     internal Range[] Ranges() => [.. _tensors.Select((tensor, i) => _offsets[i]..(_offsets[i] + tensor.Length))];
 

@@ -59,7 +59,7 @@ def _round_of(header: Any) -> Round:
     return Round(
         number=header.round, model=header.model, asked=[node.hex() for node in header.asked], parties=header.parties,
         examples=header.examples, evaluated=header.evaluated, loss=header.loss, accuracy=header.accuracy,
-        weights={entry.node.hex(): entry.weight for entry in header.memory.weights}, memory=header.memory.own)
+        weights={entry.node.hex(): entry.weight for entry in header.memory.weights}, memory=header.memory.own, buffers=list(header.buffers))
 
 
 def _memory_of(round_: Round) -> Any:

@@ -11,6 +11,7 @@ from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Tuple, Unio
 
 from . import safetensors
 from ._figures import count_of, figures_of, update_of
+from ._flower_buffers import buffers_of
 from ._flower_clients import Reply, caller_of
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
@@ -39,6 +40,7 @@ class FlowerTrainer:
     ) -> None:
         self._client = caller_of(client, node_config or {}, dict(_flat(run_config or {})))
         self._initial = named_arrays(self._client.initial() if initial is None else initial)
+        self._buffers = buffers_of(initial, self._initial)
         self._train_config, self._evaluate_config = train_config, evaluate_config
         self._metrics = MetricNames()
         self.evaluates = self._client.evaluates
@@ -64,7 +66,7 @@ class FlowerTrainer:
         """Writes the initial model as a job's ``start:`` file."""
         if not self._initial:
             raise ValueError("the Flower client provides no initial model; pass your ServerApp's, as FlowerTrainer(app, initial=Net())")
-        safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)})
+        safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)}, **self._buffers)
 
 
 def load(

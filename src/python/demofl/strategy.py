@@ -42,6 +42,9 @@ class Round:
     memory: bytes = b""
     """The strategy's state for the next round, at most 64 KiB. The server stores it with the model."""
 
+    buffers: List[str] = field(default_factory=list)
+    """The names of the tensors that are not trained, such as running statistics. Add their mean as it is, without momentum."""
+
 
 class Strategy(Protocol):
     """Computes the next model of a federation. Called for one round at a time, though not always from the same thread."""

@@ -184,6 +184,8 @@ internal static class CasesOfJobs
             f => StartLine(Start(f, new string('x', 257), 1)),
         ["The model has {n} parameters, and the limit {reason} is {n}. Train a smaller model."] =
             f => ["run", "--dry-run", "--set", $"data={Grey}", "--set", "model=mlp:32768,32768"],
+        ["start: {file}: its metadata '{name}' is not a JSON array of its tensors' names. Write the file again."] =
+            f => StartLine(Start(f, "w", 1, new() { ["buffers"] = "w" })),
         ["start: {file}: {reason}"] =
             f => StartLine(f.Write("w.safetensors", "not a model at all, but long enough to have a length")),
     };
@@ -191,9 +193,9 @@ internal static class CasesOfJobs
     private static string[] StartLine(string file) => ["run", "--dry-run", "--set", $"data={Grey}", "--set", $"start={file}"];
 
     /// <summary>A model of one value.</summary>
-    private static string Start(TemporaryFolder f, string tensor, float value)
+    private static string Start(TemporaryFolder f, string tensor, float value, Dictionary<string, string>? metadata = null)
     {
-        Safetensors.Write(f["w.safetensors"], new ParameterLayout([new TensorShape(tensor, [1])]), [value]);
+        Safetensors.Write(f["w.safetensors"], new ParameterLayout([new TensorShape(tensor, [1])]), [value], metadata);
         return f["w.safetensors"];
     }
 

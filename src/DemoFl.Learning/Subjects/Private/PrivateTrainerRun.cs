@@ -7,7 +7,8 @@ namespace DemoFl.Learning;
 /// Per owner, it is one round of DP-FedAvg with equal weights (McMahan et al. 2018).
 /// </summary>
 /// <param name="rules">The job's rules, with noise parameters.</param>
-internal sealed class PrivateTrainerRun(CoordinatorRules rules) : IRoundSubject
+/// <param name="layout">The model's tensors.</param>
+internal sealed class PrivateTrainerRun(CoordinatorRules rules, ParameterLayout layout) : IRoundSubject
 {
     private readonly NoiseTerms _terms = rules.Noise!;
 
@@ -27,37 +28,13 @@ internal sealed class PrivateTrainerRun(CoordinatorRules rules) : IRoundSubject
             _terms,
             _terms.Unit == PrivacyUnit.Owner ? 1 : -rules.Training.LearningRate
         );
-        float[] moments = current.Moments?.Values.ToArray() ?? [];
-        var model = TrainingRun.Changed(current, parameters => Step(delta, parameters, moments));
-        var next = current.Moments is { } before ? new Moments(before.Layout, moments) : null;
+        var (model, moments) = ModelStep.Add(current, layout, rules.Training.Server, delta);
         return new SubjectStep(
-            new TrainingState(model, current.CommittedRounds + 1, current.Clip, next, judged: null),
+            new TrainingState(model, current.CommittedRounds + 1, current.Clip, moments, judged: null),
             new RoundTotals(0, 0, 0, 0, 0)
         );
     }
 
     /// <inheritdoc/>
     public SubjectReport Show(SubjectState state) => new();
-
-    private void Step(float[] delta, Span<float> parameters, float[] moments)
-    {
-        if (Moments.OptimizerOf(rules.Training.Server) is not { } optimizer)
-        {
-            for (int i = 0; i < parameters.Length; i++)
-            {
-                parameters[i] += delta[i];
-            }
-
-            return;
-        }
-
-        try
-        {
-            optimizer.Step(delta, parameters, moments);
-        }
-        catch (ArithmeticException e)
-        {
-            throw new UnusableSumException(e.Message);
-        }
-    }
 }

@@ -52,7 +52,7 @@ public sealed class PrivateTraining(CoordinatorRules rules, Model model, Dataset
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var current = (TrainingState)state;
-        var next = TrainingRun.Changed(current, parameters =>
+        var next = ModelStep.Apply(current, model.Layout, parameters =>
             _rounds.Take(order.Round, sum.Integers(), rules.Training.LearningRate, rules.EffectiveLeaders, parameters)
         );
         return new SubjectStep(

@@ -111,7 +111,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
     private TrainingState Prepared(TrainingState state, Round round, Action<Span<float>> change)
     {
-        var prepared = TrainingRun.Changed(state, parameters =>
+        var prepared = ModelStep.Apply(state, model.Layout, parameters =>
         {
             change(parameters[..model.FixedLength]);
 

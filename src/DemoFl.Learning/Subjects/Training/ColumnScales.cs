@@ -13,7 +13,7 @@ internal static class ColumnScales
         // Only an overflow matters: the magnitudes of statistics say nothing about the next round.
         _ = WeightedMean.NextLimits(spec, sum, state.Parameters, layout);
         RoundTotals totals = null!;
-        var next = TrainingRun.Changed(state, parameters => totals = WeightedMean.Add(spec, sum, parameters, layout: layout));
+        var next = ModelStep.Apply(state, layout, parameters => totals = WeightedMean.Add(spec, sum, parameters, layout: layout));
         return new SubjectStep(state.Preprocessed(next, rules, spec.Round), totals)
         {
             Notice =

@@ -56,10 +56,10 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
     private (Blob Model, Moments? Moments, RoundTotals Totals) Step(TrainingState state, RoundSpec spec, RoundSum sum)
     {
         RoundTotals totals = null!;
-        if (Moments.OptimizerOf(spec.Training.Server) is not { } optimizer)
+        if (spec.Training.Server.Method == ServerMethod.None)
         {
             return (
-                TrainingRun.Changed(state, parameters => totals = WeightedMean.Add(spec, sum, parameters, FixedLength, layout)),
+                ModelStep.Apply(state, layout, parameters => totals = WeightedMean.Add(spec, sum, parameters, FixedLength, layout)),
                 state.Moments,
                 totals
             );
@@ -67,17 +67,8 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
         var delta = Blob.Allocate(spec.Length);
         totals = WeightedMean.Add(spec, sum, delta.Span, FixedLength, layout);
-        var moments = Blob.Allocate(state.Moments!.Values.Length);
-        state.Moments.Values.CopyTo(moments.Span);
-        try
-        {
-            var next = TrainingRun.Changed(state, parameters => optimizer.Step(delta.Span, parameters, moments.Span));
-            return (next, new Moments(state.Moments.Layout, new Blob(moments)), totals);
-        }
-        catch (ArithmeticException e)
-        {
-            throw new UnusableSumException(e.Message);
-        }
+        var (next, moments) = ModelStep.Add(state, layout, spec.Training.Server, delta);
+        return (next, moments, totals);
     }
 
     private (Blob Model, Moments? Moments, RoundTotals Totals) StepOf(
@@ -101,7 +92,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             Weights = new Dictionary<NodeId, double>(earlier.Weights),
             Memory = earlier.Own.ToArray(),
         };
-        var next = TrainingRun.Changed(state, parameters =>
+        var next = ModelStep.Apply(state, layout, parameters =>
         {
             float[] kept = parameters[..FixedLength].ToArray();
             try

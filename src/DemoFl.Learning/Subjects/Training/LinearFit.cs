@@ -32,7 +32,7 @@ internal sealed class LinearFit(Model model, ModelSelection selection)
             throw new UnusableSumException("the L-BFGS step is not finite");
         }
 
-        var next = TrainingRun.Changed(state, parameters => weights.CopyTo(parameters[model.FixedLength..]));
+        var next = ModelStep.Apply(state, model.Layout, parameters => weights.CopyTo(parameters[model.FixedLength..]));
         var (judged, history) = selection.AfterTraining(state, spec, next, totals, TrainingLanes.Of(spec, sum).PartiesWithValidationData);
         history = history with
         {

@@ -49,7 +49,4 @@ public sealed class TrainingRun(CoordinatorRules rules, Model? model = null, Dat
         var current = (TrainingState)state;
         return current.CommittedRounds > rules.StatisticsRounds ? Averaging.Show(current) : new SubjectReport();
     }
-
-    /// <summary>Copies the model and applies a change to the copy.</summary>
-    internal static Blob Changed(TrainingState state, Action<Span<float>> change) => Blob.CopyOf(state.Parameters, change);
 }

@@ -93,10 +93,6 @@ internal static class WeightedMean
         for (int i = 0; i < model.Length; i++)
         {
             model[i] = (float)(model[i] + (weighted[i] / totals.SampleCount));
-            if (!float.IsFinite(model[i]))
-            {
-                throw new UnusableSumException("the averaged model is not finite");
-            }
         }
 
         return totals;

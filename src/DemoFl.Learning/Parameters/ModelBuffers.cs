@@ -1,0 +1,77 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// The tensors of a model that are measured and not trained, such as a batch norm's running statistics. They skip the server optimiser,
+/// and the variances among them never fall below zero. Immutable.
+/// </summary>
+internal sealed partial class ModelBuffers
+{
+    /// <summary>Keys of a safetensors file's metadata. Each holds a JSON array of tensor names.</summary>
+    private const string BuffersKey = "buffers",
+        VariancesKey = "variances";
+
+    /// <summary>Takes the buffers that the metadata lists, or without such a list those that have a usual name.</summary>
+    /// <exception cref="InvalidDataException">A list is malformed, or names an unknown tensor.</exception>
+    public ModelBuffers(ParameterLayout layout, IReadOnlyDictionary<string, string> metadata)
+    {
+        var (listed, variances) = (Listed(layout, metadata, BuffersKey), Listed(layout, metadata, VariancesKey) ?? []);
+        var buffers = layout
+            .Tensors.Zip(layout.Ranges(), (tensor, range) => (tensor.Name, Range: range))
+            .Where(t => variances.Contains(t.Name) || (listed?.Contains(t.Name) ?? UsualBuffer().IsMatch(t.Name)))
+            .ToArray();
+        Names = [.. buffers.Select(t => t.Name)];
+        Ranges = [.. buffers.Select(t => t.Range)];
+        Variances = [.. buffers.Where(t => variances.Contains(t.Name) || UsualVariance().IsMatch(t.Name)).Select(t => t.Range)];
+        Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey).ToDictionary();
+    }
+
+    public IReadOnlyList<string> Names { get; }
+
+    public IReadOnlyList<Range> Ranges { get; }
+
+    public IReadOnlyList<Range> Variances { get; }
+
+    /// <summary>The lists as they were given. Checkpoints repeat them, so that another job can start from one.</summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; }
+
+    private static HashSet<string>? Listed(ParameterLayout layout, IReadOnlyDictionary<string, string> metadata, string key)
+    {
+        if (!metadata.TryGetValue(key, out string? text))
+        {
+            return null;
+        }
+
+        try
+        {
+            var names = JsonSerializer.Deserialize(text, NamesJson.Default.HashSetString);
+            if (names?.IsSubsetOf(layout.Tensors.Select(t => t.Name)) == true)
+            {
+                return names;
+            }
+        }
+        catch (JsonException)
+        {
+            // Reported below, like a list of other names.
+        }
+
+        throw new InvalidDataException($"its metadata '{key}' is not a JSON array of its tensors' names. Write the file again.");
+    }
+
+    /// <summary>Batch-norm statistics as PyTorch, Keras, Flax and PaddlePaddle name them, and DemoFl's column scales.</summary>
+    [GeneratedRegex(
+        @"(^|[./])(running_(mean|var)|num_batches_tracked|moving_(mean|variance)(:0)?|_(mean|variance))$"
+            + @"|^batch_stats[./]|(^|\.)scaling\.(mean|magnitude|variance)$"
+    )]
+    private static partial Regex UsualBuffer();
+
+    /// <summary>The word var or variance at the end, unless it is of a logarithm.</summary>
+    [GeneratedRegex(@"(^|[._/])(?<!(log|ln)_)var(iance)?(:0)?$")]
+    private static partial Regex UsualVariance();
+
+    [JsonSerializable(typeof(HashSet<string>))]
+    private sealed partial class NamesJson : JsonSerializerContext;
+}

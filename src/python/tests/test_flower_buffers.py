@@ -1,0 +1,17 @@
+"""Batch-norm statistics are found in lists of arrays without names."""
+
+import numpy as np
+import pytest
+
+from demofl._flower_buffers import buffers_of
+
+ONES, ZEROS, MATRIX = np.ones(3), np.zeros(3), np.ones((3, 3))
+
+
+@pytest.mark.parametrize("arrays, buffers, variances", [
+    ([MATRIX, ZEROS, ONES / 2, ZEROS, -ONES, ONES * 7, np.array(40), MATRIX], "456", "5"),  # PyTorch, trained
+    ([ZEROS, ONES, np.array(0), ZEROS, ONES, np.array(0)], "012345", "14"),  # PyTorch, without affine parameters
+    ([MATRIX, ZEROS, ONES, ZEROS, ZEROS, ONES], "45", "5"),  # Keras
+    ([MATRIX, ZEROS, ONES, ZEROS, MATRIX, ZEROS, ONES, ZEROS, ONES], "", "")])  # layer norms
+def test_positional_arrays(arrays, buffers, variances):
+    assert buffers_of(None, {str(at): array for at, array in enumerate(arrays)}) == {"buffers": list(buffers), "variances": list(variances)}
