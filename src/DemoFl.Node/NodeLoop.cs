@@ -49,7 +49,7 @@ internal sealed class NodeLoop : IDisposable
         _watch = new TrainingWatch(earlier.Watch);
         var training = new TrainingParty(TrainAsync, _watch, spares)
         {
-            Tensors = session.Job.Tensors, Validator = options.Trainer as IValidator,
+            Tensors = session.Job.Tensors, Validator = options.Trainer as IValidator, IsRepeatable = options.IsRepeatable,
         };
         _subjects = new TaskHandlers(
             session.Job, training, options.Subjects, (options.Trainer as IAnswersSubjects)?.Subjects, new RollCall(_watch));

@@ -108,6 +108,9 @@ public sealed record NodeOptions
     /// <summary>A list of so many parties, 64 KiB, is fetched, once for all nodes that share connections, and not told to each.</summary>
     internal uint FetchesPartiesFrom { get; init; } = 2048;
 
+    /// <inheritdoc cref="TrainingPlan.IsRepeatable"/>
+    internal bool IsRepeatable { get; init; }
+
     /// <summary>What is wrong with these options, one line each.</summary>
     public IReadOnlyList<string> Errors()
     {

@@ -45,6 +45,7 @@ internal static class NodeCommand
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
     private static readonly Option<bool> WithText = SharedOptions.WithText();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
+    private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
@@ -89,7 +90,7 @@ internal static class NodeCommand
             """)
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, KeepModel, WithText,
+            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable,
         };
         Data.AddTo(command);
         Trust.AddTo(command);
@@ -119,7 +120,7 @@ internal static class NodeCommand
             Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
             MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
             Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
-            ModelSaved = (name, path) => ShowModel(events, name, path),
+            ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(Repeatable),
             Started = () =>
             {
                 TrustWarning.Write(trust);

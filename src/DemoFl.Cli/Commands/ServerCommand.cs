@@ -18,6 +18,7 @@ internal static class ServerCommand
     {
         Description = "With --service: keep this many finished jobs, and delete older ones with their results. Default: keep all.",
     };
+    private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
     private static readonly ServerOptions Server = new();
 
     public static Command Create()
@@ -34,7 +35,7 @@ internal static class ServerCommand
               demofl server --service --cluster servers.yaml --key server-1.key --admin-token-file operators.token --roster roster.txt
             """)
         {
-            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority,
+            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -71,7 +72,7 @@ internal static class ServerCommand
             };
             return servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
                 : service ? JobHost.RunAsync(ready)
-                : RunHost.RunAsync(ready, values);
+                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable));
         });
     }
 }

@@ -124,6 +124,11 @@ internal static class SharedOptions
         Description = "Stop when standard input closes. For use by a parent process.", Hidden = true,
     };
 
+    public static Option<bool> Repeatable() => new(Hosting.Runs.RepeatableRun.Option)
+    {
+        Description = "Draw random numbers by the index of the training round. For use by a parent process.", Hidden = true,
+    };
+
     public static Option<bool> Insecure() => new("--insecure") { Description = "Allow unencrypted connections to or from other machines." };
 
     /// <param name="text">An address.</param>

@@ -12,13 +12,13 @@ namespace DemoFl.Hosting;
 internal static class RunHost
 {
     /// <summary>Runs until the job is done or somebody stops it.</summary>
-    public static Task<int> RunAsync(ReadyServer ready, JobValues values)
+    public static Task<int> RunAsync(ReadyServer ready, JobValues values, bool isRepeatable = false)
     {
         RequireSameJob(ready.Settings, values);
         IRunObserver observer = ready.Events is { } events ? events : new RunLines(Console.Out, ready.Names);
         return HostLoop.RunAsync(ready, async settings =>
         {
-            var server = await StartAsync(settings, () => StoredJob.Make(settings.Folder, values, JobFactory.Make), observer, ready.Level);
+            var server = await StartAsync(settings, () => StoredJob.Make(settings.Folder, values, Make), observer, ready.Level);
             if (!settings.Resume)
             {
                 JobRecord.Write(settings.Folder, values);
@@ -41,6 +41,12 @@ internal static class RunHost
                 },
             };
         });
+
+        Relay.Job Make(JobValues settings)
+        {
+            var job = JobFactory.Make(settings);
+            return job with { Rules = job.Rules with { Training = job.Rules.Training with { IsRepeatable = isRepeatable } } };
+        }
     }
 
     /// <exception cref="CliException">A run is to go on with other settings than it was begun with.</exception>

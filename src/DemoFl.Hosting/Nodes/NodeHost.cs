@@ -35,6 +35,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public bool Stays { get; init; }
     public bool RequiresApproval { get; init; }
     public bool KeepsModels { get; init; }
+    public bool IsRepeatable { get; init; }
     public IPEndPoint? Metrics { get; init; }
     public EventLines? Events { get; init; }
 
@@ -128,6 +129,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Patience = Stays ? TimeSpan.MaxValue : NodeOptions.DefaultPatience,
             Policy = Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain },
             AllowedByName = Allowed,
+            IsRepeatable = IsRepeatable,
         };
         return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;
     }

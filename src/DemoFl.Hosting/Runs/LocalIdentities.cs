@@ -53,13 +53,12 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
             roster = roster.With(new RosterEntry(server, key.PublicKey, IsServer: true));
         }
 
-        for (int process = 0; process < job.Processes; process++)
+        string[] names = [.. Enumerable.Range(0, job.Processes).SelectMany(NamesOf)];
+        CreateKeys([.. names.Select(NodeKeyFileOf).Where(file => !File.Exists(file))]);
+        foreach (string name in names)
         {
-            foreach (string name in NamesOf(process))
-            {
-                using var key = IdentityKey.LoadOrCreate(Path.Combine(KeyFolder, $"{name}.key"));
-                roster = roster.With(new RosterEntry(name, key.PublicKey));
-            }
+            using var key = IdentityKey.LoadOrCreate(NodeKeyFileOf(name));
+            roster = roster.With(new RosterEntry(name, key.PublicKey));
         }
 
         roster.Save(RosterFile);
@@ -95,6 +94,19 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
             "--no-book",
         ];
     }
+
+    /// <summary>The ids ascend in the order of the parties. Groups are drawn in the order of the ids, and are then alike in every run.</summary>
+    private static void CreateKeys(string[] files)
+    {
+        var keys = files.Select(_ => IdentityKey.Create()).OrderBy(key => new Protocol.Hash256(key.Id.Span));
+        foreach (var (file, created) in files.Zip(keys))
+        {
+            using var key = created;
+            key.Save(file);
+        }
+    }
+
+    private string NodeKeyFileOf(string name) => Path.Combine(KeyFolder, $"{name}.key");
 
     private string[] DataArguments(int process)
     {

@@ -25,6 +25,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private readonly List<ChildProcess> _nodes = [];
     private readonly StallWatchdog _standstill = new(job.Parties, TimeProvider.System);
     private NodeNames _names = NodeNames.None;
+    private string[] _repeatable = [];
     private string? _lastRefusal;
     private string _reason = "";
     private string? _checkpoint;
@@ -45,9 +46,10 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             Say("preparing", new JsonObject { ["nodes"] = job.Parties });
         }
 
-        await using var trainers = new LocalTrainers(Console.Error);
+        await using var trainers = new LocalTrainers(options, Console.Error);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
+        _repeatable = RepeatableRun.Decide(job, options) ? [RepeatableRun.Option] : [];
         _names = _identities.Prepare();
         using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine);
         int exitCode;
@@ -170,6 +172,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         [
             "server", "--port", "0", "--folder", options.Folder, "--key", _identities.KeyFileOf(ServerName), "--roster", _identities.RosterFile, "--json",
             "--exit-with-input", "--log", options.Log.ToString(), "--keep-checkpoints", $"{new KeptCheckpoints(options.OlderCheckpoints)}", .. job.Texts.SelectMany(t => new[] { "--set", $"{t.Key}={t.Value}" }),
+            .. _repeatable,
         ];
         arguments = options.Resume ? arguments.Append("--resume") : arguments;
         return options.HttpPort is { } port ? arguments.Concat(["--http-port", $"{port}"]) : arguments;
@@ -184,7 +187,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 continue;
             }
 
-            var arguments = _identities.NodeArguments(process, address, options.Log).Concat(["--min-leaders", $"{options.MinLeaders}", "--min-k", $"{options.MinKMin}"]);
+            var arguments = _identities.NodeArguments(process, address, options.Log).Concat(["--min-leaders", $"{options.MinLeaders}", "--min-k", $"{options.MinKMin}", .. _repeatable]);
             _nodes.Add(ChildProcess.Start(_identities.NameOf(process), options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine, Failures.OnLog));
         }
     }

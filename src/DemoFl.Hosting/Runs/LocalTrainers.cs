@@ -7,7 +7,7 @@ using DemoFl.Hosting.Processes;
 namespace DemoFl.Hosting.Runs;
 
 /// <summary>The Python processes of a local run's trainers, one per party. Their side is <c>demofl/_party.py</c>.</summary>
-internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
+internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : IAsyncDisposable
 {
     private const string Ready = "demofl trainer at ";
     private const string Failed = "demofl trainer failed ";
@@ -58,7 +58,8 @@ internal sealed class LocalTrainers(TextWriter messages) : IAsyncDisposable
     private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
+        string[] state = [Path.Combine(options.Folder, "local", $"{party.Name}.pt"), options.Resume ? "resume" : "new"];
+        var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? "", .. state]);
         (python.Environment["DEMOFL_PARTY"], python.Environment["DEMOFL_PARTIES"]) = ($"{index}", $"{count}");
         python.Environment.TryAdd("OMP_NUM_THREADS", $"{Math.Max(1, Environment.ProcessorCount / count)}");
         try

@@ -204,6 +204,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
             : spec.Training.Stage == TrainingStage.Training ? ""
             : spec.Training.Stage.ToString().ToLowerInvariant(),
         Index = (uint)(spec.Details?.Index ?? 0), Rounds = (uint)(spec.Details?.Rounds ?? 0), Config = spec.Details?.Config ?? "",
+        Repeatable = spec.Training.IsRepeatable,
     };
 
     private static string? Difference(TrainerDescription description, JobTerms job)

@@ -8,6 +8,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Failed attempts after which the run continues without an evaluation.</summary>
     private const int EvaluationAttempts = 3;
 
+    /// <summary>Failed attempts after which a repeatable run draws other parties, because one of these may never answer.</summary>
+    private const int AttemptsPerDraw = 3;
+
     private NextStep _next = progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next;
     private Absence _absence = new();
     private int _consecutiveAborts;
@@ -129,7 +132,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public RoundOrder OpenNext(IReadOnlyList<Member> eligible)
     {
         (LastRound, _isFresh, _absence) = (NextRound, false, new Absence());
-        _draw ??= Calibrates ? LastRound.Next : LastRound;
+        _draw ??= rules.Training.IsRepeatable && Training?.Details is { Index: var index }
+            ? new Round((ulong)index + ((ulong)(_consecutiveAborts / AttemptsPerDraw) << 32))
+            : Calibrates ? LastRound.Next : LastRound;
         var named = Question.Exactly;
 
         // A draw of its own per round: a resumed run selects what an uninterrupted one would have.

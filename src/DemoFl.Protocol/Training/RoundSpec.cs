@@ -42,6 +42,12 @@ public sealed record TrainingPlan(
 
     /// <summary>H over the columns that owners' tables have in common, where the job says so: nodes that were told of others cannot complete a sum together.</summary>
     public Hash256? Table { get; init; }
+
+    /// <summary>
+    /// Whether shuffles and the sample of parties follow <see cref="RoundDetails.Index"/> and not the round number, so that evaluations,
+    /// aborts and restarts do not change them. Never sent: each process of a local experiment sets it for itself.
+    /// </summary>
+    public bool IsRepeatable { get; init; }
 }
 
 /// <summary>

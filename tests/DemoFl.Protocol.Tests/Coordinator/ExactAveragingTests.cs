@@ -53,6 +53,21 @@ public class ExactAveragingTests
     }
 
     [Fact]
+    public void Abort_RepeatableRun_KeepsTheDrawForThreeAttempts()
+    {
+        var rules = ExactRun.Rules() with { MinimumNodes = 20, Fraction = 0.25, MaxConsecutiveAborts = 20 };
+        var run = new ExactRun(rules with { Training = rules.Training with { IsRepeatable = true } }).Start();
+        int[] drawn = run.Coordinator.Parties;
+        for (int attempt = 1; attempt <= 3; attempt++)
+        {
+            Assert.Equal(drawn, run.Coordinator.Parties);
+            run.Fail();
+        }
+
+        Assert.NotEqual(drawn, run.Coordinator.Parties);
+    }
+
+    [Fact]
     public void Rescaled_EveryRoundOverflows_FailsTheRun()
     {
         var run = new ExactRun(ExactRun.Rules()).Start();

@@ -12,7 +12,8 @@ public static class PartySeed
     /// <summary>Of one party in one round.</summary>
     public static ulong Of(RoundSpec spec, string party)
     {
-        var hash = new CanonicalWriter("training-seed").UInt64(spec.Training.Seed).UInt64(spec.Round.Value).Text(party).ToHash();
+        ulong round = spec is { Training.IsRepeatable: true, Details.Index: var index } ? (ulong)index : spec.Round.Value;
+        var hash = new CanonicalWriter("training-seed").UInt64(spec.Training.Seed).UInt64(round).Text(party).ToHash();
         return BinaryPrimitives.ReadUInt64BigEndian(hash.ToArray());
     }
 }

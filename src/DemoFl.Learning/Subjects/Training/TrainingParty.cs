@@ -25,6 +25,9 @@ public sealed class TrainingParty(
     /// <summary>Answers evaluation rounds; null if the trainer cannot.</summary>
     public IValidator? Validator { get; init; }
 
+    /// <inheritdoc cref="TrainingPlan.IsRepeatable"/>
+    internal bool IsRepeatable { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => DetailsObjection((RoundSpec)order) ?? watch.Objection((RoundSpec)order);
 
@@ -95,6 +98,8 @@ public sealed class TrainingParty(
             : "the round's purpose, stage and encoding contradict each other";
     }
 
+    private RoundSpec ForTrainer(RoundSpec spec) => spec with { Training = spec.Training with { IsRepeatable = IsRepeatable } };
+
     private bool Matches(WideTensors wide) =>
         wide.Indices.Distinct().Count(t => t < Tensors?.Tensors.Count) == wide.Indices.Count
         && wide.Indices.Sum(t => (long)Tensors!.Tensors[t].Length) == wide.Values;
@@ -106,7 +111,7 @@ public sealed class TrainingParty(
         model.CopyTo(trained);
 
         // On failure the array is not reused: a cancelled trainer may still be writing to it.
-        var result = await train(trained, spec, cancellation);
+        var result = await train(trained, ForTrainer(spec), cancellation);
         if (spec.Details is { IsGradient: true } && !result.IsGradient)
         {
             throw new NoAnswerException("the job's solver is lbfgs, which needs the built-in trainer; have solver set to sgd");
@@ -132,7 +137,7 @@ public sealed class TrainingParty(
         }
 
         var (model, isSpare) = await content.ValuesAsync(cancellation);
-        var result = await Validator.EvaluateAsync(model, spec, cancellation);
+        var result = await Validator.EvaluateAsync(model, ForTrainer(spec), cancellation);
         if (isSpare && MemoryMarshal.TryGetArray(model, out var array))
         {
             spares.Return(array.Array!);

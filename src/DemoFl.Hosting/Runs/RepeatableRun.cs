@@ -1,0 +1,30 @@
+using DemoFl.Jobs;
+using DemoFl.Storage;
+
+namespace DemoFl.Hosting.Runs;
+
+/// <summary>
+/// Decides whether a local run draws by the index of the training round (<see cref="Protocol.TrainingPlan.IsRepeatable"/>). A file in
+/// its folder keeps the answer, so that a run resumes with the draws that it began with.
+/// </summary>
+internal static class RepeatableRun
+{
+    /// <summary>The hidden option of <c>server</c> and <c>node</c>. It is no job key, because only a node's owner may choose it.</summary>
+    public const string Option = "--repeatable";
+
+    public static bool Decide(JobValues job, RunOptions options)
+    {
+        string marker = Path.Combine(options.Folder, "repeatable");
+        if (!options.Resume)
+        {
+            Directory.CreateDirectory(options.Folder);
+            File.Delete(marker);
+            if (job.Given.ContainsKey("seed") && !job.IsPrivate)
+            {
+                DurableFile.WriteShared(marker, file => file.Write("This run's seed fixes its shuffles and samples of parties.\n"u8));
+            }
+        }
+
+        return File.Exists(marker);
+    }
+}
