@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import Any, ContextManager, Iterator, Mapping, MutableMapping, Protocol
+from typing import Any, ContextManager, Iterator, Mapping, MutableMapping, Optional, Protocol
 
 import numpy as np
 
+from . import safetensors
 from .trainer import Parameters, Plan, Shape
 
 
@@ -16,11 +17,14 @@ class Exchange(Protocol):
     def describe(self, shapes: Mapping[str, Shape]) -> Mapping[str, Shape]:
         """The shapes that the node compares with the job's ``shapes``."""
 
-    def start(self) -> Parameters:
-        """The tensors of a start file."""
+    def save_start(self, path: str) -> None:
+        """Writes a start file."""
 
-    def load(self, parameters: Parameters) -> object:
-        """Loads a global model."""
+    def keep_state(self, path: Optional[str], resume: bool) -> None:
+        """Keeps the state that stays with the party in a file."""
+
+    def load_result(self, parameters: Parameters) -> None:
+        """Loads the final model."""
 
     def training(self, parameters: Parameters, plan: Plan) -> ContextManager[None]:
         """Loads a global model for a block that trains it."""
@@ -44,19 +48,22 @@ class ArrayExchange:
     def describe(self, shapes: Mapping[str, Shape]) -> Mapping[str, Shape]:
         return {name: np.shape(array) for name, array in self._arrays.items()}
 
-    def start(self) -> Parameters:
-        return {name: np.asarray(array, np.float32) for name, array in self._arrays.items()}
+    def save_start(self, path: str) -> None:
+        safetensors.save(path, self._arrays)
 
-    def load(self, parameters: Parameters) -> None:
+    def keep_state(self, path: Optional[str], resume: bool) -> None:
+        """All arrays are averaged."""
+
+    def load_result(self, parameters: Parameters) -> None:
         self._arrays.update(parameters)
 
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
-        self.load(parameters)
+        self._arrays.update(parameters)
         yield
 
     def evaluation(self, parameters: Parameters, plan: Plan) -> ContextManager[None]:
         return self.training(parameters, plan)
 
     def trained(self, received: Parameters) -> Parameters:
-        return self.start()
+        return {name: np.asarray(array, np.float32) for name, array in self._arrays.items()}

@@ -7,6 +7,7 @@ import sys
 from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Sequence, Tuple
 
 from ._program import Event
+from ._seeding import GENERATORS
 
 Callback = Callable[[int, Dict[str, float]], object]
 Listener = Callable[[Event], object]
@@ -57,10 +58,12 @@ class Watcher:
         elif self._progress and text and kind != "waitingForNodes":
             print(text, flush=True)
         if self._on_event is not None:
-            self._on_event(event)
+            with GENERATORS:
+                self._on_event(event)
         for step, metrics in self._history.add(event).items():
             for callback in self._callbacks:
-                callback(step, dict(metrics))
+                with GENERATORS:
+                    callback(step, dict(metrics))
 
     @staticmethod
     def message(line: str) -> None:

@@ -16,6 +16,7 @@ import grpc
 
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
+from ._seeding import Seeded
 from ._service import TrainerService
 from ._settings import is_path
 from .errors import Error
@@ -69,7 +70,8 @@ class Host(contextlib.ExitStack):
             self.failures.append((name, what, error))
 
         turn = self._turn or threading.RLock()
-        server = _listen(_HostedService(trainer, turn, None if self._accept_failures else record), self._address())
+        served = trainer if self._turn is None else Seeded(trainer)  # concurrent trainers would draw from each other's seeds
+        server = _listen(_HostedService(served, turn, None if self._accept_failures else record), self._address())
         self.callback(self._stop, server, turn)
         return f"trainer:{server.address}"
 

@@ -1,4 +1,7 @@
-"""One party's trainer process for ``demofl run --trainer``. Arguments: FILE.py:NAME, and the start file to write, or an empty one."""
+"""One party's trainer process for ``demofl run --trainer``.
+
+Arguments: FILE.py:NAME; the start file to write, or an empty one; the file for the party's own state; and ``resume`` or ``new``.
+"""
 
 from __future__ import annotations
 
@@ -53,7 +56,7 @@ def _watch_input(lifeline: int, loaded: threading.Event, closed: threading.Event
     os._exit(0)
 
 
-def main(spec: str, start: str) -> None:
+def main(spec: str, start: str, state: str = "", resume: str = "") -> None:
     index, count = int(os.environ["DEMOFL_PARTY"]), int(os.environ["DEMOFL_PARTIES"])
     loaded, closed = threading.Event(), threading.Event()
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -66,8 +69,10 @@ def main(spec: str, start: str) -> None:
     if start and not hasattr(trainer, "save_start"):
         raise Error(f"a {type(trainer).__name__} has no save_start(). Set start to a safetensors file.")
     loaded.set()
-    with Host(accept_failures=False) as host:
+    with Host(parallel=False, accept_failures=False) as host:
         address = host.offer(trainer, spec, index, count).removeprefix("trainer:")
+        if state and hasattr(trainer, "keep_state"):
+            trainer.keep_state(state, resume == "resume")
         if start:
             Path(start).parent.mkdir(parents=True, exist_ok=True)
             trainer.save_start(start)

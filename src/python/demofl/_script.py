@@ -122,6 +122,11 @@ class Script:
         """Writes the script's model as a job's ``start:`` file."""
         self._call("save_start", os.path.abspath(path))
 
+    def keep_state(self, path: Optional[str], resume: bool) -> None:
+        """Keeps the local tensors and integer buffers of the script's module in a file, unless it has a ``local_path``."""
+        if path is not None:  # the script ends with its run
+            self._call("keep_state", os.path.abspath(path), resume)
+
     def load_result(self, parameters: Parameters) -> None:
         """Loads the final model into the script's, unless the script has failed in a round."""
         if not self._failed:

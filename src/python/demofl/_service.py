@@ -180,7 +180,7 @@ def _plan_of(header, context) -> Plan:
         party=header.party, round=header.round, epochs=plan.epochs, batch_size=plan.batch_size, learning_rate=plan.learning_rate,
         momentum=plan.momentum, weight_decay=plan.weight_decay, proximal=plan.proximal, seed=plan.seed, stage=plan.stage or "training",
         cancelled=lambda: not context.is_active(), index=plan.index, rounds=plan.rounds, config=_config_of(plan.config, context),
-        sample_rate=plan.sample_rate, clip=plan.clip)
+        sample_rate=plan.sample_rate, clip=plan.clip, repeatable=plan.repeatable)
 
 
 def _config_of(text: str, context) -> dict:

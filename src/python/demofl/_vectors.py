@@ -22,6 +22,11 @@ def shapes_of(tensors: Iterable) -> Dict[str, Shape]:
     return {tensor.name: tuple(tensor.dimensions) for tensor in tensors}
 
 
+def uncompiled(name: str) -> str:
+    """A tensor's name without the parts that ``torch.compile`` adds."""
+    return ".".join(part for part in name.split(".") if part != "_orig_mod")
+
+
 def length_of(shapes: Mapping[str, Shape]) -> int:
     """The number of parameters in all tensors together."""
     return sum(math.prod(shape) for shape in shapes.values())

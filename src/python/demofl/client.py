@@ -13,12 +13,12 @@ import contextlib
 import sys
 from typing import Any, Callable, Iterator, Mapping, MutableMapping, Optional, Sequence, Tuple, Union
 
-from . import safetensors
 from ._exchange import ArrayExchange, Exchange
 from ._figures import count_of, figures_of, update_of
 from ._script import CANCEL, FINISH, Channel
 from ._script import Script as Script  # noqa: F401
 from ._script import ScriptError as ScriptError
+from ._seeding import seeded
 from .trainer import Evaluation, JobRefused, Parameters, Plan, TrainingCancelled
 
 
@@ -84,10 +84,10 @@ def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]],
             if method == "train":
                 yield from _train(model, channel, *arguments)
             elif method == "evaluate" and evaluate is not None:
-                with model.evaluation(*arguments):
+                with seeded(arguments[1]), model.evaluation(*arguments):
                     channel.send(_evaluation(evaluate()))
             elif method != CANCEL:
-                channel.send(_answer(model, method, arguments[0]))
+                channel.send(_answer(model, method, *arguments))
     # The rest of the script would take a half-trained model for the result.
     raise SystemExit("demofl: the process that started this script has ended")
 
@@ -95,7 +95,7 @@ def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]],
 def _train(model: Exchange, channel: Channel, parameters: Parameters, plan: Plan) -> Iterator[LocalRound]:
     current = LocalRound(plan, channel.poll)
     try:
-        with model.training(parameters, plan):
+        with seeded(plan), model.training(parameters, plan):
             yield current
             if current.cancelled:
                 raise TrainingCancelled(f"round {plan.round} is over")
@@ -113,16 +113,13 @@ def _evaluation(result: Any) -> Evaluation:
     return figures_of(count_of(means.pop("examples")), means)
 
 
-def _answer(model: Exchange, method: str, argument: Any) -> Any:
+def _answer(model: Exchange, method: str, *arguments: Any) -> Any:
     try:
         if method == "describe":
-            return model.describe(argument.tensors)
-        if method == "save_start":
-            safetensors.save(argument, model.start())
-        elif method == "load_result":
-            model.load(argument)
-        else:
+            return model.describe(arguments[0].tensors)
+        if method == "evaluate":
             raise ValueError("the script has no validation data; pass evaluate= to rounds()")
+        getattr(model, method)(*arguments)
         return True
     except (ValueError, OSError) as error:
         return JobRefused(str(error)) if method == "describe" else error

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import numbers
 import shutil
@@ -50,6 +51,8 @@ def run(
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame, and
         ``start`` a dict of arrays. By default, the first trainer's ``save_start(path)`` writes the start model.
 
+    With an explicit ``seed`` and no ``epsilon``, trainers that take turns get seeded global generators, so the run can be repeated.
+
     Trainers and callbacks that are context managers are entered for the run. A trainer's ``load_result(parameters)`` gets the final model.
     """
     if resume and folder is None:
@@ -62,9 +65,11 @@ def run(
     is_own = folder is None or not place.exists()
     place.mkdir(parents=True, exist_ok=True)
     try:
-        with watcher.entered(), Host(parallel=parallel, accept_failures=accept_failures) as host:
+        with watcher.entered(), contextlib.ExitStack() as afterwards, Host(parallel=parallel, accept_failures=accept_failures) as host:
             arguments = [f"--party={name}={host.offer(data, name, i, len(named))}" for i, (name, data) in enumerate(named.items())]
             _require_separate(host.trainers, parallel)
+            if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
+                _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
             if "data" in keys:
                 keys["data"] = host.table(keys["data"])
             if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
@@ -117,9 +122,18 @@ def _named(parties: Any) -> Dict[str, Any]:
 
 def _require_separate(trainers: List[Any], parallel: bool) -> None:
     models = [id(trainer.model if hasattr(getattr(trainer, "model", None), "state_dict") else trainer) for trainer in trainers]
-    for trainer, model in zip(trainers, models):
-        if models.count(model) > 1 and (parallel or getattr(trainer, "local_tensors", dict)()):
-            raise ValueError("with parallel=True or local tensors, parties cannot share a model; give each a copy.deepcopy(model)")
+    if parallel and len(set(models)) < len(models):
+        raise ValueError("with parallel=True, parties cannot share a model; give each a copy.deepcopy(model)")
+    for trainer in trainers:
+        if sum(trainer is other for other in trainers) > 1 and getattr(trainer, "local_tensors", dict)():
+            raise ValueError("with local tensors, parties cannot share a trainer; make one for each party")
+
+
+def _keep_states(names: List[str], trainers: List[Any], folder: Path, resume: bool, afterwards: contextlib.ExitStack) -> None:
+    for name, trainer in zip(names, trainers):
+        if hasattr(trainer, "keep_state"):
+            afterwards.callback(trainer.keep_state, None, False)
+            trainer.keep_state(str(folder / "local" / f"{name}.pt"), resume)
 
 
 def _save_default_start(trainer: Any, job: JobLike, folder: Path) -> None:

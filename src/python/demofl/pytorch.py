@@ -5,13 +5,13 @@ from __future__ import annotations
 import dataclasses
 import logging
 import math
-from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Sequence, Union
+from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Sequence, Tuple, Union
 
 import numpy as np
 import torch
 from torch.utils.data import DataLoader, Dataset
 
-from . import safetensors, scaling
+from . import scaling
 from ._torch.data import Collate, Source, to_device
 from ._torch.forward import DefaultForward, Forward
 from ._torch.local import LocalState
@@ -19,13 +19,14 @@ from ._torch.loop import Loop
 from ._torch.modes import Modes
 from ._torch.objective import Metric, Objective, right_answers
 from ._torch.objective import dice as dice  # noqa: F401
+from ._torch.optimizers import OptimizerFactory as OptimizerFactory
+from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
-from ._torch.state import ModuleState, is_continuous, listed
+from ._torch.state import ModuleState, array_of, is_continuous, listed, spelling
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan, Shape, Update
 
 Loss = Callable[[Any, Any], torch.Tensor]
-OptimizerFactory = Callable[[Iterable[torch.nn.Parameter], Plan], torch.optim.Optimizer]
 Data = Union[Dataset, DataLoader, Sequence]
 
 _STATISTICS_BATCH = 256
@@ -54,6 +55,7 @@ class PyTorchTrainer:
         ``loss(output, target)``, such as ``torch.nn.functional.cross_entropy``. None takes the module's own ``output.loss``.
     optimizer
         Makes a round's optimizer from the parameters and the plan; :func:`sgd` by default. Its state does not outlive the round.
+        A class such as ``torch.optim.Adam``, or a ``functools.partial`` of one, gets the plan's settings.
     holdout
         Validation data. With it the figures are those of the model *as received*, and the trainer answers evaluation rounds. Without it
         they are those of the last training epoch.
@@ -79,13 +81,15 @@ class PyTorchTrainer:
         The party's weight, in place of its number of examples.
 
     Where an epoch's last batch would have one example and the module trains a batch norm, that batch is dropped. Frozen layers in
-    ``eval()`` stay so. The plan's seed only shuffles a map-style dataset: the global random generators are never seeded.
+    ``eval()`` stay so. The plan's seed shuffles a map-style dataset. Other generators are seeded only if the plan is ``repeatable``.
+
+    Trainers that take turns may share a module. Each keeps its own local tensors and integer buffers.
 
     A module that has a :class:`Scaling` named ``scaling`` also measures the columns of its inputs, where a federation standardizes them.
     """
 
     def __init__(
-        self, model: torch.nn.Module, dataset: Data, loss: Optional[Loss], *, optimizer: OptimizerFactory = sgd,
+        self, model: torch.nn.Module, dataset: Data, loss: Optional[Loss], *, optimizer: Union[OptimizerFactory, type] = sgd,
         holdout: Optional[Data] = None, device: str = "cpu", correct: Callable[[Any, Any], int] = count_correct,
         metrics: Optional[Mapping[str, Metric]] = None, schedule: Optional[Callable[[Plan], float]] = None, local: Patterns = (),
         local_path: Optional[str] = None, shared: Patterns = (), collate_fn: Optional[Collate] = None, forward: Optional[Forward] = None,
@@ -105,7 +109,7 @@ class PyTorchTrainer:
         objective = Objective(loss, reduction, None if correct is count_correct else correct, metrics or {})
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
-        self._optimizer, self._schedule, self._sample_count = optimizer, schedule, sample_count
+        self._optimizer, self._schedule, self._sample_count = factory_of(optimizer, schedule is not None), schedule, sample_count
         self.standardizes = isinstance(getattr(model, "scaling", None), Scaling)
         self.evaluates = holdout is not None
 
@@ -114,13 +118,15 @@ class PyTorchTrainer:
         with self._modes.training():
             selection = self._selection()
             shapes = dict(job.tensors) or {name: selection.state.shape(name) for name in selection.default()}
+            own = spelling(shapes, self.model)
             try:
-                selection.check_job(shapes)
+                selection.check_job(own)
                 if job.per_example:
-                    self._require_per_example(selection, shapes)
+                    self._require_per_example(selection, own)
+                    ClippedGradients(self._loop, selection, own).require_uncoupled(self._dataset)
             except ValueError as error:
                 raise JobRefused(str(error)) from error
-            _warn_of_omissions(selection, shapes)
+            _warn_of_omissions(selection, own)
             return shapes
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -128,15 +134,16 @@ class PyTorchTrainer:
         if plan.stage != "training":
             return scaling.measure(parameters, self._features(plan), plan)
         plan = self._scheduled(plan)
-        with self._modes.training(), self._local.training(plan.index):
-            selection = self._load(parameters)
+        with self._modes.training(), self._local.training(plan), self._dataset.seeded(plan):
+            selection, own = self._load(parameters)
             validation = None if self._holdout is None else self._validate(self._holdout, plan)
             shared = [parameter for name, parameter in selection.state.parameters.items() if name not in selection.local]
-            with selection.guard_absent(parameters):
+            with selection.guard_absent(own):
                 optimizer = self._optimizer(self.model.parameters(), plan)
                 seen, count = self._loop.train(self._dataset, optimizer, shared, plan, measure=validation is None)
             state = ModuleState(self.model)
-            trained = {name: array.copy() if name in selection.local else state.trained(name, array) for name, array in parameters.items()}
+            arrays = [array.copy() if name in selection.local else state.trained(name, array) for name, array in own.items()]
+        trained = dict(zip(parameters, arrays))
         figures = validation or seen
         return Update(
             trained, self._sample_count or count, figures.loss_sum, figures.correct, figures.evaluated, metrics=figures.metrics,
@@ -144,11 +151,11 @@ class PyTorchTrainer:
 
     def clipped_gradients(self, parameters: Parameters, plan: Plan) -> GradientSum:
         """One round of differential privacy per record: the sum of a secret Poisson sample's clipped gradients, by ``torch.func``."""
-        with self._modes.training():
-            selection = self._load(parameters)
-            count = self._require_per_example(selection, parameters)
-            gradients = ClippedGradients(self._loop, selection, parameters)
-            return GradientSum(gradients.sum(self._dataset, poisson_sample(count, plan.sample_rate), plan), count)
+        with self._modes.training(), self._local.evaluation(plan.index):
+            selection, own = self._load(parameters)
+            count = self._require_per_example(selection, own)
+            sums = ClippedGradients(self._loop, selection, own).sum(self._dataset, poisson_sample(count, plan.sample_rate), plan)
+            return GradientSum(dict(zip(parameters, sums.values())), count)
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
         """The figures of ``parameters``, with this party's local tensors, on ``holdout``."""
@@ -163,21 +170,26 @@ class PyTorchTrainer:
         """Writes a job's ``start:`` file: trainable parameters (tied ones once), buffers that training may change, and ``shared``."""
         with self._modes.training():
             selection = self._selection()
-            tensors = selection.state.read(selection.default())
-        if not tensors:
-            raise ValueError("the module has no tensor to average: all are frozen or local")
-        _warn_of_omissions(selection, tensors)
-        safetensors.save(path, tensors)
+            if not selection.default():
+                raise ValueError("the module has no tensor to average: all are frozen or local")
+            _warn_of_omissions(selection, selection.default())
+            selection.save_start(path)
 
     def load_result(self, parameters: Parameters) -> None:
-        """Puts the federation's model into the module, which keeps its local tensors. :func:`demofl.run` ends with this call."""
+        """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
         with self._modes.training():
+            self._local.settle()
             self._load(parameters)
 
     def local_tensors(self) -> Parameters:
         """Float32 copies of the tensors named in ``local``. With a checkpoint they make up this party's model."""
-        selection = self._selection()
-        return selection.state.read(name for name in selection.state.tensors if name in selection.local)
+        local = self._selection().local
+        return {name: array_of(tensor) for name, tensor in self._local.snapshot().tensors.items() if name in local}
+
+    def keep_state(self, path: Optional[str], resume: bool) -> None:
+        """Keeps local tensors and integer buffers in a file, unless there is a ``local_path``. :func:`demofl.run` calls this."""
+        with self._modes.training():
+            self._local.keep(path, resume)
 
     def _require_per_example(self, selection: Selection, names: Collection[str]) -> int:
         """The dataset's size. Raises ValueError unless this trainer can run DP-SGD."""
@@ -191,14 +203,15 @@ class PyTorchTrainer:
     def _selection(self) -> Selection:
         return Selection(self.model, *self._patterns)
 
-    def _load(self, parameters: Parameters) -> Selection:
-        selection = self._selection()
-        selection.check_job({name: array.shape for name, array in parameters.items()})
-        selection.state.write({name: array for name, array in parameters.items() if name not in selection.local})
-        return selection
+    def _load(self, parameters: Parameters) -> Tuple[Selection, Parameters]:
+        """Also gives the arrays under the module's names."""
+        selection, own = self._selection(), spelling(parameters, self.model)
+        selection.check_job({name: array.shape for name, array in own.items()})
+        selection.state.write({name: array for name, array in own.items() if name not in selection.local})
+        return selection, own
 
     def _validate(self, holdout: Source, plan: Plan) -> Evaluation:
-        with self._modes.evaluation():
+        with self._modes.evaluation(), holdout.seeded(plan):
             return self._loop.evaluate(holdout, plan)
 
     def _scheduled(self, plan: Plan) -> Plan:
@@ -255,8 +268,9 @@ def load(model: torch.nn.Module, parameters: Parameters, *, strict: bool = True)
     """Puts arrays, such as a checkpoint's by :func:`demofl.safetensors.load`, into the module's tensors of the same names.
 
     Tensors that a start file omits, such as frozen ones, may be missing and keep their values. With ``strict=False`` any tensor may.
+    Names match with and without the ``_orig_mod.`` of ``torch.compile``.
     """
-    selection = Selection(model)
+    selection, parameters = Selection(model), spelling(parameters, model)
     selection.check_result({name: array.shape for name, array in parameters.items()}, strict)
     selection.state.write(parameters)
 

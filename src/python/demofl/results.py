@@ -16,6 +16,7 @@ from ._history import History
 from ._hosting import Host
 from ._program import ask
 from ._settings import PathLike, path_of
+from ._vectors import uncompiled
 from .errors import Error
 from .trainer import Parameters
 
@@ -57,6 +58,15 @@ class Result:
         """The final model's tensors; None for a query or trees."""
         path = self.model_path
         return safetensors.load(str(path)) if path and path.suffix == ".safetensors" else None
+
+    def state_dict(self, best: bool = False) -> Dict[str, Any]:
+        """The final or the best model as PyTorch tensors, without the ``_orig_mod.`` that ``torch.compile`` adds to names.
+
+        Frozen, local and tied tensors may be missing, which ``load_state_dict`` accepts with ``strict=False``.
+        """
+        if (arrays := self.best if best else self.model) is None:
+            raise Error(f"{self.folder} has no {'best' if best else 'trained'} model of tensors.", 2)
+        return {uncompiled(name): importlib.import_module("torch").tensor(array) for name, array in arrays.items()}
 
     @functools.cached_property
     def best(self) -> Optional[Parameters]:

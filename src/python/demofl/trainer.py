@@ -77,6 +77,9 @@ class Plan:
     clip: float = 0.0
     """In the stage ``gradients``: the L2 norm, over all tensors, that each example's gradient is clipped to."""
 
+    repeatable: bool = False
+    """Whether this is a local run with an explicit ``seed`` and no epsilon. A repeated or resumed round then has the same ``seed``."""
+
     def __post_init__(self) -> None:
         if self.index == 0 and self.stage != "evaluation":
             object.__setattr__(self, "index", self.round)

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 from typing import Any, Callable, Iterator, List, Mapping, NamedTuple, Optional
 
 import torch
 from torch.utils.data import BatchSampler, DataLoader, IterableDataset, RandomSampler, SequentialSampler, TensorDataset, default_collate
+
+from .._seeding import seed_of
+from ..trainer import Plan
 
 Collate = Callable[[List[Any]], Any]
 
@@ -60,12 +64,29 @@ class Source:
                 "give that (or a Subset) in place of an IterableDataset or a DataLoader with its own sampler")
         return len(data)
 
+    def example(self, index: int) -> Any:
+        """One example of the population."""
+        return (self._data.dataset if isinstance(self._data, DataLoader) else self._data)[index]
+
+    def collate(self, examples: List[Any]) -> Any:
+        """A batch of these examples."""
+        return (self._data.collate_fn if isinstance(self._data, DataLoader) else self._collate_fn or default_collate)(examples)
+
     def single(self, index: int) -> Any:
         """One example, collated alone, so that no padding or mixing depends on another."""
+        return self.collate([self.example(index)])
+
+    @contextlib.contextmanager
+    def seeded(self, plan: Plan) -> Iterator[None]:
+        """In a repeatable experiment, seeds the generators that a DataLoader or its sampler has of its own, and restores them."""
         data = self._data
-        if isinstance(data, DataLoader):
-            return data.collate_fn([data.dataset[index]])
-        return (self._collate_fn or default_collate)([data[index]])
+        holders = [data, data.sampler, getattr(data.batch_sampler, "sampler", None)] if isinstance(data, DataLoader) else []
+        with contextlib.ExitStack() as stack:
+            for stream, holder in enumerate(holders if plan.repeatable else [], 3):
+                if isinstance(generator := getattr(holder, "generator", None), torch.Generator):
+                    stack.callback(generator.set_state, generator.get_state())
+                    generator.manual_seed(seed_of(plan, stream))
+            yield
 
     def _batches(self, size: int, order: Optional[torch.Generator]) -> Iterator[Batch]:
         data = self._data

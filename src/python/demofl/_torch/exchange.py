@@ -12,6 +12,7 @@ from ..trainer import Parameters, Plan, Shape
 from .local import LocalState
 from .modes import Modes
 from .selection import Patterns, Selection
+from .state import spelling
 
 
 class ModuleExchange:
@@ -32,35 +33,46 @@ class ModuleExchange:
     def describe(self, shapes: Mapping[str, Shape]) -> Mapping[str, Shape]:
         with self._selection() as selection:
             shapes = shapes or {name: selection.state.shape(name) for name in selection.default()}
-            selection.check_job(shapes)
-            _warn_of_omissions(selection, shapes)
+            selection.check_job(own := spelling(shapes, self._model))
+            _warn_of_omissions(selection, own)
             return shapes
 
-    def start(self) -> Parameters:
+    def save_start(self, path: str) -> None:
         with self._selection() as selection:
-            return selection.state.read(selection.default())
+            selection.save_start(path)
 
-    def load(self, parameters: Parameters) -> Selection:
-        with self._selection() as selection:
-            selection.check_job({name: array.shape for name, array in parameters.items()})
-            selection.state.write({name: array for name, array in parameters.items() if name not in selection.local})
-            return selection
+    def keep_state(self, path: Optional[str], resume: bool) -> None:
+        with self._modes.training():
+            self._local.keep(path, resume)
+
+    def load_result(self, parameters: Parameters) -> None:
+        with self._modes.training():
+            self._local.settle()
+        self._load(parameters)
 
     @contextmanager
     def training(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
-        with self._local.training(plan.index), self.load(parameters).guard_absent(parameters):
+        with self._local.training(plan), self._load(parameters).guard_absent(spelling(parameters, self._model)):
             yield
 
     @contextmanager
     def evaluation(self, parameters: Parameters, plan: Plan) -> Iterator[None]:
         with self._local.evaluation(plan.index):
-            self.load(parameters)
+            self._load(parameters)
             with self._modes.evaluation():
                 yield
 
     def trained(self, received: Parameters) -> Parameters:
         with self._selection() as selection:
-            return {name: array if name in selection.local else selection.state.trained(name, array) for name, array in received.items()}
+            own = spelling(received, self._model).items()
+            return dict(zip(received, (array if name in selection.local else selection.state.trained(name, array) for name, array in own)))
+
+    def _load(self, parameters: Parameters) -> Selection:
+        with self._selection() as selection:
+            own = spelling(parameters, self._model)
+            selection.check_job({name: array.shape for name, array in own.items()})
+            selection.state.write({name: array for name, array in own.items() if name not in selection.local})
+            return selection
 
     @contextmanager
     def _selection(self) -> Iterator[Selection]:

@@ -30,7 +30,7 @@ class Loop:
         self, data: Source, optimizer: torch.optim.Optimizer, shared: Iterable[torch.Tensor], plan: Plan, measure: bool,
     ) -> Tuple[Evaluation, int]:
         """The last epoch's figures, if ``measure``, and the sample count. FedProx applies to the trainable ``shared`` parameters."""
-        # The server knows the seed, so it must never reach the global generator, from which owners draw their DP noise.
+        # The server knows the seed, so it gets a generator of its own: owners may draw DP noise from the global one.
         order = torch.Generator().manual_seed(plan.seed & _SEED_MASK)
         anchors = [(weight, weight.detach().clone()) for weight in set(shared) if plan.proximal > 0 and weight.requires_grad]
         batch_norm = any(isinstance(module, _BatchNorm) and module.training for module in self.model.modules())

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import os
 from contextlib import contextmanager
-from typing import Any, Collection, Dict, Iterator, List, Tuple
+from typing import Any, Collection, Dict, Iterator, List, Sequence
 
 import numpy as np
 import torch
 from torch.nn.modules.batchnorm import _BatchNorm
 from torch.utils._pytree import tree_flatten, tree_unflatten
 
+from .._seeding import restored
 from ..trainer import Parameters, Plan
+from .coupling import ClassWeights, Probe, couples, varied_examples
 from .data import Batch, Source, to_device
 from .loop import Loop
 from .selection import Selection
@@ -73,6 +75,21 @@ class ClippedGradients:
         parts = zip(self._parameters.items(), total.float().split(sizes))
         return {name: part.reshape(parameter.shape).numpy() for (name, parameter), part in parts}
 
+    def require_uncoupled(self, data: Source) -> None:
+        """Raises ValueError if a few examples show that the loss or the forward pass couples the examples of a batch."""
+        with restored():
+            if couples(varied_examples(data.population(), data.example), data.collate, self._probe):
+                raise ValueError(
+                    "the loss or the forward pass couples the examples of a batch, so there is no per-example gradient for differential "
+                    "privacy per record; use a sum or mean of per-example losses, multiply by weights without dividing by their sum, "
+                    "or set unit to owner in the job")
+
+    def _probe(self, batch: Any) -> Probe:
+        with _scratch_buffers(self._loss), ClassWeights():
+            loss, _, target = self._loss.loop.run(Batch(batch, 0))
+            gradient = torch.cat([part.flatten().float() for part in self._gradients(loss)])
+        return Probe(gradient, bool(loss.isfinite() and gradient.isfinite().all()), target.numel() if torch.is_tensor(target) else 0)
+
     def _per_example(self, examples: List[Any]) -> Iterator[List[torch.Tensor]]:
         """Gradients with the examples in their first dimension."""
         if self._vectorises:
@@ -106,9 +123,12 @@ class ClippedGradients:
         return [gradients[name] for name in self._parameters]
 
     def _of_one(self, example: Any) -> List[torch.Tensor]:
-        weights = list(self._parameters.values())
         with _scratch_buffers(self._loss):
-            gradients: Tuple[Any, ...] = torch.autograd.grad(self._loss(example), weights, allow_unused=True)
+            return self._gradients(self._loss(example))
+
+    def _gradients(self, loss: torch.Tensor) -> List[torch.Tensor]:
+        weights = list(self._parameters.values())
+        gradients: Sequence[Any] = torch.autograd.grad(loss, weights, allow_unused=True) if loss.requires_grad else [None] * len(weights)
         return [torch.zeros_like(weight) if gradient is None else gradient.to_dense() for weight, gradient in zip(weights, gradients)]
 
 
@@ -117,10 +137,11 @@ class _ExampleLoss(torch.nn.Module):
 
     def __init__(self, loop: Loop) -> None:
         super().__init__()
-        self.model, self._loop = loop.model, loop
+        self.model, self.loop = loop.model, loop
 
     def forward(self, example: Any) -> torch.Tensor:
-        return self._loop.run(Batch(example, 1))[0]
+        with ClassWeights():
+            return self.loop.run(Batch(example, 1))[0]
 
 
 @contextmanager

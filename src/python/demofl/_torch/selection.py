@@ -8,9 +8,11 @@ from typing import Collection, Iterator, List, Mapping, Sequence, Set, Union
 
 import torch
 
+from .. import safetensors
+from .._vectors import uncompiled
 from ..trainer import Shape
 from .modes import frozen_modules
-from .state import ModuleState, is_continuous, listed, real_view
+from .state import ModuleState, is_continuous, listed, paths_of, real_view
 
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
@@ -21,7 +23,6 @@ class Selection:
 
     def __init__(self, model: torch.nn.Module, local: Patterns = (), shared: Patterns = ()) -> None:
         self.state = ModuleState(model)
-        self._modules = dict(model.named_modules(remove_duplicate=False))
         self._frozen = set(frozen_modules(model))
         self.local = self._match("local", local)
         self._shared = self._match("shared", shared)
@@ -38,6 +39,11 @@ class Selection:
         """The tensors of a new start file. A tied weight has its first name."""
         return [name for name in self._candidates() if self._is_trained(name) or self._is_optional_default(name)]
 
+    def save_start(self, path: str) -> None:
+        """Writes the tensors of :meth:`default`, and says which of them are buffers."""
+        names = self.default()
+        safetensors.save(path, self.state.read(names), buffers=[name for name in names if name not in self.state.parameters])
+
     def absent(self, names: Collection[str]) -> List[str]:
         """The tensors that are neither local nor among ``names`` under any alias."""
         return [name for name in self._candidates() if not any(alias in names for alias in self.state.aliases[name])]
@@ -49,7 +55,7 @@ class Selection:
 
     def check_result(self, shapes: Mapping[str, Shape], strict: bool) -> None:
         """Raises ValueError unless a checkpoint fits the module. Tensors that start files omit may be missing."""
-        needed = {name for name in self.default() if strict and self._owner(name) not in self._frozen}
+        needed = {name for name in self.default() if strict and self.state.owner(name) not in self._frozen}
         self._check(shapes, [name for name in self.absent(shapes) if name in needed], "strict=False allows missing tensors")
 
     @contextmanager
@@ -82,40 +88,31 @@ class Selection:
     def _is_trained(self, name: str) -> bool:
         if name in self.state.parameters:
             return self.state.parameters[name].requires_grad
-        return self._is_running_statistic(name) and self._owner(name).training
+        return self._is_running_statistic(name) and self.state.owner(name).training
 
     def _is_optional_default(self, name: str) -> bool:
         tensor = self.state.tensors[name]
-        constant = name in self.state.parameters or self._is_running_statistic(name) or self._owner(name) in self._frozen
+        constant = name in self.state.parameters or self._is_running_statistic(name) or self.state.owner(name) in self._frozen
         wanted = name in self._shared or (is_continuous(tensor) and not constant)
         return wanted and bool(real_view(tensor).float().isfinite().all())
 
     def _is_running_statistic(self, name: str) -> bool:
-        return name.endswith(("running_mean", "running_var")) and bool(getattr(self._owner(name), "track_running_stats", False))
-
-    def _owner(self, name: str) -> torch.nn.Module:
-        return next(self._modules[path] for path in _paths(name) if path in self._modules)
+        return name.endswith(("running_mean", "running_var")) and bool(getattr(self.state.owner(name), "track_running_stats", False))
 
     def _match(self, option: str, patterns: Patterns) -> Set[str]:
         state, matched = self.state, set()
         names = [*state.tensors, *state.unsupported, *state.objects]
         for pattern in [patterns] if isinstance(patterns, (str, type)) else patterns:
             if isinstance(pattern, type):
-                found = [name for name in names if any(isinstance(self._modules.get(path), pattern) for path in _paths(name))]
+                found = [name for name in names if any(isinstance(state.modules.get(path), pattern) for path in paths_of(name))]
             elif isinstance(pattern, str):
-                found = [name for name in names if any(fnmatchcase(path, pattern) for path in _paths(name))]
+                found = [name for name in names if any(fnmatchcase(path, pattern) for path in paths_of(name) + paths_of(uncompiled(name)))]
             else:
                 raise TypeError(f"{option}= takes names and module classes, not a {type(pattern).__name__}")
             if not found:
                 raise ValueError(f"{option}={pattern!r} matches no tensor; the module has {listed(names)}")
             matched.update([alias for name in found for alias in state.aliases.get(name, [name])])
         return matched
-
-
-def _paths(name: str) -> List[str]:
-    """``a.b`` gives ``a.b``, ``a`` and the root's empty name."""
-    parts = name.split(".")
-    return [".".join(parts[:length]) for length in range(len(parts), -1, -1)]
 
 
 def _checksum(tensor: torch.Tensor) -> int:

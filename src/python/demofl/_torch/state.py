@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 import copy
-from typing import Any, Dict, Hashable, Iterable, Iterator, List, Mapping, Tuple
+from typing import Any, Dict, Hashable, Iterable, Iterator, List, Mapping, Tuple, TypeVar
 
 import numpy as np
 import torch
 
+from .._vectors import uncompiled
 from ..trainer import Parameters, Shape
 
 EXTRA_STATE = "_extra_state"
 _MAX_LISTED = 8
+_Value = TypeVar("_Value")
 
 
 class ModuleState:
@@ -28,6 +30,7 @@ class ModuleState:
         """Copies of the results of ``get_extra_state()``."""
         self.objects: List[str] = []
         """Names of the values in extra state that are not tensors."""
+        self.modules = dict(model.named_modules(remove_duplicate=False))
         again = model.state_dict()
         for name, value in model.state_dict().items():
             if name.rpartition(".")[2] == EXTRA_STATE:
@@ -48,13 +51,17 @@ class ModuleState:
         self.parameters = {
             name: parameter for parameter in model.parameters() if _is_dense(parameter) for name in groups.get(_memory(parameter), [])}
 
+    def owner(self, name: str) -> torch.nn.Module:
+        """The innermost submodule that has this entry."""
+        return next(self.modules[path] for path in paths_of(name) if path in self.modules)
+
     def shape(self, name: str) -> Shape:
         """The shape in a job. A complex tensor has a last dimension of 2: the real and imaginary parts."""
         return tuple(real_view(self.tensors[name]).shape)
 
     def read(self, names: Iterable[str]) -> Parameters:
         """Float32 copies."""
-        return {name: _array(self.tensors[name]) for name in names}
+        return {name: array_of(self.tensors[name]) for name in names}
 
     def write(self, arrays: Mapping[str, np.ndarray]) -> None:
         """Loads float32 arrays, rounded to each tensor's dtype."""
@@ -76,12 +83,12 @@ class ModuleState:
     def trained(self, name: str, received: np.ndarray) -> np.ndarray:
         """The value to send back. For a dtype coarser than float32 it is ``received`` plus the change, so rounding is no update."""
         tensor = self.tensors[name]
-        result = _array(tensor)
+        result = array_of(tensor)
         if result.shape != received.shape:
             raise ValueError(f"tensor '{name}' changed its shape in training, so it cannot be averaged")
         if real_view(tensor).dtype in (torch.float32, torch.float64):
             return result
-        loaded = _array(_converted(name, received, tensor))
+        loaded = array_of(_converted(name, received, tensor))
         change = np.subtract(result, loaded, out=np.zeros_like(result), where=result != loaded)
         return np.asarray(received + change, dtype=np.float32)
 
@@ -92,6 +99,19 @@ class ModuleState:
                 self.tensors[path] = leaf.detach()
             elif leaf is not None:
                 self.objects.append(path)
+
+
+def spelling(values: Mapping[str, _Value], model: torch.nn.Module) -> Dict[str, _Value]:
+    """The values in their order, under the module's names. The module or the names may have come from ``torch.compile``."""
+    names = list(model.state_dict(keep_vars=True))
+    own = {**{uncompiled(name): name for name in names}, **{name: name for name in names}}
+    return {own.get(name) or own.get(uncompiled(name), name): value for name, value in values.items()}
+
+
+def paths_of(name: str) -> List[str]:
+    """``a.b`` gives ``a.b``, ``a`` and the root's empty name."""
+    parts = name.split(".")
+    return [".".join(parts[:length]) for length in range(len(parts), -1, -1)]
 
 
 def set_extra_state(model: torch.nn.Module, extra: Mapping[str, Any]) -> None:
@@ -140,7 +160,8 @@ def _leaves(name: str, value: Any) -> Iterator[Tuple[str, Any]]:
         yield name, value
 
 
-def _array(tensor: torch.Tensor) -> np.ndarray:
+def array_of(tensor: torch.Tensor) -> np.ndarray:
+    """A float32 copy."""
     return real_view(tensor.detach()).to("cpu", torch.float32, copy=True).contiguous().numpy()
 
 
