@@ -33,6 +33,11 @@ def covering(factors, allowed=lambda partial_draw: True, seed=0):
     return draws
 
 
+def drawn(given, factors, allowed, seed):
+    """One draw with the ``given`` values."""
+    return _completed(given, factors, allowed, set(), random.Random(seed))
+
+
 def _completed(draw, factors, allowed, missing, choice):
     """The draw with all other options set, each to the value that covers the most missing pairs; None if there is no such draw."""
     options = {name: [v for v in values if allowed({**draw, name: v})] for name, values in factors.items() if name not in draw}

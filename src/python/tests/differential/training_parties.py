@@ -1,0 +1,114 @@
+"""Each kind of trainer, as a user would write it. Run as a script, this file is a party with its own loop."""
+
+import json
+import pathlib
+import sys
+
+import torch
+from torch.utils.data import DataLoader, TensorDataset
+from training_models import BATCH, EPOCHS, LR, data_of, loss_of, model_of
+
+import demofl
+import demofl.client
+from demofl.arrays import FunctionTrainer
+from demofl.flower import FlowerTrainer
+from demofl.pytorch import PyTorchTrainer
+
+TRAINERS = ["pytorch", "loader", "script", "flower", "function"]
+NumPyClient = type("NumPyClient", (), {"__module__": "flwr.client"})  # Flower need not be installed: DemoFl knows the class by its name
+
+
+def trainer_of(draw, party, model):
+    """A trainer, and a function that gives the batches of its last training."""
+    if draw["trainer"] == "script":
+        return demofl.client.Script(__file__, json.dumps(draw), party), lambda: json.loads(pathlib.Path(f"{party}.json").read_text())
+    own = OwnLoop(draw, party, model)
+    if draw["trainer"] == "flower":
+        trainer = FlowerTrainer(type("Client", (Client,), {"evaluate": Client.validate} if draw["evaluate"] else {})(own))
+    elif draw["trainer"] == "function":
+        trainer = FunctionTrainer(own.update, evaluate=own.evaluation if draw["evaluate"] else None)
+    else:
+        data = TensorDataset(*data_of(draw, party))
+        if draw["trainer"] == "loader":  # every other one has its own generator
+            data = DataLoader(data, BATCH, shuffle=True, generator=torch.Generator() if party % 2 else None)
+        trainer = PyTorchTrainer(
+            model, data, loss_of(draw), holdout=TensorDataset(*data_of(draw, party, held_out=True)) if draw["evaluate"] else None,
+            local=_local(draw), **({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {}))
+    return trainer, lambda: model.log
+
+
+class OwnLoop:
+    def __init__(self, draw, party, model):
+        self.draw, self.party, self.model = draw, party, model
+
+    def train(self, mu):
+        """The number of examples."""
+        model, settings = self.model.train(), {"momentum": 0.5, "weight_decay": 0.01} if self.draw["optimizer"] == "momentum" else {}
+        optimizer = (torch.optim.Adam if self.draw["optimizer"] == "adam" else torch.optim.SGD)(model.parameters(), LR, **settings)
+        anchors = [
+            (weight, weight.detach().clone()) for name, weight in model.named_parameters()
+            if weight.requires_grad and name.split(".")[0] not in _local(self.draw)]
+        data = TensorDataset(*data_of(self.draw, self.party))
+        for _ in range(EPOCHS):
+            for rows, labels in DataLoader(data, BATCH, shuffle=True, drop_last=len(data) % BATCH == 1 and "norm" in self.draw["model"]):
+                optimizer.zero_grad()
+                (loss_of(self.draw)(model(rows), labels) + mu / 2 * sum((now - then).square().sum() for now, then in anchors)).backward()
+                optimizer.step()
+        return len(data)
+
+    @torch.no_grad()
+    def validate(self):
+        rows, labels = data_of(self.draw, self.party, held_out=True)
+        return {"examples": len(rows), "loss": loss_of(self.draw)(self.model.eval()(rows), labels).item()}
+
+    def arrays(self):
+        return {name: tensor.numpy().copy() for name, tensor in self.model.state_dict().items()}
+
+    def load(self, arrays):
+        self.model.load_state_dict({
+            name: torch.tensor(array if tensor.is_floating_point() else round(float(array)))
+            for (name, tensor), array in zip(self.model.state_dict().items(), arrays)})
+
+    def update(self, parameters, plan):
+        self.load(parameters.values())
+        examples = self.train(plan.proximal)
+        return demofl.Update(self.arrays(), examples, 0, 0, 0)
+
+    def evaluation(self, parameters, plan):
+        self.load(parameters.values())
+        figures = self.validate()
+        return demofl.Evaluation(figures["loss"] * figures["examples"], 0, figures["examples"])
+
+
+class Client(NumPyClient):
+    def __init__(self, own):
+        self.own = own
+
+    def get_parameters(self, config):
+        return list(self.own.arrays().values())
+
+    def fit(self, arrays, config):
+        self.own.load(arrays)
+        examples = self.own.train(config.get("proximal_mu", 0))
+        return self.get_parameters(config), examples, {}
+
+    def validate(self, arrays, config):
+        self.own.load(arrays)
+        figures = self.own.validate()
+        return figures["loss"], figures["examples"], {}
+
+
+def _local(draw):
+    return ["head"] if draw["model"] == "local" else []
+
+
+def main(draw, party):
+    own = OwnLoop(draw, party, model_of(draw))
+    for current in demofl.client.rounds(own.model, evaluate=own.validate if draw["evaluate"] else None, local=_local(draw)):
+        own.model.log = []
+        current.report(own.train(current.plan.proximal))
+        pathlib.Path(f"{party}.json").write_text(json.dumps(own.model.log))
+
+
+if __name__ == "__main__":
+    main(json.loads(sys.argv[1]), int(sys.argv[2]))

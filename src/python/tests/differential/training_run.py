@@ -1,0 +1,128 @@
+"""Runs a draw through demofl.run, interrupts it as drawn, and records what each trainer gets and gives."""
+
+import logging
+import random
+import re
+from typing import Any, NamedTuple
+
+import numpy as np
+import torch
+from training_models import BATCH, EPOCHS, LR, model_of
+from training_parties import OwnLoop, trainer_of
+
+import demofl
+
+ROUNDS, MU, EPSILON, DELTA, CAP, CLIP = 3, 0.5, 1000, 1e-5, 24, 0.05
+GRADIENT_CLIP = {"record": 2.0, "owner": 0.1}
+
+logging.getLogger("demofl").addFilter(lambda record: "Interruption" not in record.getMessage())
+
+
+class Call(NamedTuple):
+    party: int
+    round: int
+    index: int
+    received: np.ndarray
+    batches: Any
+    answer: np.ndarray
+
+
+class Interruption(Exception):
+    pass
+
+
+def flat(arrays):
+    return np.concatenate([np.ravel(array) for array in arrays.values()]).astype(np.float64)
+
+
+def party_count(draw):
+    return 6 if "krum" in draw["rule"] or "group" in draw["rule"] else 4
+
+
+def compression_clip(draw):
+    """Six times the L2 norm of any update, so that no rotated value is clipped."""
+    return 96 if "norm" in draw["model"] else 24
+
+
+def job_of(draw):
+    job = {"rounds": ROUNDS, "lr": LR, "seed": draw["seed"], "layout": draw["layout"], "server_optimizer": draw["server"]}
+    if draw["privacy"] != "none":
+        job.update(epsilon=EPSILON, delta=DELTA, unit=draw["privacy"], gradient_clip=GRADIENT_CLIP[draw["privacy"]])
+    job.update({"sample_rate": 1} if draw["privacy"] == "record" else {"batch": BATCH, "epochs": EPOCHS})
+    job.update({"momentum": 0.5, "weight_decay": 0.01} if draw["optimizer"] == "momentum" else {})
+    job.update(rule=draw["rule"], proximal=MU * draw["proximal"], fraction=0.75 if draw["sample"] else 1)
+    job.update({"evaluate_every": 1} if draw["evaluate"] else {})
+    encoding, _, bits = draw["encoding"].partition("-")
+    job.update({encoding: bits} if bits else {})
+    if encoding in ("clipped", "compress"):
+        clip = CLIP if encoding == "clipped" else compression_clip(draw)
+        job.update(max_samples=CAP, clip=clip, **({} if "group" in draw["rule"] else {"clip_min": clip, "clip_max": clip}))
+    if "group" in draw["rule"]:
+        job["k_min"] = 2
+    return {**job, "heartbeat": "30s", "key_deadline": "10m", "close_deadline": "10m"}  # a busy machine must not lose leaders
+
+
+class Run:
+    def __init__(self, draw):
+        self.draw, self.calls, self.trainers = draw, [], []
+        self._interrupted_round, self._poisoned, self._has_resumed = None, None, False
+
+    def result(self):
+        generators = _generators()
+        try:
+            result = self._run()
+            assert self.draw["interruption"] in ("none", "abort"), "the run succeeded without the party that failed"
+        except demofl.Error as error:
+            is_named = all(re.search(words, str(error)) for words in (r"node-00\d", r"round \d", "finite", f"'{self._poisoned}'"))
+            if not (isinstance(error.__cause__, Interruption) or is_named):
+                raise
+            self._has_resumed = True
+            result = self._run()
+        assert (self._interrupted_round is None) == (self.draw["interruption"] == "none")
+        assert self.draw["privacy"] != "none" or _generators() == generators, "the run changed the caller's generators"
+        return result
+
+    def _run(self):
+        draw, shared = self.draw, model_of(self.draw)
+        self.trainers = [self._watched(party, shared if draw["shared"] else model_of(draw)) for party in range(party_count(draw))]
+        return demofl.run(
+            self.trainers, job_of(draw), start=OwnLoop(draw, 0, shared).arrays() if draw["trainer"] == "function" else None,
+            folder="run", resume=self._has_resumed, progress=False, accept_failures=draw["interruption"] == "abort",
+            options={"keep_checkpoints": "all", "allow_plain": draw["layout"] == "plain", "min_k": 2})
+
+    def _watched(self, party, model):
+        trainer, batches = trainer_of(self.draw, party, model)
+        method = "clipped_gradients" if self.draw["privacy"] == "record" and hasattr(trainer, "clipped_gradients") else "train"
+        inner = getattr(trainer, method)
+
+        def call(parameters, plan):
+            if self._fails(plan):
+                return self._failure(parameters, method)
+            # Logging does not work under vmap, so with dropout the examples go one by one.
+            received, model.log = flat(parameters), [] if method == "train" or self.draw["model"] == "dropout" else None
+            answer = inner(parameters, plan)
+            arrays = answer.parameters if method == "train" else answer.gradients
+            self.calls.append(Call(party, plan.round, plan.index, received, batches(), flat({name: arrays[name] for name in parameters})))
+            model.log = None
+            return answer
+
+        setattr(trainer, method, call)
+        return trainer
+
+    def _fails(self, plan):
+        """In the second round, one party trains and all others fail."""
+        if self.draw["interruption"] == "none" or self._has_resumed or plan.index != 2:
+            return False
+        fails, self._interrupted_round = self._interrupted_round == plan.round, self._interrupted_round or plan.round
+        return fails
+
+    def _failure(self, parameters, method):
+        if self.draw["interruption"] != "not-finite":
+            raise Interruption
+        self._poisoned = list(parameters)[-1]
+        parameters[self._poisoned][...] = np.nan
+        return demofl.Update(parameters, 1, 0, 0, 0) if method == "train" else demofl.GradientSum(parameters, 1)
+
+
+def _generators():
+    return random.getstate(), np.random.get_state()[1].tolist(), np.random.get_state()[2], torch.get_rng_state().tolist()
