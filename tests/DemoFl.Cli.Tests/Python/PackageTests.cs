@@ -13,7 +13,14 @@ public sealed class PackageTests
     public Task Sklearn_ItsOwnTests_Pass() => PassAsync("test_scikit.py");
 
     [PythonFact("pytest", "grpc", "google.protobuf", "pandas")]
-    public Task Federation_ItsOwnTests_Pass() => PassAsync("federated");
+    public async Task Federation_ItsOwnTests_Pass()
+    {
+        // A run for each file, because one process has three minutes.
+        foreach (string file in Files("federated/test_*.py"))
+        {
+            await PassAsync($"federated/{file}");
+        }
+    }
 
     private static string[] Files(string pattern) =>
         [.. new DirectoryInfo(Path.Combine(Interpreter.Package, "tests")).GetFiles(pattern).Select(file => file.Name)];
