@@ -105,7 +105,7 @@ def spelling(values: Mapping[str, _Value], model: torch.nn.Module) -> Dict[str, 
     """The values in their order, under the module's names. The module or the names may have come from ``torch.compile``."""
     names = list(model.state_dict(keep_vars=True))
     own = {**{uncompiled(name): name for name in names}, **{name: name for name in names}}
-    return {own.get(name) or own.get(uncompiled(name), name): value for name, value in values.items()}
+    return {own.get(name, own.get(uncompiled(name), name)): value for name, value in values.items()}
 
 
 def paths_of(name: str) -> List[str]:

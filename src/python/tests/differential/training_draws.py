@@ -175,7 +175,8 @@ def _aggregate(draw, calls, answers, sizes, model):
         return reference.robust(draw["rule"], updates), 0
     if encoding == "compress":
         step = compression_clip(draw) / math.sqrt(2 ** int(math.log2(len(model)))) / ((2 ** (int(bits) - 1) - 1) // len(calls))
-        return reference.weighted_mean(updates, counts, CAP), SIGMAS * step * math.sqrt(len(calls) / 6) * CAP / np.minimum(counts, CAP).sum()
+        deviation = step * math.sqrt(len(calls) / 6) * CAP / np.minimum(counts, CAP).sum()
+        return reference.weighted_mean(updates, counts, CAP), SIGMAS * deviation
     limits = () if encoding != "clipped" else (CAP,) if draw["layout"] == "plain" else (CAP, CLIP)
     groups = np.array([call.round if "group" in draw["rule"] else 0 for call in calls])
     assert len(set(groups)) == (3 if "group" in draw["rule"] else 1)
