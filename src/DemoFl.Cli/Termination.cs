@@ -18,24 +18,33 @@ internal static class Termination
     {
         // Not disposed: a handler may still run after its registration has ended.
         var cancellation = new CancellationTokenSource();
-        var signalled = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var signalled = new TaskCompletionSource<Signal>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-        var running = command(cancellation.Token);
-
-        // A signal during startup may precede the command's own StopSignal, so waiting would be in vain.
-        if (!signalled.Task.IsCompleted && await Task.WhenAny(running, signalled.Task) != running)
-        {
-            await Task.WhenAny(running, Task.Delay(Grace));
-        }
-
-        return await (running.IsCompleted ? running : signalled.Task);
+        return await ExitCodeAsync(command(cancellation.Token), signalled.Task);
 
         void Stop(PosixSignalContext context)
         {
             context.Cancel = true;
-            signalled.TrySetResult(context.Signal == PosixSignal.SIGINT ? ExitCode.Interrupted : TerminatedExitCode);
+            int exitCode = context.Signal == PosixSignal.SIGINT ? ExitCode.Interrupted : TerminatedExitCode;
+            signalled.TrySetResult(new Signal(exitCode, StopSignal.HasListened));
             _ = cancellation.CancelAsync();
         }
     }
+
+    /// <summary>Waits for a command that has started. The signal may have arrived before the command first yielded.</summary>
+    public static async Task<int> ExitCodeAsync(Task<int> running, Task<Signal> signalled)
+    {
+        // A signal during startup may precede the command's own StopSignal, so waiting would be in vain.
+        bool isMissed = signalled.IsCompleted && !(await signalled).ReachesCommand;
+        if (!isMissed && await Task.WhenAny(running, signalled) != running)
+        {
+            await Task.WhenAny(running, Task.Delay(Grace));
+        }
+
+        return running.IsCompleted ? await running : (await signalled).ExitCode;
+    }
+
+    /// <summary>The first signal: its exit code, and whether the command's <see cref="StopSignal"/> existed when it arrived.</summary>
+    public readonly record struct Signal(int ExitCode, bool ReachesCommand);
 }

@@ -9,6 +9,8 @@ namespace DemoFl.Hosting;
 /// </summary>
 internal sealed class StopSignal : IDisposable
 {
+    private static volatile bool _hasListened;
+
     private readonly CancellationTokenSource _source = new();
     private readonly CancellationTokenSource _hurry = new();
     private readonly PosixSignalRegistration[] _registrations;
@@ -18,11 +20,15 @@ internal sealed class StopSignal : IDisposable
     {
         _watchInput = watchInput;
         _registrations = [PosixSignalRegistration.Create(PosixSignal.SIGINT, On), PosixSignalRegistration.Create(PosixSignal.SIGTERM, On)];
+        _hasListened = true;
         if (watchInput)
         {
             new Thread(WatchInput) { IsBackground = true, Name = "parent watch" }.Start();
         }
     }
+
+    /// <summary>Whether this process has created an instance. No instance learns of a signal that came before.</summary>
+    public static bool HasListened => _hasListened;
 
     /// <summary>Stop.</summary>
     public CancellationToken Token => _source.Token;
