@@ -4,11 +4,12 @@ namespace DemoFl.Wire;
 
 /// <summary>
 /// A call invoker that validates responses before parsing (<see cref="MessageGuard"/>) and reports write failures like read failures.
+/// A channel that is closed before a call or during a stream counts as an unavailable server.
 /// Return vector pieces with <see cref="PooledPieces"/>.Release. Thread-safe.
 /// </summary>
 public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
 {
-    private readonly CallInvoker _invoker = channel.CreateCallInvoker();
+    private readonly CallInvoker _invoker = Start(channel.CreateCallInvoker);
 
     /// <inheritdoc/>
     public override TResponse BlockingUnaryCall<TRequest, TResponse>(
@@ -16,7 +17,7 @@ public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
         string? host,
         CallOptions options,
         TRequest request
-    ) => _invoker.BlockingUnaryCall(GuardedMethods.Of(method), host, options, request);
+    ) => Start(() => _invoker.BlockingUnaryCall(GuardedMethods.Of(method), host, options, request));
 
     /// <inheritdoc/>
     public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
@@ -24,7 +25,7 @@ public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
         string? host,
         CallOptions options,
         TRequest request
-    ) => _invoker.AsyncUnaryCall(GuardedMethods.Of(method), host, options, request);
+    ) => Start(() => _invoker.AsyncUnaryCall(GuardedMethods.Of(method), host, options, request));
 
     /// <inheritdoc/>
     public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
@@ -32,7 +33,18 @@ public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
         string? host,
         CallOptions options,
         TRequest request
-    ) => _invoker.AsyncServerStreamingCall(GuardedMethods.Of(method), host, options, request);
+    )
+    {
+        var call = Start(() => _invoker.AsyncServerStreamingCall(GuardedMethods.Of(method), host, options, request));
+        return new(
+            new GuardedResponses<TResponse>(call.ResponseStream),
+            _ => call.ResponseHeadersAsync,
+            _ => call.GetStatus(),
+            _ => call.GetTrailers(),
+            _ => call.Dispose(),
+            call
+        );
+    }
 
     /// <inheritdoc/>
     public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
@@ -41,7 +53,7 @@ public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
         CallOptions options
     )
     {
-        var call = _invoker.AsyncClientStreamingCall(GuardedMethods.Of(method), host, options);
+        var call = Start(() => _invoker.AsyncClientStreamingCall(GuardedMethods.Of(method), host, options));
         return new(
             new GuardedRequests<TRequest>(call.RequestStream),
             call.ResponseAsync,
@@ -60,15 +72,30 @@ public sealed class GuardedInvoker(ChannelBase channel) : CallInvoker
         CallOptions options
     )
     {
-        var call = _invoker.AsyncDuplexStreamingCall(GuardedMethods.Of(method), host, options);
+        var call = Start(() => _invoker.AsyncDuplexStreamingCall(GuardedMethods.Of(method), host, options));
         return new(
             new GuardedRequests<TRequest>(call.RequestStream),
-            call.ResponseStream,
+            new GuardedResponses<TResponse>(call.ResponseStream),
             _ => call.ResponseHeadersAsync,
             _ => call.GetStatus(),
             _ => call.GetTrailers(),
             _ => call.Dispose(),
             call
         );
+    }
+
+    internal static RpcException Closed(ObjectDisposedException cause) =>
+        new(new Status(StatusCode.Unavailable, "The connection was closed.", cause));
+
+    private static T Start<T>(Func<T> start)
+    {
+        try
+        {
+            return start();
+        }
+        catch (ObjectDisposedException e)
+        {
+            throw Closed(e);
+        }
     }
 }

@@ -26,6 +26,10 @@ internal sealed class GuardedRequests<T>(IClientStreamWriter<T> stream) : IClien
         {
             throw new RpcException(new Status(StatusCode.Unavailable, e.GetBaseException().Message, e));
         }
+        catch (ObjectDisposedException e)
+        {
+            throw GuardedInvoker.Closed(e);
+        }
     }
 
     public Task CompleteAsync() => stream.CompleteAsync();
