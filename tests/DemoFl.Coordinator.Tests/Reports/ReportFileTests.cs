@@ -74,6 +74,7 @@ public sealed class ReportFileTests : FolderTests
         here.On(new CoordinatorEvent.LeadersSeated(Some.Leaders(0, 1), TimeSpan.FromSeconds(2)));
         here.On(new CoordinatorEvent.Reorganising(new Round(1), new Term(2), new Slot(1)));
         Commit(here, 1, 2);
+        here.Flush();
         Commit(there, 3);
         there.End(succeeded: true, "3 rounds committed", folder);
 
@@ -152,7 +153,7 @@ public sealed class ReportFileTests : FolderTests
 
     private RunReport Read() => RunReport.Read(Path)!;
 
-    /// <summary>Fires its timers during another write of the report, when that reads the time.</summary>
+    /// <summary>A frozen clock. Fires its timers during another write of the report, when that reads the time.</summary>
     private sealed class LateClock : TimeProvider
     {
         private Action? _timer;
@@ -174,7 +175,7 @@ public sealed class ReportFileTests : FolderTests
                 Thread.Sleep(50);
             }
 
-            return base.GetTimestamp();
+            return 0;
         }
     }
 }

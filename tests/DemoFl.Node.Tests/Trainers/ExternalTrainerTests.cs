@@ -92,21 +92,33 @@ public sealed class ExternalTrainerTests : FolderTests
     }
 
     [Fact]
-    public async Task TrainAsync_TrainerThatHangs_IsGivenUpInTimeAndToldSo()
+    public async Task TrainAsync_TrainerThatHangs_IsGivenUpInTime()
     {
-        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var fake = await new FakeTrainer(async (_, _, _, context) =>
-        {
-            context.CancellationToken.Register(told.SetResult);
-            await told.Task;
-        }).StartAsync();
+        await using var fake = await new FakeTrainer((_, _, _, context) => Task.Delay(Timeout.Infinite, context.CancellationToken)).StartAsync();
         using var trainer = await JoinedAsync(fake);
         var spec = Some.Spec() with { UploadDeadline = TimeSpan.FromSeconds(0.5) };
 
         var failure = await Assert.ThrowsAsync<TrainerException>(() => trainer.TrainAsync(new float[15], spec, CancellationToken.None));
 
         Assert.Contains("did not finish within 0.45 s", failure.Message, StringComparison.Ordinal);
-        await told.Task.WaitAsync(TimeSpan.FromSeconds(20));
+    }
+
+    /// <summary>Apart from the test above, whose short deadline can pass before the call reaches the trainer.</summary>
+    [Fact]
+    public async Task TrainAsync_Deadline_IsToldToTheTrainer()
+    {
+        var deadline = DateTime.MaxValue;
+        await using var fake = await new FakeTrainer((header, parameters, replies, context) =>
+        {
+            deadline = context.Deadline;
+            return FakeTrainer.AddOne(header, parameters, replies, context);
+        }).StartAsync();
+        using var trainer = await JoinedAsync(fake);
+        var before = DateTime.UtcNow;
+
+        await trainer.TrainAsync(new float[15], Some.Spec() with { UploadDeadline = TimeSpan.FromHours(1) }, CancellationToken.None);
+
+        Assert.InRange(deadline, before.AddMinutes(59), DateTime.UtcNow.AddHours(1));
     }
 
     [Fact]
