@@ -8,6 +8,8 @@ namespace DemoFl.Relay;
 /// <summary>Every log line of the server beside its coordinator's, with a stable id. Never a key, a token, a share or an update.</summary>
 internal static partial class Log
 {
+    public const int ServiceFailedId = 10;
+
     [LoggerMessage(1, LogLevel.Information, "Node {Name}-{Node} joined")]
     public static partial void NodeJoined(ILogger logger, string name, NodeId node);
 
@@ -23,7 +25,7 @@ internal static partial class Log
     [LoggerMessage(9, LogLevel.Warning, "The audit file can be written again; {Lost} lines were lost")]
     public static partial void AuditResumed(ILogger logger, long lost);
 
-    [LoggerMessage(10, LogLevel.Error, "{Method} failed")]
+    [LoggerMessage(ServiceFailedId, LogLevel.Error, "{Method} failed")]
     public static partial void ServiceFailed(ILogger logger, string method, Exception exception);
 
     [LoggerMessage(20, LogLevel.Information, "New connections use a new TLS certificate, valid until {NotAfter:u}")]

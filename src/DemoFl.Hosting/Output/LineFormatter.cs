@@ -28,6 +28,7 @@ internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter
         {
             text = filter.Value.MinLevel <= LogLevel.Debug ? $"{text} {failure}"
                 : text.Contains(failure.Message, StringComparison.Ordinal) ? text
+                : IsOurs(failure) ? $"{text} {failure.Message}"
                 : $"{text} {failure.GetType().Name}: {failure.Message}";
         }
 
@@ -35,6 +36,9 @@ internal sealed partial class LineFormatter(IOptions<LoggerFilterOptions> filter
         textWriter.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"{_clock.GetLocalNow():HH:mm:ss.fff} {Short(entry.LogLevel)}: {entry.Category}[{entry.EventId.Id}] {line}"));
     }
+
+    /// <summary>Our messages give the cause. Those of the runtime and of libraries often need their type to be understood.</summary>
+    private static bool IsOurs(Exception failure) => failure.GetType().Namespace?.StartsWith("DemoFl.", StringComparison.Ordinal) == true;
 
     [GeneratedRegex(@"^\d\d:\d\d:\d\d\.\d{3} (trce|dbug|info|warn|fail|crit): ", RegexOptions.ExplicitCapture)]
     private static partial Regex Log();

@@ -5,7 +5,7 @@ namespace DemoFl.Hosting.Runs;
 
 /// <summary>
 /// Shows the details of a party's first failure in a local run. The server gets only a category, and the nodes' logs, which have the
-/// rest, are not shown there. Thread-safe.
+/// rest, are not shown there. Neither is the server's log, to which a call that fails at the server refers. Thread-safe.
 /// </summary>
 /// <param name="say">Receives an event's kind and fields.</param>
 internal sealed class FailureDetails(Action<string, JsonObject> say)
@@ -16,6 +16,7 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
     private readonly Dictionary<string, string> _details = [];
     private readonly HashSet<string> _failed = [];
     private readonly HashSet<string> _shown = [];
+    private int _serverFailures;
 
     /// <summary>Takes a line of a node's standard error.</summary>
     public void OnLog(string line)
@@ -23,6 +24,19 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
         if (LineFormatter.EntryOf(line) is (var id and (Log.WorkFailedId or Log.CountsAsZeroId), var detail))
         {
             Note(detail.Split(':')[0], detail, hasFailed: id == Log.CountsAsZeroId);
+        }
+    }
+
+    /// <summary>Takes a line of the server's standard error, and shows the first call that failed there.</summary>
+    public void OnServerLog(string line)
+    {
+        if (
+            LineFormatter.EntryOf(line) is (Relay.Log.ServiceFailedId, var detail)
+            && line.Contains(" fail: ", StringComparison.Ordinal)
+            && Interlocked.Increment(ref _serverFailures) == 1
+        )
+        {
+            say("warning", new JsonObject { ["reason"] = $"the server's log says: {detail.TrimEnd('.')}" });
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
         _repeatable = RepeatableRun.Decide(job, options) ? [RepeatableRun.Option] : [];
         _names = _identities.Prepare();
-        using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine);
+        using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);
         int exitCode;
         try
         {

@@ -14,6 +14,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
 
     private readonly List<ChildProcess> _processes = [];
     private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private string? _reporter;
 
     /// <summary>Completes when a trainer raises an exception, or its process ends.</summary>
     public Task<CliException> Failure => _failure.Task;
@@ -34,6 +35,11 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_processes.Select(process => process.StopAsync()));
+        if (_processes.Find(process => process.Name == _reporter) is { } failed)
+        {
+            ShowErrors(failed, (await Failure).Message);
+        }
+
         _processes.ForEach(process => process.Dispose());
     }
 
@@ -54,6 +60,15 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
         new($"--trainer needs the Python package demofl, and {interpreter} is missing or lacks it. Install it, or set DEMOFL_PYTHON.");
 
     private static CliException FailureOf(string party, string why, int exitCode) => new($"The trainer of {party} failed: {why}", exitCode);
+
+    /// <summary>A failure may refer to the script's output, so the end of its standard error is shown, unless the failure quotes it.</summary>
+    private void ShowErrors(ChildProcess process, string failure)
+    {
+        foreach (string line in process.Errors.Split(Environment.NewLine).Where(line => !failure.Contains(line, StringComparison.Ordinal)))
+        {
+            messages.WriteLine($"{process.Name}: {line}");
+        }
+    }
 
     private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
     {
@@ -82,7 +97,10 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
             }
             else if (line.StartsWith(Failed, StringComparison.Ordinal))
             {
-                _failure.TrySetResult(FailureOf(party.Name, $"{JsonNode.Parse(line[Failed.Length..])}", ExitCode.Failed));
+                if (_failure.TrySetResult(FailureOf(party.Name, $"{JsonNode.Parse(line[Failed.Length..])}", ExitCode.Failed)))
+                {
+                    _reporter = party.Name;
+                }
             }
             else if (line.Length > 0)
             {

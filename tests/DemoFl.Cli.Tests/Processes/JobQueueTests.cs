@@ -138,6 +138,23 @@ public sealed class JobQueueTests : IDisposable
     }
 
     [Fact]
+    public async Task Service_WaitWithJson_NamesDroppedParties()
+    {
+        await ServeAsync("hub");
+        _ = (Node("a"), Node("b"), Node("c"));
+        string schema = $"schema={_folder.Write("schema.json", Schema)}";
+
+        var (_, output, error) = await RunAsync(
+            $"job submit --wait --json {Calm} --set model=mlp:2 --set parties=3 --set lr=100 --set weight-decay=1 --set epochs=50 --set",
+            schema
+        );
+
+        string warning = (string)JsonNode.Parse(output)!["warnings"]![0]!;
+        Assert.Matches("^[abc] was dropped from round.* is not finite", warning);
+        Assert.Contains($"WARNING: {warning}", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Service_RequestThatCannotBe_SaysWhatToDo()
     {
         await ServeAsync("hub", "--keep-jobs", "1");

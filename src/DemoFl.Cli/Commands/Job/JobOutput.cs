@@ -40,14 +40,21 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
             return await LogAsync(job.Number);
         }
 
+        var warnings = new JsonArray();
         job = await client.FollowAsync(job.Number, (happened, _) =>
         {
-            if ($"{happened["event"]}" == "waiting")
+            string kind = $"{happened["event"]}";
+            if (kind is "waiting" or "warning")
             {
-                Error.WriteLine($"  {TextTable.Printable(EventText.Of("waiting", happened))}");
+                Error.WriteLine($"  {TextTable.Printable(EventText.Of(kind, happened))}");
+            }
+
+            if (kind == "warning")
+            {
+                warnings.Add((JsonNode)$"{happened["reason"]}.");
             }
         });
-        await (json ? ShowAsync(job) : WriteResultAsync(job));
+        await (json ? WriteJsonAsync(job, $", \"warnings\": {warnings.ToJsonString()}") : WriteResultAsync(job));
         if (job.State != JobState.Succeeded)
         {
             await Error.WriteLineAsync($"Job {job.Number} {JobText.StateOf(job)}: {TextTable.Printable(job.Reason).TrimEnd('.')}.");
@@ -97,9 +104,14 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
             return;
         }
 
+        await WriteJsonAsync(job);
+    }
+
+    private async Task WriteJsonAsync(JobEntry job, string moreFields = "")
+    {
         // The record keeps the released spacing of its JSON, which scripts may match.
         string result = await client.ReadAsync(job, RunResults.Json) is { } text ? JsonNode.Parse(text)!.ToJsonString() : "null";
-        await Output.WriteLineAsync($"{JobText.JsonOf(job)[..^1].TrimEnd()}, \"result\": {result} }}");
+        await Output.WriteLineAsync($"{JobText.JsonOf(job)[..^1].TrimEnd()}, \"result\": {result}{moreFields} }}");
     }
 
     private async Task WriteResultAsync(JobEntry job, string before = "")
