@@ -112,6 +112,9 @@ public sealed class RoleTests : FolderTests
             await alice.SubmitAsync(Sum(open, attempt), new byte[32], offset: 16);
         });
         Assert.Equal(2, (await round.Server.Events.NextAsync<CoordinatorEvent.Committed>()).Intersection);
+
+        // The event precedes the closing of the round's intake; the next round follows it.
+        await alice.ExpectAsync(f => f.RoundOpened);
         await RefusedAsync(() => alice.SubmitAsync(Sum(open, 1), Enumerable.Repeat((byte)1, 32).ToArray()));
 
         await AuditedAsync(round, Refused, $"Round {open + 1} is not open", alice);
