@@ -127,6 +127,8 @@ public sealed class CoordinatorLoop(
                 Table = job.Table?.Text ?? "",
                 Noise = SubjectOrders.ToWire(job.Rules.Noise),
                 HybridOnly = job.Rules.HybridKeys,
+                AveragingKeys = { job.AveragingKeys },
+                ExtendedFigures = true,
                 Brief = session.ChoosesDataset ? JobBriefs.Of(job, session.WantsSettings) : null,
                 Tensors = { job.Parameters.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
             },

@@ -83,6 +83,29 @@ public sealed record Job(
         : Rules.Options is { IsLbfgs: true } ? TrainingDeclarations.Linear
         : TrainingDeclarations.Averaging;
 
+    /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>
+    internal IEnumerable<string> AveragingKeys
+    {
+        get
+        {
+            string? inexact =
+                Rules.Noise is not null ? "epsilon"
+                : Rule is not null || Rules.Groups > 0 ? "rule"
+                : Rules.Options is not { IsExact: false } ? null
+                : Rules.Encoding.IsRotated ? "compress"
+                : Settings.GetValueOrDefault("ring") == "16" ? "ring"
+                : "averaging";
+            string?[] keys =
+            [
+                inexact,
+                Rules.Fraction < 1 ? "fraction" : null,
+                Strategy is not null ? "strategy" : null,
+                Settings.GetValueOrDefault("server-optimizer", "none") != "none" ? "server-optimizer" : null,
+            ];
+            return keys.OfType<string>();
+        }
+    }
+
     /// <inheritdoc cref="TableRun.Level"/>
     internal Privacy.ProtectionLevel? PreparationLevel { get; init; }
 

@@ -23,6 +23,9 @@ public sealed record RoundReport(
     /// <summary>Whether the parties' figures are of the model as they received it, on their validation data.</summary>
     public bool IsValidation { get; init; }
 
+    /// <summary>Whether the parties' figures are of the model as they received it, on their training data.</summary>
+    internal bool IsAsReceived { get; init; }
+
     /// <summary>The job's named metrics, measured like the training loss.</summary>
     public ValueList<MetricSum> Metrics { get; init; }
 

@@ -32,6 +32,12 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
 
     /// <summary>Whether pair keys come from the hybrid suite alone.</summary>
     public bool HybridOnly { get; init; }
+
+    /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>
+    internal ValueList<string> AveragingKeys { get; init; }
+
+    /// <summary>Whether the server reads an accuracy's remainder, and training figures of the received model.</summary>
+    internal bool ReadsExtendedFigures { get; init; }
 }
 
 /// <summary>Trains one party's update. One call at a time.</summary>

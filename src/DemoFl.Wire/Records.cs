@@ -137,6 +137,7 @@ public static class Records
         {
             SampleCount = value.SampleCount, Clipped = value.Clipped, LossSum = value.LossSum, Correct = value.Correct,
             Evaluated = value.Evaluated, Source = (uint)value.Source, Metrics = { value.Metrics.Select(TrainingRecords.ToWire) },
+            AccuracyRemainder = value.AccuracyRemainder, AsReceived = value.IsAsReceived,
         };
         if (value.Classified is { } classified)
         {
@@ -152,6 +153,7 @@ public static class Records
         var present = Field.Present(value, "totals");
         return new RoundTotals(present.SampleCount, present.Clipped, Field.Finite(present.LossSum, "totals.loss_sum"), present.Correct, present.Evaluated)
         {
+            AccuracyRemainder = Field.Finite(present.AccuracyRemainder, "totals.accuracy_remainder"), IsAsReceived = present.AsReceived,
             Classified = present.HasClassified ? present.Classified : null,
             Source = (MetricSource)Field.Int(present.Source, "totals.source", (int)MetricSource.Validation),
             Metrics = new(Field.List(present.Metrics, "totals.metrics", RoundDetails.MaxMetrics, TrainingRecords.FromWire)),
@@ -172,7 +174,7 @@ public static class Records
 
     /// <summary>How good a model is.</summary>
     public static Judgement FromWire(V1.Judged value) =>
-        new(value.Loss, double.IsNaN(value.Accuracy) ? value.Accuracy : Field.Between(value.Accuracy, "judged.accuracy", 0, 1))
+        new(value.Loss, double.IsNaN(value.Accuracy) ? value.Accuracy : Field.Between(value.Accuracy, "judged.accuracy", 0, 100))
         {
             Score = value.HasScore ? value.Score : null, IsValidation = value.Validation,
         };

@@ -61,7 +61,7 @@ internal sealed class InstitutionLines(TextWriter output, int others, NodeNames 
     {
         var (parties, named) = (Judgement.OfParties(m.Result.Totals), m.Result.Totals.Metrics);
         return m.Result.Counts
-            ? MetricText.OfRound(new Judgement(m.Loss, m.Accuracy), parties, named)
+            ? MetricText.OfRound(new Judgement(m.Loss, m.Accuracy), parties, named, m.Result.Totals.IsAsReceived)
             : MetricText.Of("validation ", parties.Loss, parties.Accuracy, MetricText.Measured(named));
     }
 }

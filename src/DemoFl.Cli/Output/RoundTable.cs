@@ -104,11 +104,12 @@ internal sealed class RoundTable : IRunDisplay
     private static string Figures(double? loss, double? accuracy) =>
         $"loss {Loss(loss),7}{(accuracy is null ? "" : $"  accuracy {Share(accuracy),7}")}";
 
-    private static string SourceOf(ReportedRound row) => row.IsValidation ? "in validation, before this round" : "in training";
+    private static string SourceOf(ReportedRound row) =>
+        row.IsValidation ? "in validation, before this round" : row.IsAsReceived ? "in training, before this round" : "in training";
 
     private static string Loss(double? loss) => loss is { } value ? NumberText.Of(value) : "-";
 
-    private static string Share(double? accuracy) => accuracy is { } share ? NumberText.Percent(share) : "-";
+    private static string Share(double? accuracy) => accuracy is { } share ? NumberText.Percent(Judgement.ShareOf(share)) : "-";
 
     private Rows Picture() => new(_table, new Text(_status));
 

@@ -15,19 +15,23 @@ public static class MetricText
         string?[] parts =
         [
             loss is { } value and not double.NaN ? $"loss {NumberText.Of(value)}" : null,
-            accuracy is not (null or double.NaN) ? $"accuracy {NumberText.Percent(accuracy.Value)}" : null,
+            accuracy is not (null or double.NaN) ? $"accuracy {NumberText.Percent(Judgement.ShareOf(accuracy.Value))}" : null,
             .. named?.Select(m => $"{m.Key} {NumberText.Of(m.Value)}") ?? [],
         ];
         return string.Join(", ", parts.OfType<string>().Select(part => prefix + part));
     }
 
     /// <summary>The metrics of a training round: the server's loss and accuracy if it has any, otherwise the parties'.</summary>
-    public static string OfRound(Judgement server, Judgement parties, ValueList<MetricSum> named)
+    public static string OfRound(Judgement server, Judgement parties, ValueList<MetricSum> named) =>
+        OfRound(server, parties, named, isAsReceived: false);
+
+    /// <inheritdoc cref="OfRound(Judgement, Judgement, ValueList{MetricSum})"/>
+    internal static string OfRound(Judgement server, Judgement parties, ValueList<MetricSum> named, bool isAsReceived)
     {
         string ofServer = Of("", server.Loss, server.Accuracy);
         var (loss, accuracy) = ofServer.Length > 0 ? new Judgement(double.NaN, double.NaN) : parties;
         string ofParties = Of(parties.IsValidation ? "validation " : "training ", loss, accuracy, Measured(named));
-        ofParties += parties.IsValidation && ofParties.Length > 0 ? " (before this round)" : "";
+        ofParties += (parties.IsValidation || isAsReceived) && ofParties.Length > 0 ? " (before this round)" : "";
         return string.Join(", ", new[] { ofServer, ofParties }.Where(text => text.Length > 0).DefaultIfEmpty("not evaluated"));
     }
 
@@ -36,6 +40,7 @@ public static class MetricText
         OfRound(
             new Judgement(report.Loss, report.Accuracy),
             new Judgement(report.TrainingLoss, report.TrainingAccuracy) { IsValidation = report.IsValidation },
-            report.Metrics
+            report.Metrics,
+            report.IsAsReceived
         );
 }

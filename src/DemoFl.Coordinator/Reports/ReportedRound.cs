@@ -65,6 +65,11 @@ public sealed record ReportedRound
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsValidation { get; init; }
 
+    /// <summary>True if the parties' loss, accuracy and metrics are of the model as received, on their training data.</summary>
+    [JsonPropertyName("asReceived")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAsReceived { get; init; }
+
     [JsonPropertyName("metrics")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? Metrics { get; init; }
@@ -94,6 +99,7 @@ public sealed record ReportedRound
         Seconds = Math.Round(report.Seconds, 4), Loss = Finite(report.Loss), Accuracy = Finite(report.Accuracy), BytesUp = report.Traffic.Up,
         BytesDown = report.Traffic.Down, PartyBytesUp = report.Traffic.PartiesUp, TrainingLoss = Finite(report.TrainingLoss),
         TrainingAccuracy = Finite(report.TrainingAccuracy), ClippedShare = Finite(report.ClippedShare), Stage = EventJson.StageOf(report.Stage),
+        IsAsReceived = report.IsAsReceived,
         IsValidation = report.IsValidation, Metrics = MetricText.Measured(report.Metrics), IsExact = report.IsExact,
         Clipping = report.Clipping is { } clipping ? ClippingRow.Of(clipping) : null, Repeats = report.Repeats, Progress = report.Progress,
         Subject = report.Subject, Plot = report.Plot is { } plot ? new PlotRow(plot.Title, [.. plot.Bars.Select(b => new BarRow(b.Label, b.Value))]) : null,

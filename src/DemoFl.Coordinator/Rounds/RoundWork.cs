@@ -195,6 +195,7 @@ public sealed class RoundWork(
         {
             Subject = (order as SubjectOrder)?.Terms.Subject, Plot = report.Plot, Drawing = report.Drawing,
             IsValidation = totals.Source == MetricSource.Validation, Metrics = totals.Metrics, Progress = _subject.ProgressOf(state),
+            IsAsReceived = totals.IsAsReceived,
             IsExact = order is RoundSpec spec ? spec.Details is { IsExact: true } : null,
         };
     }

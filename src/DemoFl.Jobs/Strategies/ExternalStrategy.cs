@@ -139,7 +139,7 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
             Examples = totals.SampleCount,
             Evaluated = totals.Evaluated,
             Loss = totals.Evaluated == 0 ? 0 : totals.LossSum / totals.Evaluated,
-            Accuracy = totals.Correct == 0 ? 0 : Protocol.Judgement.OfParties(totals).Accuracy,
+            Accuracy = totals is { Correct: 0, AccuracyRemainder: 0 } ? 0 : Protocol.Judgement.OfParties(totals).Accuracy,
             Memory = new V1.StrategyMemory
             {
                 Weights = { round.Weights.Select(w => new NodeWeight { Node = IdOf(w.Key), Weight = w.Value }) },

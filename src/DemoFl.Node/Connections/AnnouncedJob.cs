@@ -6,6 +6,7 @@ namespace DemoFl.Node.Connections;
 /// <summary>The job as a server announces it at the join, bounded before anything is allocated for it.</summary>
 internal static class AnnouncedJob
 {
+    private const int MaxKeys = 32;
     private const int MaxSide = 65_536;
     private const int MaxClasses = 65_536;
 
@@ -55,6 +56,8 @@ internal static class AnnouncedJob
                 Subject = job.Subject.Length > 0 ? SubjectOrders.Name(job.Subject, "job.subject") : null,
                 Table = job.Table.Length > 0 ? Table(job.Table) : null,
                 Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly,
+                AveragingKeys = new(Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
+                ReadsExtendedFigures = job.ExtendedFigures,
             }
             : throw new WireFormatException($"job.tensors have {tensors.Length} values together, and job.dimension is {dimension}.");
     }

@@ -89,6 +89,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
         var request = new DescribeRequest { Party = party, Model = job.Model, Tensors = { TensorsOf(job.Tensors) } };
+        request.AveragingKeys.AddRange(job.AveragingKeys);
         request.PerExample = job.Noise?.Unit == PrivacyUnit.Record;
         try
         {
@@ -169,7 +170,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     {
         var result = await InvokeAsync(spec, run, cancellation);
         WarnOfMetrics(spec, result);
-        return result;
+        return _job!.ReadsExtendedFigures ? result : result with { AccuracyRemainder = 0, IsAsReceived = false };
     }
 
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)

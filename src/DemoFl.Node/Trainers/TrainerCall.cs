@@ -140,12 +140,19 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
             throw Unusable($"says that {summary.Correct} of {summary.Evaluated} examples were right; it must be 0 or more, of at most {Lanes.MaxMagnitude}");
         }
 
+        if (!(summary.Correct + summary.AccuracyRemainder is >= 0 and var accuracySum && accuracySum <= 100.0 * summary.Evaluated))
+        {
+            throw Unusable("reports an accuracy that is neither a fraction from 0 to 1 nor a percentage from 0 to 100");
+        }
+
         return double.IsFinite(summary.LossSum)
             ? new TrainingResult(summary.SampleCount, summary.LossSum, summary.Correct, summary.Evaluated)
             {
                 HasAccuracy = summary.HasAccuracy,
                 Source = summary.HeldOut ? MetricSource.Validation : summary.InTraining ? MetricSource.Training : MetricSource.Unspecified,
                 Metrics = MetricsOf(summary),
+                AccuracyRemainder = summary.HasAccuracy ? summary.AccuracyRemainder : 0,
+                IsAsReceived = summary is { AsReceived: true, HeldOut: false, InTraining: false },
             }
             : throw Unusable($"says that its loss is {summary.LossSum}; it must be a finite number", DropReasons.NotFinite);
     }

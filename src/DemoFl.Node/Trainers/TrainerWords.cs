@@ -27,7 +27,12 @@ internal static class TrainerWords
     {
         StatusCode.Unavailable => DropReasons.Unreachable,
         StatusCode.DeadlineExceeded => DropReasons.TooSlow,
-        _ => failure.Trailers.GetValue("demofl-cause") == "no-examples" ? DropReasons.NoExamples : DropReasons.TrainerFailed,
+        _ => failure.Trailers.GetValue("demofl-cause") switch
+        {
+            "no-examples" => DropReasons.NoExamples,
+            "not-finite" => DropReasons.NotFinite,
+            _ => DropReasons.TrainerFailed,
+        },
     };
 
     public static string Of(RpcException failure, TrainerAddress address, TimeSpan deadline) => failure.StatusCode switch

@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 
 /// <summary>How good a committed model is.</summary>
 /// <param name="Loss">Mean loss, in nats; NaN when unknown.</param>
-/// <param name="Accuracy">Share of right answers, 0 to 1; NaN when unknown.</param>
+/// <param name="Accuracy">Share of right answers, 0 to 1, or up to 100 from trainers that report percent; NaN when unknown.</param>
 public readonly record struct Judgement(double Loss, double Accuracy)
 {
     /// <summary>What the parties saw while they trained: the mean over the totals of their lanes, unknown when they judged nothing.</summary>
@@ -12,13 +12,17 @@ public readonly record struct Judgement(double Loss, double Accuracy)
     {
         // Older nodes report 0 correct answers where there is no accuracy.
         ulong classified = totals.Classified ?? (totals.Correct > 0 ? totals.Evaluated : 0);
+        double accuracy = Math.Clamp((totals.Correct + totals.AccuracyRemainder) / classified, 0, totals.AccuracyRemainder == 0 ? 1 : 100);
         return new Judgement(
             totals.Evaluated == 0 ? double.NaN : totals.LossSum / totals.Evaluated,
-            classified == 0 ? double.NaN : Math.Min(1, (double)totals.Correct / classified))
+            classified == 0 ? double.NaN : accuracy)
         {
             IsValidation = totals.Source == MetricSource.Validation,
         };
     }
+
+    /// <summary>An accuracy as a share, for display and for the job's target. A value above 1 is in percent.</summary>
+    public static double ShareOf(double accuracy) => accuracy > 1 ? accuracy / 100 : accuracy;
 
     /// <summary>The job's own ranking, higher for better models; null to rank by accuracy.</summary>
     public double? Score { get; init; }
@@ -44,9 +48,10 @@ public sealed record StopTarget(double? Accuracy, double? Loss)
     /// <summary>Why a run ends with a model that is this good, or null when it goes on.</summary>
     public string? ReachedBy(Judgement judged)
     {
-        if (judged.Accuracy >= Accuracy)
+        double share = Judgement.ShareOf(judged.Accuracy);
+        if (share >= Accuracy)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"accuracy {NumberText.Of(judged.Accuracy)} reached the target of {Accuracy}");
+            return string.Create(CultureInfo.InvariantCulture, $"accuracy {NumberText.Of(share)} reached the target of {Accuracy}");
         }
 
         return judged.Loss <= Loss

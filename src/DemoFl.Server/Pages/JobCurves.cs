@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Reports;
+using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Pages;
 
@@ -21,7 +22,7 @@ internal static class JobCurves
             Add("", done, round.Accuracy, round.Loss, named: null);
 
             // Parties validate the model that they received, before they train.
-            var (prefix, at) = round.IsValidation ? ("validation ", done - 1) : ("training ", done);
+            var (prefix, at) = round.IsValidation ? ("validation ", done - 1) : ("training ", round.IsAsReceived ? done - 1 : done);
             Add(prefix, at, round.TrainingAccuracy, round.TrainingLoss, round.Metrics);
         }
 
@@ -37,7 +38,8 @@ internal static class JobCurves
 
         void Add(string prefix, int at, double? accuracy, double? loss, IReadOnlyDictionary<string, double>? named)
         {
-            (string, double?)[] values = [("accuracy", accuracy), ("loss", loss), .. named?.Select(m => (m.Key, (double?)m.Value)) ?? []];
+            double? share = accuracy is { } reported ? Judgement.ShareOf(reported) : null;
+            (string, double?)[] values = [("accuracy", share), ("loss", loss), .. named?.Select(m => (m.Key, (double?)m.Value)) ?? []];
             foreach (var (name, value) in values)
             {
                 if (value is { } measured && double.IsFinite(measured))

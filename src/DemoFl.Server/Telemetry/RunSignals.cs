@@ -42,7 +42,7 @@ internal sealed class RunSignals : IRunObserver
 
         if (!double.IsNaN(accuracy))
         {
-            _meter.Accuracy.Record(accuracy);
+            _meter.Accuracy.Record(Judgement.ShareOf(accuracy));
         }
 
         _observer.On(report);

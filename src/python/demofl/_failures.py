@@ -13,22 +13,23 @@ _ADVICE = "(NaN or infinite); lower the learning rate, or look for missing or ex
 class NotFinite(ValueError):
     """A tensor, the loss or a metric is NaN or infinite."""
 
+    cause = "not-finite"
+
 
 class NoExamples(ValueError):
     """A party's data gave no example."""
 
+    cause = "no-examples"
+
 
 def require_finite(tensors: Mapping[str, Any], summary: Any) -> None:
-    """Raises NotFinite, which names the first such tensor or figure of the TrainSummary, and never a value."""
+    """Raises NotFinite, which names the first such tensor or the TrainSummary's loss, and never a value."""
     for name, array in tensors.items():
         with np.errstate(over="ignore"):  # a float64 can be too large for the float32 that is sent
             if not np.isfinite(np.asarray(array, dtype=np.float32)).all():
                 raise NotFinite(f"tensor '{name}' is not finite {_ADVICE}")
     if not math.isfinite(summary.loss_sum):
         raise NotFinite(f"the loss is not finite {_ADVICE}")
-    for metric in summary.metrics:
-        if not math.isfinite(metric.sum + metric.count):
-            raise NotFinite(f"metric '{metric.name}' is not finite {_ADVICE}. Report (0, 0) where a metric is undefined")
 
 
 def is_ours(error: Optional[BaseException]) -> bool:

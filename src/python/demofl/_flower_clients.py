@@ -3,15 +3,24 @@
 from __future__ import annotations
 
 import copy
+import importlib
 import inspect
+import logging
 import secrets
-from typing import Any, Dict, List, Mapping, NamedTuple, Optional, Union
+from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Union
 
 import numpy as np
 
 from .trainer import Parameters
 
+_log = logging.getLogger("demofl")
 _WEIGHT = "num-examples"
+_TESTED = "1.26 and 1.30"
+_SECAGG_MODS = ("secagg_mod", "secaggplus_mod")
+
+# Flower moves its names between releases. The first of these modules that has a name provides it.
+_MODULES = ("flwr.app", "flwr.clientapp", "flwr.common", "flwr.client")
+_COMPAT_MODULES = ("flwr.compat.common.recorddict_compat", "flwr.common.recorddict_compat")
 
 
 class Reply(NamedTuple):
@@ -20,6 +29,26 @@ class Reply(NamedTuple):
     arrays: Union[Parameters, List[np.ndarray]]
     examples: Any
     metrics: Mapping[str, Any]
+
+
+class Names:
+    """Flower's names as attributes, from whichever of the modules has them."""
+
+    def __init__(self, *modules: str) -> None:
+        self._modules = modules
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        for module in self._modules:
+            try:
+                return getattr(importlib.import_module(module), name)
+            except AttributeError:
+                continue
+            except ModuleNotFoundError as error:
+                if error.name == "flwr" or not f"{module}.".startswith(f"{error.name}."):  # Flower or one of its dependencies is missing
+                    raise
+        raise _untested(f"{name} in {' or '.join(self._modules)}")
 
 
 def is_a(candidate: object, *names: str) -> bool:
@@ -34,9 +63,14 @@ def caller_of(client: Any, node_config: Mapping[str, Any], run_config: Mapping[s
         return NumPyCaller(client)
     if not (is_a(client, "ClientApp", "Client") or (callable(client) and not isinstance(client, type))):
         raise TypeError(f"expected a Flower ClientApp, a client_fn, or an instance of NumPyClient or Client, not a {type(client).__name__}")
-    from flwr.client import ClientApp
-    app = client if is_a(client, "ClientApp") else ClientApp((lambda context: client) if is_a(client, "Client") else client)
-    if any(getattr(mod, "__name__", "") in ("secagg_mod", "secaggplus_mod") for mod in app._mods):
+    app = client
+    if not is_a(client, "ClientApp"):
+        app = Names(*_MODULES).ClientApp((lambda context: client) if is_a(client, "Client") else client)
+    for name in ("_mods", "_call", "_registered_funcs"):
+        if not hasattr(app, name):
+            raise _untested(f"ClientApp.{name}")
+    mods = [*app._mods, *(value for call in app._registered_funcs.values() for _, value in _captured(call))]
+    if any(getattr(getattr(mod, "func", mod), "__name__", "") in _SECAGG_MODS for mod in mods):  # func: of a functools.partial
         raise ValueError("the ClientApp has a SecAgg mod, which needs Flower's server; remove it, because the DemoFl node masks the update")
     return (ClientFnCaller if app._call else AppCaller)(app, node_config, run_config)
 
@@ -65,7 +99,7 @@ class AppCaller:
     """A ``ClientApp`` with ``@app.train()``. It gets the messages of Flower's ``FedAvg``, through its mods and lifespan."""
 
     def __init__(self, app: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> None:
-        from flwr import common
+        common = Names(*_MODULES)
         if not app._call and "train.default" not in app._registered_funcs:
             raise ValueError("the ClientApp has no @app.train() function; queries and named actions need Flower's server")
         self._flwr, self._app = common, app
@@ -77,15 +111,21 @@ class AppCaller:
         return []
 
     def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
+        is_late = self._index == 0 and index > 1
         # A repeated round starts from the state before it. A lower index is a new job.
         if index != self._index:
             self._state_before = self._context.state if index > self._index else self._flwr.RecordDict()
         self._index, self._context.state = index, copy.deepcopy(self._state_before)
         try:
-            return self._exchange("train", arrays, config, index)
+            reply = self._exchange("train", arrays, config, index)
         except BaseException:
             self._context.state = copy.deepcopy(self._state_before)
             raise
+        if is_late and len(self._context.state):
+            _log.warning(
+                "the Flower client first trains in round %d, so its context.state started empty; if it has trained before, that state "
+                "was lost, because it is kept in memory only", index)
+        return reply
 
     def evaluate(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
         return self._exchange("evaluate", arrays, config, index)
@@ -114,10 +154,9 @@ class ClientFnCaller(AppCaller):
 
     def __init__(self, app: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> None:
         super().__init__(app, node_config, run_config)
-        from flwr.common import recorddict_compat
-        self._compat = recorddict_compat
+        self._compat = Names(*_COMPAT_MODULES)
         # The node must know before the first round whether the client evaluates, and only the client's class tells.
-        client_fn = _client_fn(app._call)
+        client_fn = dict(_captured(app._call)).get("client_fn")
         client = client_fn(copy.deepcopy(self._context)) if client_fn else None
         self.evaluates = client is None or _overrides(getattr(client, "numpy_client", client), "evaluate")
 
@@ -142,10 +181,20 @@ class ClientFnCaller(AppCaller):
         return result
 
 
-def _client_fn(call: Any) -> Optional[Any]:
-    """A ClientApp keeps its client_fn only in a closure, inside one more closure for each mod."""
-    captured = inspect.getclosurevars(call).nonlocals if inspect.isfunction(call) else {}
-    return _client_fn(captured["_ffn"]) if "_ffn" in captured else captured.get("client_fn")
+def _captured(call: Any) -> Iterator[Any]:
+    """The variables of Flower's closures, by name. A ClientApp keeps its client_fn and each of a function's mods only there."""
+    if inspect.isfunction(call) and call.__module__.startswith("flwr."):
+        for name, cell in zip(call.__code__.co_freevars, call.__closure__ or ()):
+            yield name, cell.cell_contents
+            if name != "client_fn":
+                yield from _captured(cell.cell_contents)
+
+
+def _untested(name: str) -> ImportError:
+    version = getattr(importlib.import_module("flwr"), "__version__", "unknown")
+    return ImportError(
+        f"Flower {version} has no {name}, which DemoFl needs to call a ClientApp; install one of the tested versions, {_TESTED}, "
+        "or pass a NumPyClient")
 
 
 def _overrides(client: Any, method: str) -> bool:

@@ -72,8 +72,10 @@ class MetricNames:
             [spelled[prefix + word] for prefix in _PREFIXES[stage] for word in words if prefix + word in spelled]
             for words in (["loss"], ["accuracy", "acc"]))
         standard = {"loss": scalars.pop(losses[0])} if losses else {}
-        if losses and accuracies and 0 <= scalars[accuracies[0]] <= 1:
-            standard["accuracy"] = scalars.pop(accuracies[0])
+        if losses and accuracies and 0 <= scalars[accuracies[0]] <= 100:
+            standard["accuracy"] = scalars[accuracies[0]]
+            if 0 < standard["accuracy"] <= 1:  # a job may also list a percentage among its metrics
+                del scalars[accuracies[0]]
         others: Dict[str, Any] = {}
         for name, value in scalars.items():
             valid = f"client_{name}" if name.lower() in ("loss", "accuracy") else re.sub(r"[^A-Za-z0-9_.-]", "_", name)

@@ -79,5 +79,6 @@ def _metrics_of(event: Event) -> Iterator[Tuple[int, str, Mapping[str, Any]]]:
     elif kind == "round" and not event.get("stage"):
         step = event["progress"]["done"] if "progress" in event else event["round"]
         reported = {"loss": event.get("trainingLoss"), "accuracy": event.get("trainingAccuracy"), **named}
-        yield (step - 1, "val_", reported) if event.get("validation") else (step, "train_", reported)
+        is_before = event.get("validation") or event.get("asReceived")
+        yield step - 1 if is_before else step, "val_" if event.get("validation") else "train_", reported
         yield step, "", tested

@@ -11,7 +11,10 @@ _Field = descriptor_pb2.FieldDescriptorProto
 # name: [(number, name, type, repeated, oneof)]; a type with a dot is a message of the same package.
 _TENSOR = {"Tensor": [(1, "name", "string"), (2, "dimensions", "uint32", True)]}
 _TRAINER = {
-    "DescribeRequest": [(1, "party", "string"), (2, "model", "string"), (3, "tensors", ".Tensor", True), (4, "per_example", "bool")],
+    "DescribeRequest": [
+        (1, "party", "string"), (2, "model", "string"), (3, "tensors", ".Tensor", True), (4, "per_example", "bool"),
+        (5, "averaging_keys", "string", True),
+    ],
     "TrainerDescription": [
         (1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool"),
         (5, "per_example", "bool"),
@@ -30,7 +33,7 @@ _TRAINER = {
     "TrainSummary": [
         (1, "sample_count", "int64"), (2, "loss_sum", "double"), (3, "correct", "int64"), (4, "evaluated", "int64"),
         (5, "has_accuracy", "bool"), (6, "held_out", "bool"), (7, "metrics", ".Metric", True), (8, "in_training", "bool"),
-        (9, "per_example", "bool"),
+        (9, "per_example", "bool"), (10, "accuracy_remainder", "double"), (11, "as_received", "bool"),
     ],
     "Metric": [(1, "name", "string"), (2, "sum", "double"), (3, "count", "double")],
     "TrainReply": [(1, "piece", "bytes", False, "part"), (2, "summary", ".TrainSummary", False, "part")],

@@ -13,7 +13,7 @@ import grpc
 
 from . import _messages as wire
 from . import _vectors
-from ._failures import NoExamples, is_ours, reason_of
+from ._failures import NoExamples, NotFinite, is_ours, reason_of
 from ._summary import summary_of
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
@@ -22,7 +22,6 @@ HEALTH = "grpc.health.v1.Health"
 
 _log = logging.getLogger("demofl")
 _POLL_SECONDS = 0.1
-_NO_EXAMPLES = (("demofl-cause", "no-examples"),)
 
 
 class TrainerService:
@@ -68,7 +67,7 @@ class TrainerService:
 
     def describe(self, request, context):
         """What the trainer says to the federation's job."""
-        job = Job(request.party, request.model, _vectors.shapes_of(request.tensors), request.per_example)
+        job = Job(request.party, request.model, _vectors.shapes_of(request.tensors), request.per_example, tuple(request.averaging_keys))
         with self._turn_of(context):
             try:
                 shapes = self._trainer.describe(job)
@@ -154,8 +153,8 @@ class TrainerService:
         if place not in self._logged:
             self._logged.add(place)
             _log.error("The trainer of %s failed (%s): %s", party, what, reason_of(error), exc_info=None if is_ours(error) else error)
-        if isinstance(error, NoExamples):
-            context.set_trailing_metadata(_NO_EXAMPLES)
+        if isinstance(error, (NoExamples, NotFinite)):
+            context.set_trailing_metadata((("demofl-cause", error.cause),))
         context.abort(grpc.StatusCode.INTERNAL, f"{what}: {reason_of(error)}")
 
 

@@ -11,6 +11,7 @@ import grpc
 
 from . import _messages as wire
 from . import _vectors
+from ._failures import reason_of
 from .strategy import Round, Strategy
 
 STRATEGY = "demofl.v1.Strategy"
@@ -51,7 +52,7 @@ class StrategyService:
                 summary = _memory_of(round_)
             except Exception as error:  # the user's code may raise anything
                 _log.error("the step of round %d failed", round_.number, exc_info=error)
-                context.abort(grpc.StatusCode.INTERNAL, f"{type(error).__name__}: {error}")
+                context.abort(grpc.StatusCode.INTERNAL, reason_of(error))
         yield from itertools.chain((wire.StepReply(piece=piece) for piece in pieces), [wire.StepReply(summary=summary)])
 
 

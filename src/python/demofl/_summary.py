@@ -7,6 +7,7 @@ import re
 from typing import Any, Collection, Tuple, Union
 
 from . import _messages as wire
+from ._failures import NotFinite
 from .trainer import Evaluation, Update
 
 _MAX_METRICS = 16
@@ -31,7 +32,8 @@ def sum_and_count(name: str, value: Any) -> Tuple[float, float]:
     except (TypeError, ValueError, RuntimeError):
         raise ValueError(f"metric '{name}' must be two numbers, (sum, count); for a mean over n examples give (mean * n, n)") from None
     if not (math.isfinite(total) and math.isfinite(count) and count >= 0):
-        raise ValueError(f"metric '{name}' needs a finite sum and a finite count of 0 or more; give (0, 0) where it is undefined")
+        kind = ValueError if count < 0 else NotFinite
+        raise kind(f"metric '{name}' needs a finite sum and a finite count of 0 or more; give (0, 0) where it is undefined")
     return total, count
 
 
@@ -39,10 +41,17 @@ def summary_of(result: Union[Update, Evaluation]) -> Any:
     """The TrainSummary message. An evaluation's ``sample_count`` is its number of validation examples."""
     check_metric_names(result.metrics)
     sample_count, held_out = (result.sample_count, result.held_out) if isinstance(result, Update) else (result.evaluated, True)
-    correct = int(result.correct or 0)
+    accuracy_sum, evaluated = float(result.correct or 0), int(result.evaluated)
+    if not math.isfinite(accuracy_sum):
+        raise NotFinite("the accuracy is not finite; give correct=0 where it is undefined")
+    if not 0 <= accuracy_sum <= 100 * evaluated:
+        raise ValueError("correct must be the number of right examples, or evaluated times an accuracy from 0 to 1 or in percent")
+    # An older node or server reads this count alone, which must not exceed the number of examples.
+    correct = round(accuracy_sum / 100 if accuracy_sum > evaluated else accuracy_sum)
     summary = wire.TrainSummary(
-        sample_count=int(sample_count), loss_sum=float(result.loss_sum), correct=correct, evaluated=int(result.evaluated),
-        has_accuracy=bool(result.has_accuracy) or correct > 0, held_out=bool(held_out), in_training=held_out is not None and not held_out)
+        sample_count=int(sample_count), loss_sum=float(result.loss_sum), correct=correct, evaluated=evaluated,
+        accuracy_remainder=accuracy_sum - correct, has_accuracy=bool(result.has_accuracy) or accuracy_sum > 0, held_out=bool(held_out),
+        in_training=held_out is not None and not held_out, as_received=held_out is None and getattr(result, "as_received", False))
     for name, value in result.metrics.items():
         total, count = sum_and_count(name, value)
         summary.metrics.append(wire.Metric(name=name, sum=total, count=count))

@@ -32,6 +32,7 @@ class LocalRound:
         self.plan = plan
         self._cancelled = cancelled
         self._report: Optional[Tuple[int, Evaluation]] = None
+        self._refusal: Optional[ValueError] = None
 
     @property
     def cancelled(self) -> bool:
@@ -46,8 +47,12 @@ class LocalRound:
         """
         if self._report is not None:
             raise RuntimeError("report() was called twice in one round; call it once, after the last epoch")
-        count = count_of(examples)
-        self._report = count, figures_of(count, {"loss": loss, "accuracy": accuracy, **metrics})
+        try:
+            count = count_of(examples)
+            self._report = count, figures_of(count, {"loss": loss, "accuracy": accuracy, **metrics})
+        except ValueError as error:
+            self._refusal = error
+            raise
 
 
 def rounds(
@@ -104,13 +109,17 @@ def _train(model: Exchange, channel: Channel, parameters: Parameters, plan: Plan
         channel.send(update_of(model.trained(parameters), *current._report))
     except (ScriptError, TrainingCancelled, ValueError) as error:
         channel.send(error)
+    except GeneratorExit:  # the script has left its loop
+        if current._report is None and current._refusal is not None:
+            channel.send(current._refusal)
+        raise
 
 
 def _evaluation(result: Any) -> Evaluation:
-    if not isinstance(result, Mapping) or result.get("examples") is None or result.get("loss") is None:
+    if not isinstance(result, Mapping) or result.get("examples") is None or (result.get("loss") is None and result["examples"] != 0):
         raise TypeError('evaluate= must return a dict such as {"examples": 200, "loss": 0.3}')
     means = dict(result)
-    return figures_of(count_of(means.pop("examples")), means)
+    return figures_of(count_of(means.pop("examples"), least=0), means)
 
 
 def _answer(model: Exchange, method: str, *arguments: Any) -> Any:

@@ -53,14 +53,14 @@ class FlowerTrainer:
         """Calls ``fit``, or the app's train function."""
         arrays = for_client(parameters, self._initial)
         reply = _call(self._client.train, arrays, plan, self._train_config)
-        trained, examples = from_client(reply.arrays, arrays), count_of(reply.examples)
+        trained, examples = from_client(reply.arrays, arrays), count_of(reply.examples, least=0)
         return update_of(trained, examples, figures_of(examples, self._metrics.translate(reply.metrics, "training")))
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
         """Calls ``evaluate``, or the app's evaluate function."""
         arrays = for_client(parameters, self._initial)
         reply = _call(self._client.evaluate, arrays, dataclasses.replace(plan, proximal=0), self._evaluate_config)
-        return figures_of(count_of(reply.examples), self._metrics.translate(reply.metrics, "evaluation"))
+        return figures_of(count_of(reply.examples, least=0), self._metrics.translate(reply.metrics, "evaluation"))
 
     def save_start(self, path: str) -> None:
         """Writes the initial model as a job's ``start:`` file."""

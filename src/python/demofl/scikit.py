@@ -1,131 +1,197 @@
-"""Trains a linear classifier of scikit-learn: ``SGDClassifier`` or ``LogisticRegression``."""
+"""Trains scikit-learn's linear models and multi-layer perceptrons."""
 
 from __future__ import annotations
 
 import warnings
-from typing import Dict, Optional, Sequence, Tuple
+from typing import Any, Dict, Iterable, Optional, Sequence, Tuple
 
 import numpy as np
 from sklearn.base import clone
 from sklearn.exceptions import ConvergenceWarning
-from sklearn.linear_model import LogisticRegression, SGDClassifier
 
 from . import safetensors
+from ._scikit import averaged, estimators, local
+from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
+from ._scikit.pooled import TOTALS, PooledFit
 from .trainer import Evaluation, Job, JobRefused, Parameters, Plan, Shape, Update
 
-_SEED_MASK = (1 << 32) - 1
+_SHARES = "class_shares"
 
 
 class SklearnTrainer:
-    """Trains ``estimator`` on ``features`` (n x p) and ``labels`` (n).
+    """Trains ``estimator`` on ``features`` (n x p) and ``labels`` (n). The columns of DataFrames match by name.
 
-    The federation averages two tensors: ``coef`` (1 x p for two classes, else classes x p) and ``intercept``.
+    ``LogisticRegression``, ``LinearRegression``, ``Ridge``, ``Lasso`` and ``ElasticNet`` converge to the fit on the pooled data, by one
+    Newton step in each round. The job's ``epochs``, ``lr`` and ``batch`` mean nothing to them.
 
-    An ``SGDClassifier`` makes ``epochs`` passes at the plan's learning rate with its weight decay as ``alpha``; it steps after every example,
-    so the plan's batch must be 1. A ``LogisticRegression`` makes ``epochs`` iterations of its solver from the round's parameters; learning rate
-    and batch mean nothing to it, and its regularisation is its own ``C``. Neither knows momentum or FedProx's term: a plan with one is refused.
+    ``SGDClassifier``, ``SGDRegressor``, ``MLPClassifier`` and ``MLPRegressor`` make ``epochs`` passes at the job's ``lr``, and are
+    averaged. The first two step after every example, so the job's ``batch`` must be 1.
+
+    The estimator's penalty and class weights apply. A ``weight-decay`` above 0 in the job replaces its ``alpha``.
 
     classes
-        All classes of the federation, the same at every party. An ``SGDClassifier`` need not have examples of each.
+        For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.
     holdout
         Validation data, ``(features, labels)``. With it loss and accuracy are measured there, and the trainer answers evaluation rounds.
     """
 
     def __init__(
-        self, estimator, features: np.ndarray, labels: np.ndarray, classes: Sequence, *,
+        self, estimator: Any, features: np.ndarray, labels: np.ndarray, classes: Optional[Sequence] = None, *,
         holdout: Optional[Tuple[np.ndarray, np.ndarray]] = None,
     ) -> None:
-        if not isinstance(estimator, (SGDClassifier, LogisticRegression)):
-            raise TypeError(f"{type(estimator).__name__} is neither an SGDClassifier nor a LogisticRegression")
-        self._features = np.asarray(features, dtype=np.float64)
-        self._labels = np.asarray(labels)
-        self._classes = np.unique(classes)
-        if len(self._features) == 0 or len(self._features) != len(self._labels):
-            raise ValueError(f"{len(self._features)} rows of features and {len(self._labels)} labels do not go together")
-        if not np.isin(self._labels, self._classes).all():
-            raise ValueError("there are labels that are not among the classes")
+        self._classes = estimators.check(estimator, classes)
+        self._data = Examples("the training data", features, labels, self._classes)
+        self._width = self._data.features.shape[1]
         self._holdout = None if holdout is None else self._checked_holdout(*holdout)
-        self.evaluates = holdout is not None
-        self.estimator = clone(estimator)
-        rows = 1 if len(self._classes) == 2 else len(self._classes)
-        self._shapes: Dict[str, Shape] = {"coef": (rows, self._features.shape[1]), "intercept": (rows,)}
+        self.evaluates = self._holdout is not None
+        self.estimator, self._original = clone(estimator), clone(estimator)
+        self._start = local.start_of(self._original, self._width, self._classes)
+        self._is_convex = isinstance(estimator, estimators.CONVEX)
+        self._is_balanced = not self._is_convex and getattr(estimator, "class_weight", None) == "balanced"
+        self._is_exact = True
+        self._state: Dict[str, Shape] = self._pooled().shapes if self._is_convex else {}
+        if self._is_balanced:
+            self._state = {_SHARES: self._data.shares.shape}
 
     def describe(self, job: Job) -> Dict[str, Shape]:
-        """The two tensors."""
-        if isinstance(self.estimator, LogisticRegression) and len(np.unique(self._labels)) < len(self._classes):
-            raise JobRefused("a LogisticRegression needs examples of every class; use an SGDClassifier")
-        return self._shapes
+        """The model's tensors and the solver's. Refuses other columns, and job keys under which the result would be wrong."""
+        tensors = job.tensors or column_tensors(self._data.columns)
+        try:
+            self._order(tensors)
+        except ValueError as error:
+            raise JobRefused(str(error)) from None
+        if self._data.columns and columns_of(tensors) is None:
+            warnings.warn("the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
+        shapes = {**{name: values.shape for name, values in self._start.items()}, **column_tensors(columns_of(tensors))}
+        if self._is_convex and job.tensors and TOTALS not in job.tensors:
+            remedy = "write the start file with save_start(), and begin a new run"
+            averaged.check(self.estimator, self._data, "the start file lacks the solver's tensors", remedy)
+            return shapes
+        self._check_averaging(job.averaging_keys)
+        return {**shapes, **self._state}
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
-        """One round of local training; loss and accuracy are those of the model as received, on ``holdout`` or else the training data."""
-        if plan.momentum or plan.proximal:
-            raise ValueError("scikit-learn supports neither momentum nor FedProx; set both to 0 in the job")
-        self._load(parameters)
-        features, labels = self._holdout or (self._features, self._labels)
-        loss_sum, correct = self._judge(features, labels)
-        if isinstance(self.estimator, SGDClassifier):
-            self._descend(plan)
+        """One round. The figures are of the model as received, or for a convex estimator without ``holdout`` of the round's result."""
+        name = type(self.estimator).__name__
+        if plan.proximal:
+            raise ValueError(f"scikit-learn's {name} has no FedProx term; remove proximal from the job")
+        if plan.momentum and getattr(self.estimator, "solver", None) != "sgd":
+            raise ValueError(f"this {name} has no momentum; remove momentum from the job")
+        self._set_alpha(plan.weight_decay)
+        order = self._load(parameters)
+        figures, is_of_result = self._measure(self._holdout or self._data), False
+        if TOTALS in parameters and self._is_exact:
+            trained = {**parameters, **self._pooled().train(parameters, plan, order)}
+            self._load(trained)
+            # After the first round, all parties return the same model.
+            if is_of_result := self._holdout is None and plan.index > 1:
+                figures = self._measure(self._data)
         else:
-            self._solve(plan)
-        trained = {"coef": self.estimator.coef_, "intercept": self.estimator.intercept_}
-        return Update(trained, len(self._labels), loss_sum, correct, len(labels), held_out=self._holdout is not None, has_accuracy=True)
+            trained = {**parameters, **self._train_locally(parameters, plan), **local.reordered(local.model_of(self.estimator), order)}
+        return Update(
+            trained, len(self._data), figures.loss_sum, figures.correct, figures.evaluated, has_accuracy=figures.has_accuracy,
+            held_out=True if self._holdout else False if is_of_result else None, as_received=not (self._holdout or is_of_result))
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
-        """Loss and accuracy of ``parameters`` on ``holdout``."""
+        """Loss and accuracy of ``parameters`` on ``holdout``. A regressor's loss is the squared error."""
         if self._holdout is None:
             raise ValueError("this trainer has no validation data; pass holdout=")
         self._load(parameters)
-        loss_sum, correct = self._judge(*self._holdout)
-        return Evaluation(loss_sum, correct, len(self._holdout[1]), has_accuracy=True)
+        return self._measure(self._holdout)
 
     def save_start(self, path: str) -> None:
-        """Writes zeros of the right shapes, where linear models start, for a job's ``start:``."""
-        safetensors.save(path, {name: np.zeros(shape) for name, shape in self._shapes.items()})
+        """Writes a job's ``start:`` file: the initial model, the solver's empty state, and the names and order of the columns."""
+        state = {name: np.zeros(shape) for name, shape in {**self._state, **column_tensors(self._data.columns)}.items()}
+        if self._is_balanced:
+            state[_SHARES] += 1 / len(state[_SHARES])
+        safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())])
 
     def load_result(self, parameters: Parameters) -> None:
-        """Puts the federation's model into the attribute ``estimator``. :func:`demofl.run` ends with this call."""
+        """Puts the federation's model into the attribute ``estimator``. :func:`demofl.run` ends with this call.
+
+        Issues a ``ConvergenceWarning`` if a convex estimator has not reached the pooled fit.
+        """
         self._load(parameters)
+        if TOTALS in parameters and self._pooled().has_run(parameters):
+            self._set_alpha(self._pooled().weight_decay(parameters))
+            coef, shortfall = self._pooled().result(parameters)
+            self._load({**parameters, "coef": coef})
+            if shortfall:
+                warnings.warn(shortfall, ConvergenceWarning)
+        if self._data.has_feature_names:
+            self.estimator.feature_names_in_ = np.array(self._data.columns, dtype=object)
 
-    def _checked_holdout(self, features: np.ndarray, labels: np.ndarray) -> Tuple[np.ndarray, np.ndarray]:
-        features, labels, columns = np.asarray(features, dtype=np.float64), np.asarray(labels), self._features.shape[1]
-        if labels.ndim != 1 or len(labels) == 0 or features.shape != (len(labels), columns):
-            raise ValueError(f"the holdout has shapes {features.shape} and {labels.shape}; it needs (n, {columns}) and (n,), with n > 0")
-        if not np.isin(labels, self._classes).all():
-            raise ValueError("the holdout has labels that are not among the classes")
-        return features, labels
+    def _pooled(self) -> PooledFit:
+        return PooledFit(self.estimator, self._data, self._classes)
 
-    def _load(self, parameters: Parameters) -> None:
-        for name, shape in self._shapes.items():
-            if parameters[name].shape != shape:
-                raise ValueError(f"tensor '{name}' has shape {parameters[name].shape}; here it is {shape}")
-        if isinstance(self.estimator, SGDClassifier) and not hasattr(self.estimator, "coef_"):
-            # The estimator allocates what it trains at its first step, which is then overwritten.
-            self.estimator.partial_fit(self._features[:1], self._labels[:1], classes=self._classes)
-        self.estimator.classes_ = self._classes
-        self.estimator.coef_ = np.array(parameters["coef"], dtype=np.float64, order="C")
-        self.estimator.intercept_ = np.array(parameters["intercept"], dtype=np.float64, order="C")
+    def _checked_holdout(self, features: np.ndarray, labels: np.ndarray) -> Optional[Examples]:
+        if len(features) == len(labels) == 0:
+            return None
+        holdout = Examples("the holdout", features, labels, self._classes)
+        if holdout.columns and self._data.columns:
+            holdout.features = holdout.features[:, positions(self._data.columns, holdout.columns, "the holdout", "the training data")]
+        if holdout.features.shape[1] != self._width:
+            raise ValueError(f"the holdout has {holdout.features.shape[1]} columns, and the training data {self._width}")
+        return holdout
 
-    def _descend(self, plan: Plan) -> None:
-        if plan.batch_size != 1:
-            raise ValueError(f"an SGDClassifier steps after every example, and the job's batch is {plan.batch_size}; set batch to 1 in the job")
-        self.estimator.set_params(
-            learning_rate="constant", eta0=plan.learning_rate, alpha=plan.weight_decay, penalty="l2", random_state=plan.seed & _SEED_MASK)
-        for _ in range(plan.epochs):
-            plan.check()
-            self.estimator.partial_fit(self._features, self._labels)
+    def _check_averaging(self, keys: Sequence[str]) -> None:
+        inexact = [key for key in keys if key != "server-optimizer"]
+        self._is_exact = not inexact
+        if self._is_convex and "server-optimizer" in keys:
+            warnings.warn(f"server-optimizer has no effect on a {type(self.estimator).__name__}; remove it from the job")
+        if inexact and self._is_convex:
+            other = "SGDRegressor()" if self._classes is None else "SGDClassifier(loss='log_loss')"
+            cause = f"the job's '{inexact[0]}' rules out the exact mean over all parties"
+            averaged.check(self.estimator, self._data, cause, f"remove that setting, or train an {other}")
+        elif inexact and self._is_balanced:
+            raise JobRefused(
+                f"class_weight='balanced' needs exact class counts of all parties, which the job's '{inexact[0]}' rules out; give the "
+                "weights as a dict")
 
-    def _solve(self, plan: Plan) -> None:
-        self.estimator.set_params(warm_start=True, max_iter=plan.epochs, random_state=plan.seed & _SEED_MASK)
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore", ConvergenceWarning)  # a round is a few iterations by intention
-            self.estimator.fit(self._features, self._labels)
+    def _set_alpha(self, weight_decay: float) -> None:
+        if hasattr(self._original, "alpha"):
+            self.estimator.set_params(alpha=weight_decay or self._original.alpha)
+        elif weight_decay:
+            warnings.warn(f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
 
-    def _judge(self, features: np.ndarray, labels: np.ndarray) -> tuple:
-        scores = self.estimator.decision_function(features)
-        correct = int((self.estimator.predict(features) == labels).sum())
+    def _order(self, tensors: Iterable[str]) -> np.ndarray:
+        """This party's index of each of the federation's columns."""
+        columns = columns_of(tensors)
+        if columns and self._data.columns:
+            return positions(columns, self._data.columns, "this party's data", "the start file")
+        return np.arange(self._width)
+
+    def _load(self, parameters: Parameters) -> np.ndarray:
+        """Loads the model in this party's order of columns, and returns :meth:`_order`."""
+        order = self._order(parameters)
+        for name, values in self._start.items():
+            if parameters[name].shape != values.shape:
+                raise ValueError(f"tensor '{name}' has shape {parameters[name].shape}; here it is {values.shape}")
+        model = local.reordered({name: parameters[name] for name in self._start}, np.argsort(order))
+        local.load(self.estimator, model, self._classes, self._width)
+        return order
+
+    def _train_locally(self, parameters: Parameters, plan: Plan) -> Parameters:
+        """Trains ``estimator``, and returns the tensors beside the model that change."""
+        if self._is_convex:
+            averaged.solve(self.estimator, self._data, plan)
+            return {}
+        if self._is_balanced and self._classes is not None:
+            weights = class_weights("balanced", self._classes, parameters[_SHARES])
+            self.estimator.set_params(class_weight=dict(zip(self._classes.tolist(), weights)))
+        local.descend(self.estimator, self._original, self._data, plan)
+        return {_SHARES: self._data.shares} if self._is_balanced else {}
+
+    def _measure(self, data: Examples) -> Evaluation:
+        predicted = self.estimator.predict(data.features)
+        if self._classes is None:
+            return Evaluation(float(((predicted - data.labels) ** 2).sum()), 0, len(data))
+        if isinstance(self.estimator, estimators.MLP):
+            scores = np.log(np.maximum(self.estimator.predict_proba(data.features), np.finfo(float).eps))
+        else:
+            scores = self.estimator.decision_function(data.features)
         if scores.ndim == 1:
             scores = np.stack([np.zeros_like(scores), scores], axis=1)
         # The softmax loss of the scores, whatever the estimator minimises: one measure for all.
-        shifted = scores - scores.max(axis=1, keepdims=True)
-        own = shifted[np.arange(len(shifted)), np.searchsorted(self._classes, labels)]
-        return float((np.log(np.exp(shifted).sum(axis=1)) - own).sum()), correct
+        losses = np.logaddexp.reduce(scores, axis=1) - scores[np.arange(len(data)), data.targets]
+        return Evaluation(float(losses.sum()), int((predicted == data.labels).sum()), len(data), has_accuracy=True)

@@ -36,6 +36,9 @@ class Job:
     per_example: bool = False
     """Whether the job has differential privacy per record, so that every round calls ``clipped_gradients``."""
 
+    averaging_keys: Tuple[str, ...] = ()
+    """The job keys by which the next model differs from the exact mean of all parties' models, such as ``fraction`` or ``compress``."""
+
 
 @dataclass(frozen=True)
 class Plan:
@@ -103,8 +106,8 @@ class Update:
     loss_sum: float
     """The loss summed over ``evaluated`` examples."""
 
-    correct: int
-    """How many of them were right; 0 where there is no such thing."""
+    correct: float
+    """How many of them were right, or the accuracy (a fraction or in percent) times ``evaluated``; 0 where there is no such thing."""
 
     evaluated: int
     """How many examples ``loss_sum`` and ``correct`` cover."""
@@ -121,13 +124,16 @@ class Update:
     has_accuracy: bool = False
     """Whether ``correct`` was measured even if it is 0. A ``correct`` above 0 always counts as measured."""
 
+    as_received: bool = False
+    """With ``held_out=None``: the figures are of the model as received, on the training data, and go into that model's history row."""
+
 
 @dataclass(frozen=True)
 class Evaluation:
     """A model's figures on a party's validation data. The fields are those of :class:`Update`."""
 
     loss_sum: float
-    correct: int
+    correct: float
     evaluated: int
     metrics: Mapping[str, Tuple[float, float]] = field(default_factory=dict)
     has_accuracy: bool = False

@@ -81,7 +81,7 @@ def test_an_interrupted_run_ends_the_script_before_it_saves_a_result(tmp_path, c
 
 @pytest.mark.parametrize("arguments, message", [
     (dict(examples=0), "integer of 1 or more"), (dict(examples=2.5), "integer of 1 or more"), (dict(examples=[1]), "single number"),
-    (dict(examples=1, loss=np.ones(2)), "single number"), (dict(examples=1, loss=1, accuracy=95), "from 0 to 1"),
+    (dict(examples=1, loss=np.ones(2)), "single number"), (dict(examples=1, loss=1, accuracy=950), "from 0 to 1"),
     (dict(examples=1, accuracy=1), "needs a loss"), (dict(examples=1, f1=float("nan")), "finite"), (dict(examples=1, Loss=1), "reserved")])
 def test_a_bad_report_fails_where_it_is_made(arguments, message):
     with pytest.raises(ValueError, match=message):

@@ -3,6 +3,7 @@
 import importlib.util
 import os
 import sys
+import types
 
 import numpy as np
 import pytest
@@ -10,6 +11,7 @@ from own_loop import plan
 
 import demofl
 from demofl import safetensors
+from demofl._flower_clients import _COMPAT_MODULES, Names
 from demofl._hosting import as_trainer
 from demofl.flower import FlowerTrainer, load
 
@@ -83,7 +85,7 @@ def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(caplog):
 
     update = [trainer.train(MODEL, plan(index)) for index in (1, 2)][-1]
 
-    assert (update.loss_sum, update.has_accuracy) == (4, False)
+    assert (update.loss_sum, update.correct, update.has_accuracy) == (4, 190, True)
     assert update.metrics == {"client_accuracy": (190, 2), "val_loss": (6, 2), "auc": (0, 0)}
     assert caplog.text.count("is omitted") == 2 and "secret" not in caplog.text
     assert not np.shares_memory(update.parameters["w"], MODEL["w"])
@@ -92,7 +94,7 @@ def test_metrics_that_cannot_be_summed_are_omitted_with_one_warning(caplog):
 @pytest.mark.parametrize("answer, message", [
     (lambda arrays: arrays, "must return .arrays, number"), (lambda arrays: (arrays * 2, 1, {}), "2 arrays for 1"),
     (lambda arrays: ([np.ones(3)], 1, {}), "fixed shapes"), (lambda arrays: ([np.array(["a", "b"])], 1, {}), "only real numbers"),
-    (lambda arrays: (arrays, 0, {}), "1 or more"), (lambda arrays: {}["lr"], "missing key 'lr'.*job's config")])
+    (lambda arrays: (arrays, -1, {}), "0 or more"), (lambda arrays: {}["lr"], "missing key 'lr'.*job's config")])
 def test_an_answer_that_cannot_be_averaged_says_why(answer, message):
     with pytest.raises(Exception, match=message):
         FlowerTrainer(Fitting(answer)).train(MODEL, plan())
@@ -106,6 +108,34 @@ def test_a_bad_project_says_why(tmp_path, content, message):
         (tmp_path / "pyproject.toml").write_bytes(content.encode())
     with pytest.raises(ValueError, match=message):
         load(tmp_path, run_config={"epoch": 2})
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_a_client_without_validation_examples_has_weight_0(form):
+    client = type("Empty", (Complete,), {"evaluate": lambda *_: (float("nan"), 0, {"accuracy": float("nan"), "f1": 0.0})})()
+
+    assert FlowerTrainer(form(client), initial=MODEL).evaluate(MODEL, plan()) == demofl.Evaluation(0, 0, 0)
+
+
+@pytest.mark.parametrize("home", ["flwr.compat.common.recorddict_compat", "flwr.common.recorddict_compat"])
+def test_a_name_is_found_where_flower_moved_it_or_else_named(home, monkeypatch):
+    for name in [name for name in sys.modules if name.startswith("flwr.")]:
+        monkeypatch.delitem(sys.modules, name)
+    monkeypatch.setitem(sys.modules, "flwr", types.SimpleNamespace(__path__=[], __version__="9.0", __spec__=None))
+    monkeypatch.setitem(sys.modules, home, types.SimpleNamespace(moved=1, __spec__=None))
+    app = type("ClientApp", (), {"__module__": "flwr.clientapp", "_mods": []})()
+
+    assert Names(*_COMPAT_MODULES).moved == 1
+    with pytest.raises(ImportError, match="Flower 9.0 has no gone in .*tested versions"):
+        Names(*_COMPAT_MODULES).gone
+    with pytest.raises(ImportError, match="Flower 9.0 has no ClientApp._call"):
+        FlowerTrainer(app)
+
+
+def test_a_client_without_training_examples_has_weight_0():
+    client = type("Empty", (Complete,), {"fit": lambda _, arrays, config: (arrays, 0, {"loss": float("nan")})})()
+
+    assert FlowerTrainer(client, initial=MODEL).train(MODEL, plan()).sample_count == 0
 
 
 def app_of(train):
@@ -148,6 +178,20 @@ def test_a_bare_app_is_a_party_with_its_partition():
 
 
 @needs_flower
+@pytest.mark.parametrize("first, warnings", [(1, 0), (3, 1)])
+def test_an_app_that_keeps_state_and_starts_late_warns_once(first, warnings, caplog):
+    def train(content, context):
+        context.state["own"] = MetricRecord({"steps": 1})
+        return RecordDict({"arrays": content["arrays"], "metrics": MetricRecord({"num-examples": 1})})
+
+    trainer = FlowerTrainer(app_of(train), initial=MODEL)
+    for index in (first, first + 1):
+        trainer.train(MODEL, plan(index))
+
+    assert caplog.text.count("context.state started empty") == warnings
+
+
+@needs_flower
 def test_an_app_evaluates():
     app = app_of(None)
     app.evaluate()(lambda message, context: Message(reply(ArrayRecord(), eval_loss=0.5, eval_acc=0.0), reply_to=message))
@@ -158,7 +202,10 @@ def test_an_app_evaluates():
 
 @needs_flower
 def test_apps_that_need_flowers_server_are_refused():
+    masking = ClientApp()
+    masking.train(mods=[lambda message, context, call: call(message, context), mod.secaggplus_mod])(lambda message, context: message)
     for app, message in [
+        (masking, "SecAgg mod"),
         (ClientApp(lambda context: Fitting(), mods=[mod.secaggplus_mod]), "SecAgg mod"), (ClientApp(), "no @app.train"),
         (Fitting, "an instance of"), (app_of(lambda content, _: content), "0 MetricRecords"),
         (app_of(lambda *_: RecordDict({"metrics": MetricRecord()})), "no metric 'num-examples'"),

@@ -1,14 +1,23 @@
 """Rounds of scikit-learn's linear models learn, and a plan that they cannot follow is refused."""
 
+import warnings
+
 import numpy as np
 import pytest
 
 pytest.importorskip("sklearn", reason="needs scikit-learn: run scripts/test-deps --python")
 
-from sklearn.linear_model import LogisticRegression, Ridge, SGDClassifier
+from sklearn import datasets
+from sklearn.base import clone, is_classifier
+from sklearn.exceptions import ConvergenceWarning
+from sklearn.linear_model import ElasticNet, Lasso, LinearRegression, LogisticRegression, LogisticRegressionCV, Ridge, SGDClassifier
+from sklearn.neural_network import MLPClassifier, MLPRegressor
+from sklearn.pipeline import make_pipeline
+from sklearn.preprocessing import Normalizer, StandardScaler
 
 import demofl
 from demofl import safetensors
+from demofl._scikit import pooled
 from demofl.scikit import SklearnTrainer
 
 
@@ -56,10 +65,10 @@ def test_training_starts_from_what_it_is_given():
     np.testing.assert_array_equal(first, second)
 
 
-def test_a_party_without_examples_of_a_class_descends_but_cannot_solve():
+def test_without_the_solvers_tensors_a_party_that_lacks_a_class_descends_but_cannot_solve():
     features, labels = data(4, 1)
     some = labels < 3
-    job = demofl.Job("ada", "external", {})
+    job = demofl.Job("ada", "external", {"coef": (4, 4), "intercept": (4,)})
     sgd = SklearnTrainer(SGDClassifier(loss="log_loss"), features[some], labels[some], range(4))
     assert sgd.describe(job) == {"coef": (4, 4), "intercept": (4,)}
     assert sgd.train(zeros(4), plan()).parameters["coef"].shape == (4, 4)
@@ -109,3 +118,133 @@ def test_a_holdout_evaluates_the_model_as_received():
     for holdout in (([[1.0, 2.0]], [1]), ([[1.0]], [5])):
         with pytest.raises(ValueError, match="the holdout has"):
             SklearnTrainer(*training, holdout=holdout)
+
+
+CANCER, WINE = datasets.load_breast_cancer(return_X_y=True), datasets.load_wine(return_X_y=True)
+DIABETES = datasets.load_diabetes(return_X_y=True, scaled=False)
+ONE_HOT = np.column_stack([DIABETES[0], DIABETES[0][:, 1] == 1, DIABETES[0][:, 1] == 2, np.full(442, 0.1)]), DIABETES[1]
+SCALED_WINE = StandardScaler().fit_transform(WINE[0]), WINE[1]
+L1 = {"l1_ratio": 1} if LogisticRegression().l1_ratio is not None else {"penalty": "l1"}  # since scikit-learn 1.8, and before
+
+
+def sorted_parties(estimator, features, labels):
+    """Unequal parties, each with the next labels in order."""
+    parts = np.split(np.argsort(labels, kind="stable"), [len(labels) // 8, len(labels) // 2])
+    return [SklearnTrainer(estimator, features[part], labels[part], labels if is_classifier(estimator) else None) for part in parts]
+
+
+def federate(trainers, tmp_path, rounds=10, present=lambda index: slice(None), **values):
+    trainers[0].save_start(str(tmp_path / "start"))
+    model = safetensors.load(str(tmp_path / "start"))
+    for index in range(1, rounds + 1):
+        updates = [trainer.train(dict(model), plan(**{"round": index, "weight_decay": 0, **values})) for trainer in trainers[present(index)]]
+        weights = [update.sample_count for update in updates]
+        model = {name: np.float32(np.average([np.float32(u.parameters[name]) for u in updates], 0, weights)) for name in model}
+    return model
+
+
+def assert_pooled(trainer, model, estimator, features, labels):
+    with warnings.catch_warnings():
+        warnings.simplefilter("error")
+        trainer.load_result(model)
+        warnings.simplefilter("ignore")
+        strict = {key: value for key, value in (("tol", 1e-10), ("max_iter", 10_000)) if key in estimator.get_params()}
+        reference = clone(estimator).set_params(**strict).fit(features, labels)
+    found, wanted = (fit.coef_ * features.std(axis=0) for fit in (trainer.estimator, reference))
+    np.testing.assert_allclose(found, wanted, atol=3e-4 * np.abs(wanted).max())
+    np.testing.assert_allclose(trainer.estimator.intercept_, reference.intercept_, rtol=1e-3, atol=1e-3)
+    np.testing.assert_array_equal(found[..., :10] == 0, wanted[..., :10] == 0)
+
+
+@pytest.mark.parametrize("estimator, table", [
+    (LogisticRegression(solver="newton-cg"), CANCER), (LogisticRegression(solver="newton-cg"), WINE),
+    (LogisticRegression(C=0.1, solver="saga", class_weight="balanced", **L1), SCALED_WINE),
+    (LogisticRegression(C=0.1, solver="liblinear", class_weight={0: 4}, **L1), (SCALED_WINE[0], WINE[1] // 2)),
+    (LinearRegression(), ONE_HOT), (Ridge(30, positive=True), DIABETES), (Lasso(5), DIABETES), (ElasticNet(fit_intercept=False), DIABETES)])
+def test_ten_rounds_give_the_pooled_fit(estimator, table, tmp_path):
+    trainers = sorted_parties(estimator, *table)
+    assert_pooled(trainers[0], federate(trainers, tmp_path), estimator, *table)
+
+
+@pytest.mark.parametrize("estimator, table", [(LogisticRegression(C=0.1), SCALED_WINE), (Lasso(5), DIABETES)])
+def test_a_model_too_large_for_its_hessian_converges_in_more_rounds(estimator, table, tmp_path, monkeypatch):
+    monkeypatch.setattr(pooled, "MAX_HESSIAN_SIZE", 5)
+    trainers = sorted_parties(estimator, *table)
+    assert_pooled(trainers[0], federate(trainers, tmp_path, rounds=50), estimator, *table)
+
+
+@pytest.mark.parametrize("rounds, absent, words", [(1, 0, "not converged"), (4, 0, "not converged"), (5, 5, "parties were missing")])
+def test_a_fit_that_is_not_the_pooled_one_says_so(rounds, absent, words, tmp_path):
+    trainers = sorted_parties(LogisticRegression(), *CANCER)
+    with pytest.warns(ConvergenceWarning, match=words):
+        trainers[0].load_result(federate(trainers, tmp_path, rounds, lambda index: slice(index == absent, None)))
+
+
+@pytest.mark.parametrize("absent", [(1,), (2,), (4, 5), (14, 15, 16)])
+def test_a_party_may_miss_rounds(absent, tmp_path):
+    estimator = LogisticRegression(class_weight="balanced")
+    trainers = sorted_parties(estimator, *SCALED_WINE)
+    model = federate(trainers, tmp_path, 16, lambda index: slice(int(index in absent), None))
+    assert_pooled(trainers[0], model, estimator, *SCALED_WINE)
+
+
+def test_weight_decay_sets_alpha_also_for_a_trainer_that_only_loads_the_result(tmp_path):
+    model = federate(sorted_parties(Lasso(5), *DIABETES), tmp_path, weight_decay=0.5)
+    assert_pooled(sorted_parties(Lasso(5), *DIABETES)[0], model, Lasso(0.5), *DIABETES)
+
+
+def test_parties_with_different_penalties_or_an_inexact_mean_are_refused(tmp_path):
+    trainers = sorted_parties(Ridge(), *DIABETES)
+    with pytest.raises(ValueError, match="estimators or classes differ"):
+        federate([*trainers, SklearnTrainer(Ridge(2), *DIABETES)], tmp_path)
+    with pytest.raises(ValueError, match="not averaged exactly"):
+        trainers[0].train({name: np.clip(values, -0.5, 0.5) for name, values in federate(trainers, tmp_path, 1).items()}, plan(round=2))
+
+
+def test_a_start_file_of_two_tensors_trains_with_a_warning():
+    job = demofl.Job("ada", "external", {"coef": (1, 4), "intercept": (1,)})
+    with pytest.warns(UserWarning, match="lacks the solver's tensors. It is the mean of local fits"):
+        assert SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1]).describe(job) == job.tensors
+
+
+def test_without_the_exact_mean_a_logistic_regression_averages_local_fits_and_others_are_refused(tmp_path):
+    job, trainer = demofl.Job("ada", "external", {}, averaging_keys=("fraction",)), SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1])
+    with pytest.warns(UserWarning, match="'fraction' rules out.*mean of local fits"):
+        trainer.describe(job)
+    with pytest.raises(demofl.JobRefused, match="'fraction' rules out.*SGDRegressor"):
+        SklearnTrainer(Ridge(), *DIABETES).describe(job)
+
+    trainer.load_result(federate([trainer], tmp_path, rounds=1, epochs=100))
+
+    np.testing.assert_allclose(trainer.estimator.coef_, LogisticRegression().fit(*data(2, 1)).coef_, rtol=1e-5)
+
+
+def test_other_columns_are_refused_by_name():
+    pandas = pytest.importorskip("pandas")
+
+    def trainer(*last):
+        columns = [f"a long name, number {number}" for number in range(30)] + list(last)
+        return SklearnTrainer(Ridge(), pandas.DataFrame(np.ones((2, len(columns))), columns=columns), [1, 2])
+
+    job = demofl.Job("ada", "external", trainer("age").describe(demofl.Job("ada", "external", {})))
+    assert max(map(len, job.tensors)) <= 256
+    for other, words in ((trainer("Age"), "lacks the column 'age'"), (trainer("age", "id"), "has the column 'id'")):
+        with pytest.raises(demofl.JobRefused, match=words):
+            other.describe(job)
+
+
+@pytest.mark.parametrize("estimator, words", [
+    (SGDClassifier(average=True), "average=False"), (MLPClassifier(solver="lbfgs"), "use 'adam'"), (LogisticRegressionCV(), "cannot be"),
+    (MLPClassifier(early_stopping=True), "patience"), (LogisticRegression(class_weight={5: 2}), "among the classes"),
+    (make_pipeline(Normalizer(), StandardScaler(), SGDClassifier()), "Normalizer. learns nothing.*Scaler. would be.*can be federated")])
+def test_an_estimator_that_cannot_be_federated_says_why(estimator, words):
+    with pytest.raises((TypeError, ValueError), match=words):
+        SklearnTrainer(estimator, *data(2, 1), [0, 1])
+
+
+def test_a_network_learns_a_numeric_target_and_names_a_setting_that_the_job_replaces(tmp_path):
+    features = data(2, 1)[0] / 3
+    trainer = SklearnTrainer(MLPRegressor(hidden_layer_sizes=8, learning_rate_init=0.2), features, features[:, 0] - features[:, 1])
+    with pytest.warns(UserWarning, match="learning_rate_init=0.2, but trains with 0.02"):
+        trainer.load_result(federate([trainer], tmp_path, batch_size=16, learning_rate=0.02))
+    assert trainer.estimator.score(features, features[:, 0] - features[:, 1]) > 0.95

@@ -47,7 +47,8 @@ internal sealed class ModelSelection(CoordinatorRules rules, Model? model, Datas
         }
 
         // No party has seen the new model yet. Only metrics that were gathered while training towards it stand in for it.
-        bool isOfReceived = totals.Source == MetricSource.Validation || (totals.Source == MetricSource.Unspecified && model is null);
+        bool isOfReceived =
+            totals.IsAsReceived || totals.Source == MetricSource.Validation || (totals.Source == MetricSource.Unspecified && model is null);
         var received = before.History?.ModelRound ?? new Round(before.CommittedRounds == 0 ? 0 : spec.Round.Value - 1);
         var measured = Scored(Judgement.OfParties(totals), totals.Metrics);
         history = history with { Measured = measured, MeasuredRound = isOfReceived ? received : spec.Round };

@@ -24,8 +24,14 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
     private const int Loss = Excess + 1,
         FirstMetric = Loss + ExactSum.Words;
 
+    // Those two counts need 17 bits. Their upper bits hold the integer part and the fraction of the accuracy's remainder, so that a
+    // round has the same counters with older nodes, which leave these bits zero.
+    private const int PartyBits = 17,
+        FractionBits = 28;
+    private const long PartyMask = (1L << PartyBits) - 1;
+
     /// <summary>The number of parties that have validation data.</summary>
-    public long PartiesWithValidationData => IsDetailed ? Words[Validators] : 0;
+    public long PartiesWithValidationData => IsDetailed ? Words[Validators] & PartyMask : 0;
 
     /// <summary>The number of examples above C_max; null if the nodes do not report it.</summary>
     public ulong? ExcessExamples => IsDetailed ? (ulong)Words[Excess] : null;
@@ -72,11 +78,15 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
             return;
         }
 
-        Words[Reporters] = 1;
-        Words[Validators] = hasValidationData ? 1 : 0;
+        double whole = Math.Floor(result.AccuracyRemainder);
+        long fraction = (long)Math.Round(Math.ScaleB(result.AccuracyRemainder - whole, FractionBits));
+        Words[Reporters] = 1 + ((long)whole << PartyBits);
+        Words[Validators] = (hasValidationData ? 1 : 0) + (fraction << PartyBits);
         Words[Classified] = result.HasAccuracy || result.Correct > 0 ? result.Evaluated : 0;
-        Words[InValidation] = result.Source == MetricSource.Validation ? result.Evaluated : 0;
-        Words[InTraining] = result.Source == MetricSource.Training ? result.Evaluated : 0;
+
+        // Like validation, figures as received are measured before training; like training figures, on the training data.
+        Words[InValidation] = result.Source == MetricSource.Validation || result.IsAsReceived ? result.Evaluated : 0;
+        Words[InTraining] = result.Source == MetricSource.Training || result.IsAsReceived ? result.Evaluated : 0;
         Words[Excess] = result.SampleCount - weight;
         WriteNumber(Loss, result.LossSum, "loss");
         foreach (var (index, name) in details.Metrics.Index())
@@ -100,20 +110,23 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
             return totals;
         }
 
-        if ((ulong)Words[Reporters] > (ulong)spec.Participants.Length)
+        if ((Words[Reporters] & PartyMask) > spec.Participants.Length)
         {
             throw new UnusableSumException("the aggregated counters are of more parties than the round has");
         }
 
         long evaluated = (long)basic.Evaluated;
+        bool isBefore = evaluated > 0 && Words[InValidation] == evaluated;
         return totals with
         {
             LossSum = ReadNumber(Loss),
             Classified = (ulong)Words[Classified],
             Source =
-                spec.Purpose == RoundPurpose.Evaluation || (evaluated > 0 && Words[InValidation] == evaluated) ? MetricSource.Validation
-                : evaluated > 0 && Words[InTraining] == evaluated ? MetricSource.Training
+                spec.Purpose == RoundPurpose.Evaluation || (isBefore && Words[InTraining] == 0) ? MetricSource.Validation
+                : evaluated > 0 && Words[InTraining] == evaluated && Words[InValidation] == 0 ? MetricSource.Training
                 : MetricSource.Unspecified,
+            IsAsReceived = isBefore && Words[InTraining] != 0,
+            AccuracyRemainder = (Words[Reporters] >> PartyBits) + Math.ScaleB(Words[Validators] >> PartyBits, -FractionBits),
             Metrics = new(
                 spec.Details!.Metrics.Select(
                     (name, index) => new MetricSum(name, ReadNumber(SumLane(index)), ReadNumber(SumLane(index) + ExactSum.Words))

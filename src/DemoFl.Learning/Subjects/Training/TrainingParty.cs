@@ -143,6 +143,11 @@ public sealed class TrainingParty(
             spares.Return(array.Array!);
         }
 
+        if (result.Evaluated == 0 && result.Metrics.All(m => m.Count == 0))
+        {
+            throw new NoAnswerException("this party has no validation data");
+        }
+
         if (spec.Details!.Metrics.Except(result.Metrics.Select(m => m.Name)).FirstOrDefault() is { } missing)
         {
             throw new NoAnswerException($"its trainer does not report the job's metric '{missing}'");

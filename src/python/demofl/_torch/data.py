@@ -9,6 +9,7 @@ from typing import Any, Callable, Iterator, List, Mapping, NamedTuple, Optional
 import torch
 from torch.utils.data import BatchSampler, DataLoader, IterableDataset, RandomSampler, SequentialSampler, TensorDataset, default_collate
 
+from .._failures import NoExamples
 from .._seeding import seed_of
 from ..trainer import Plan
 
@@ -41,7 +42,7 @@ class Source:
             empty = False
             yield batch
         if empty:
-            raise ValueError(f"the {self._role} is empty: it gave no batch; check drop_last, and that __iter__ restarts for every epoch")
+            raise NoExamples(f"the {self._role} is empty: it gave no batch; check drop_last, and that __iter__ restarts for every epoch")
 
     def sample_count(self, seen: int) -> int:
         """The party's weight, given the examples ``seen`` in one epoch. Oversampling does not raise it above the dataset's length."""

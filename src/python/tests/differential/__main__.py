@@ -3,7 +3,7 @@
 A family of draws is a module NAME_draws.py in this folder, with:
 
     draws(seed)    a list of dicts of options
-    check(draw)    runs one in the working directory. Returns "equal" or "refused"; raises AssertionError otherwise.
+    check(draw)    runs one in the working directory. Returns "equal", "refused" or "warned"; raises AssertionError otherwise.
     quick()        the draws that continuous integration runs
 """
 
@@ -54,7 +54,7 @@ def main():
         print(f"{number}/{len(draws)} {outcome} in {time.monotonic() - started:.0f} s:", *draw.values(), flush=True)
         if outcome == "failed":
             print(f"    scripts/differential {options.family} --draw '{json.dumps(draw)}'", flush=True)
-    print(f"{outcomes['equal']} equal, {outcomes['refused']} refused, {outcomes['failed']} failed")
+    print(f"{outcomes['equal']} equal, {outcomes['refused']} refused, {outcomes['warned']} warned, {outcomes['failed']} failed")
     return int(outcomes["failed"] > 0 or not outcomes)
 
 

@@ -1,0 +1,100 @@
+"""Local training of the estimators that learn by stochastic gradient descent."""
+
+from __future__ import annotations
+
+import warnings
+from typing import Any, Dict, Optional
+
+import numpy as np
+from sklearn.utils import check_random_state
+
+from ..trainer import Parameters, Plan
+from .data import Examples
+from .estimators import MLP
+
+SEED_MASK = (1 << 32) - 1
+_FIRST_STEP = {"class_weight": None, "batch_size": 1, "random_state": 0}
+
+
+def start_of(estimator: Any, columns: int, classes: Optional[np.ndarray]) -> Parameters:
+    """The model's tensors before training: zeros, or for a network the uniform weights that scikit-learn draws."""
+    outputs = 1 if classes is None or len(classes) == 2 else len(classes)
+    if not isinstance(estimator, MLP):
+        return {"coef": np.zeros((columns,) if classes is None else (outputs, columns)), "intercept": np.zeros(outputs)}
+    random, start = check_random_state(estimator.random_state or 0), {}
+    units = [columns, *map(int, np.atleast_1d(estimator.hidden_layer_sizes)), outputs]
+    for layer, shape in enumerate(zip(units, units[1:])):
+        bound = np.sqrt((2 if estimator.activation == "logistic" else 6) / sum(shape))
+        start[f"coefs.{layer}"], start[f"intercepts.{layer}"] = random.uniform(-bound, bound, shape), random.uniform(-bound, bound, shape[1])
+    return start
+
+
+def reordered(model: Parameters, order: np.ndarray) -> Parameters:
+    """Copies in float64, with the tensor that has a value for each column in the given order."""
+    axes = {"coef": -1, "coefs.0": 0}
+    return {
+        name: np.array(np.take(values, order, axes[name]) if name in axes else values, np.float64, order="C")
+        for name, values in model.items()}
+
+
+def load(estimator: Any, model: Parameters, classes: Optional[np.ndarray], columns: int) -> None:
+    """Makes the estimator a fitted one with these tensors."""
+    vars(estimator).pop("feature_names_in_", None)
+    if hasattr(estimator, "partial_fit") and not hasattr(estimator, "t_"):
+        # The estimator allocates what it trains at its first step, which is then overwritten.
+        own = estimator.get_params()
+        estimator.set_params(**{key: value for key, value in _FIRST_STEP.items() if key in own})
+        if classes is None:
+            estimator.partial_fit(np.zeros((1, columns)), np.zeros(1))
+        else:
+            estimator.partial_fit(np.zeros((1, columns)), classes[:1], classes=classes)
+        estimator.set_params(**own)
+    estimator.n_features_in_ = columns
+    if classes is not None:
+        estimator.classes_ = classes
+    if isinstance(estimator, MLP):
+        estimator.coefs_, estimator.intercepts_ = list(model.values())[::2], list(model.values())[1::2]
+        vars(estimator).pop("_optimizer", None)  # its moments belong to another model
+    else:
+        is_scalar = classes is None and not hasattr(estimator, "partial_fit")
+        estimator.coef_, estimator.intercept_ = model["coef"], model["intercept"][0] if is_scalar else model["intercept"]
+
+
+def model_of(estimator: Any) -> Parameters:
+    if not isinstance(estimator, MLP):
+        return {"coef": estimator.coef_, "intercept": estimator.intercept_}
+    kinds = {"coefs": estimator.coefs_, "intercepts": estimator.intercepts_}
+    return {f"{kind}.{layer}": values for kind, layers in kinds.items() for layer, values in enumerate(layers)}
+
+
+def descend(estimator: Any, original: Any, data: Examples, plan: Plan) -> None:
+    """Makes the plan's epochs with its hyperparameters, in place of those of the user's ``original``."""
+    settings: Dict[str, Any] = {"learning_rate": "constant"}
+    if isinstance(estimator, MLP):
+        settings.update(learning_rate_init=plan.learning_rate, batch_size=plan.batch_size)
+        if estimator.solver == "sgd":
+            settings.update(momentum=plan.momentum)
+    elif plan.batch_size == 1:
+        settings.update(eta0=plan.learning_rate)
+    else:
+        raise ValueError(
+            f"an {type(estimator).__name__} steps after every example, and the job's batch is {plan.batch_size}; set batch to 1 in the job")
+    _warn_of_replaced(original, settings)
+    seed = plan.seed & SEED_MASK
+    if isinstance(estimator, MLP):
+        settings.update(batch_size=min(plan.batch_size, len(data)), warm_start=False, random_state=np.random.RandomState(seed))
+    else:
+        settings.update(penalty=original.penalty or ("l2" if plan.weight_decay else None), random_state=seed)
+    estimator.set_params(**settings)
+    for _ in range(plan.epochs):
+        plan.check()
+        estimator.partial_fit(data.features, data.labels)
+
+
+def _warn_of_replaced(original: Any, settings: Dict[str, Any]) -> None:
+    defaults = (next(base for base in type(original).__mro__ if base.__module__.startswith("sklearn.")))().get_params()
+    for key, value in settings.items():
+        if getattr(original, key) not in (value, defaults[key]):
+            warnings.warn(
+                f"the estimator has {key}={getattr(original, key)!r}, but trains with {value!r}: the job's lr, batch and momentum apply, "
+                "at a constant rate; set them in the job")

@@ -1,0 +1,29 @@
+"""What the history shows of the figures that parties report."""
+
+import numpy as np
+import pytest
+
+import demofl
+from demofl.arrays import FunctionTrainer
+
+
+def party(examples, percent, fraction):
+    def train(parameters, plan):
+        return demofl.Update(parameters, 10, 10.0 * plan.index, 10 * fraction, 10, has_accuracy=True, as_received=True)
+
+    def evaluate(parameters, plan):
+        return demofl.Evaluation(0.4 * examples, percent * examples, examples, has_accuracy=True)
+
+    return FunctionTrainer(train, {"w": (1,)}, evaluate=evaluate)
+
+
+def test_accuracy_is_the_weighted_mean_in_the_parties_unit(tmp_path, capsys):
+    parties = [party(50, 90.5, 0.123), party(25, 84.0, 0.456), party(7, 0.9, 0.011), party(0, 0.0, 0.0)]
+
+    result = demofl.run(parties, start={"w": np.ones(1)}, rounds=2, folder=tmp_path / "run")
+
+    history, printed = result.history.set_index("round"), capsys.readouterr().out
+    assert history["val_accuracy"][2] == pytest.approx((50 * 90.5 + 25 * 84 + 7 * 0.9) / 82, abs=1e-9)
+    assert history["train_accuracy"][0] == pytest.approx(0.59 / 4, abs=1e-9)
+    assert history["train_loss"].dropna().to_dict() == {0: 1, 1: 2}
+    assert "3 parties evaluated" in printed and "validation accuracy 80.87 %" in printed and "before this round" in printed
