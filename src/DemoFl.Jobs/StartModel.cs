@@ -75,7 +75,7 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, ReadOnlyM
     {
         file.Position = 0;
         var (layout, values, metadata) = Safetensors.Load(file);
-        layout = new ParameterLayout(layout.Tensors) { Buffers = new ModelBuffers(layout, metadata) };
+        layout = new ParameterLayout(layout.Tensors) { Buffers = new ModelBuffers(layout, metadata, values.Values) };
         file.Position = 0;
         return new StartModel(path, layout, values.Values, Convert.ToHexStringLower(SHA256.HashData(file)));
     }

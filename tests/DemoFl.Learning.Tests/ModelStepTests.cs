@@ -61,6 +61,17 @@ public sealed class ModelStepTests
         Assert.Equal([2..3, 3..4], found.Variances);
     }
 
+    [Fact]
+    public void Buffers_OfALogarithmOrWithANegativeStart_AreNoVariances()
+    {
+        var metadata = new Dictionary<string, string> { ["buffers"] = """["log_noise_var", "raw_var", "analog_var", "running_var"]""" };
+        float[] start = [0, -3, 1, -1];
+
+        var found = new ModelBuffers(LayoutOf("log_noise_var", "raw_var", "analog_var", "running_var"), metadata, start);
+
+        Assert.Equal([2..3, 3..4], found.Variances);
+    }
+
     [Theory]
     [InlineData("weight")]
     [InlineData("null")]

@@ -73,9 +73,10 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
     private Task<LocalParty> Start(LocalParty party, int index, int count, string? start)
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
-        string[] state = [Path.Combine(options.Folder, "local", $"{party.Name}.pt"), options.Resume ? "resume" : "new"];
-        var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? "", .. state]);
+        var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
         (python.Environment["DEMOFL_PARTY"], python.Environment["DEMOFL_PARTIES"]) = ($"{index}", $"{count}");
+        python.Environment["DEMOFL_PARTY_STATE"] = Path.Combine(options.Folder, "local", $"{party.Name}.pt");
+        python.Environment["DEMOFL_PARTY_RESUMES"] = options.Resume ? "1" : "0";
         python.Environment.TryAdd("OMP_NUM_THREADS", $"{Math.Max(1, Environment.ProcessorCount / count)}");
         try
         {

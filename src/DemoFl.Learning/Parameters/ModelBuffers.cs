@@ -15,8 +15,9 @@ internal sealed partial class ModelBuffers
         VariancesKey = "variances";
 
     /// <summary>Takes the buffers that the metadata lists, or without such a list those that have a usual name.</summary>
+    /// <remarks>A buffer that only sounds like a variance is none if it is negative in the start model.</remarks>
     /// <exception cref="InvalidDataException">A list is malformed, or names an unknown tensor.</exception>
-    public ModelBuffers(ParameterLayout layout, IReadOnlyDictionary<string, string> metadata)
+    public ModelBuffers(ParameterLayout layout, IReadOnlyDictionary<string, string> metadata, ReadOnlyMemory<float> start = default)
     {
         var (listed, variances) = (Listed(layout, metadata, BuffersKey), Listed(layout, metadata, VariancesKey) ?? []);
         var buffers = layout
@@ -25,8 +26,12 @@ internal sealed partial class ModelBuffers
             .ToArray();
         Names = [.. buffers.Select(t => t.Name)];
         Ranges = [.. buffers.Select(t => t.Range)];
-        Variances = [.. buffers.Where(t => variances.Contains(t.Name) || UsualVariance().IsMatch(t.Name)).Select(t => t.Range)];
+        Variances = [.. buffers.Where(t => variances.Contains(t.Name) || IsVariance(t.Name, t.Range)).Select(t => t.Range)];
         Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey).ToDictionary();
+
+        bool IsVariance(string name, Range range) =>
+            UsualVariance().IsMatch(name)
+            && (start.IsEmpty || UsualBuffer().IsMatch(name) || !start.Span[range].ContainsAnyExceptInRange(0, float.MaxValue));
     }
 
     public IReadOnlyList<string> Names { get; }
@@ -69,7 +74,7 @@ internal sealed partial class ModelBuffers
     private static partial Regex UsualBuffer();
 
     /// <summary>The word var or variance at the end, unless it is of a logarithm.</summary>
-    [GeneratedRegex(@"(^|[._/])(?<!(log|ln)_)var(iance)?(:0)?$")]
+    [GeneratedRegex(@"(^|[._/])(?<!(^|[._/])(log|ln)_[^./]*)var(iance)?(:0)?$")]
     private static partial Regex UsualVariance();
 
     [JsonSerializable(typeof(HashSet<string>))]

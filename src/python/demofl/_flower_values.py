@@ -74,7 +74,7 @@ class MetricNames:
         standard = {"loss": scalars.pop(losses[0])} if losses else {}
         if losses and accuracies and 0 <= scalars[accuracies[0]] <= 100:
             standard["accuracy"] = scalars[accuracies[0]]
-            if 0 < standard["accuracy"] <= 1:  # a job may also list a percentage among its metrics
+            if 0 < standard["accuracy"] <= 1:  # what may be a percentage keeps its own name too, which jobs list
                 del scalars[accuracies[0]]
         others: Dict[str, Any] = {}
         for name, value in scalars.items():

@@ -1,6 +1,6 @@
 """One party's trainer process for ``demofl run --trainer``.
 
-Arguments: FILE.py:NAME; the start file to write, or an empty one; the file for the party's own state; and ``resume`` or ``new``.
+Arguments: FILE.py:NAME, and the start file to write or an empty one. The environment gives the rest, so that an older package ignores it.
 """
 
 from __future__ import annotations
@@ -56,7 +56,7 @@ def _watch_input(lifeline: int, loaded: threading.Event, closed: threading.Event
     os._exit(0)
 
 
-def main(spec: str, start: str, state: str = "", resume: str = "") -> None:
+def main(spec: str, start: str) -> None:
     index, count = int(os.environ["DEMOFL_PARTY"]), int(os.environ["DEMOFL_PARTIES"])
     loaded, closed = threading.Event(), threading.Event()
     signal.signal(signal.SIGINT, signal.SIG_IGN)
@@ -71,8 +71,8 @@ def main(spec: str, start: str, state: str = "", resume: str = "") -> None:
     loaded.set()
     with Host(parallel=False, accept_failures=False) as host:
         address = host.offer(trainer, spec, index, count).removeprefix("trainer:")
-        if state and hasattr(trainer, "keep_state"):
-            trainer.keep_state(state, resume == "resume")
+        if (state := os.environ.get("DEMOFL_PARTY_STATE")) and hasattr(trainer, "keep_state"):
+            trainer.keep_state(state, os.environ.get("DEMOFL_PARTY_RESUMES") == "1")
         if start:
             Path(start).parent.mkdir(parents=True, exist_ok=True)
             trainer.save_start(start)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 import json
 import logging
+import math
 import threading
 import traceback
 from typing import Iterator
@@ -126,7 +127,8 @@ class TrainerService:
                         raise TypeError(f"clipped_gradients() must return a demofl.GradientSum, not {type(summed).__name__}")
                     summary = wire.TrainSummary(sample_count=summed.dataset_size, per_example=True)
                     pieces = _vectors.pack(summed.gradients, shapes)
-                    return self._checked(summed.gradients, summary), pieces
+                    lost = {} if summed.not_finite is None else {summed.not_finite: math.nan}
+                    return self._checked({**summed.gradients, **lost}, summary), pieces
                 update = self._trainer.train(parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")

@@ -7,11 +7,12 @@ import os
 import pathlib
 import pkgutil
 import sys
+import warnings
 from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Tuple, Union
 
 from . import safetensors
 from ._figures import count_of, figures_of, update_of
-from ._flower_buffers import buffers_of
+from ._flower_buffers import buffers_of, unrecognised
 from ._flower_clients import Reply, caller_of
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
@@ -47,6 +48,10 @@ class FlowerTrainer:
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:
         """The initial model's shapes, if there is one."""
+        if (doubtful := unrecognised(self._initial, self._buffers.get("buffers", ()))) and "server-optimizer" in job.averaging_keys:
+            warnings.warn(
+                f"array {doubtful[0]} may be a batch norm's variance, which the server optimiser must not step; pass initial= as a dict "
+                "with the arrays' names, such as moving_mean and moving_variance")
         return shapes_of(self._initial) or None
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:

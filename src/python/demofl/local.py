@@ -75,7 +75,7 @@ def run(
             if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
                 _save_default_start(host.trainers[0], job, place)
             arguments += _settings.flags({**(options or {}), "folder": place, "resume": bool(resume)})
-            _follow(["run", *_settings.job_arguments(job, keys, place), *arguments, *FOLLOW], host, watcher, place)
+            _follow(["run", *_settings.job_arguments(job, keys, place), *arguments, *FOLLOW], host, watcher, place, accept_failures)
             result = Result(place)
             for trainer in host.trainers:
                 if hasattr(trainer, "load_result") and result.model is not None:
@@ -148,11 +148,13 @@ def _has_begun(folder: Path) -> bool:
     return (folder / "journal").exists() or (folder / "ledger").exists()
 
 
-def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path) -> None:
+def _follow(arguments: List[str], host: Host, watcher: Watcher, folder: Path, accept_failures: bool) -> None:
     with Process(arguments, watcher.message) as process:
         has_finished = False
         for event in process.events(host.check):
             watcher.event(event)
+            if event.get("event") == "dropped" and event.get("cause") == "notFinite" and not accept_failures:
+                raise Error(f"{event['name']} failed in round {event['round']}: {event['reason']}.")
             has_finished |= event.get("event") == "finished"
         host.check()
         # The report adds the last refusal to the server's reason.

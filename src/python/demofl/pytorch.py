@@ -30,6 +30,7 @@ Loss = Callable[[Any, Any], torch.Tensor]
 Data = Union[Dataset, DataLoader, Sequence]
 
 _STATISTICS_BATCH = 256
+_TELLING_SAMPLE = 8  # fewer examples may all be broken ones by chance
 _log = logging.getLogger("demofl")
 
 
@@ -110,6 +111,7 @@ class PyTorchTrainer:
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
         self._optimizer, self._schedule, self._sample_count = factory_of(optimizer, schedule is not None), schedule, sample_count
+        self._is_uncoupled = self._has_lost_examples = False
         self.standardizes = isinstance(getattr(model, "scaling", None), Scaling)
         self.evaluates = holdout is not None
 
@@ -123,7 +125,9 @@ class PyTorchTrainer:
                 selection.check_job(own)
                 if job.per_example:
                     self._require_per_example(selection, own)
-                    ClippedGradients(self._loop, selection, own).require_uncoupled(self._dataset)
+                    if not self._is_uncoupled:  # once, because later the module holds weights that the server chose
+                        ClippedGradients(self._loop, selection, own).require_uncoupled(self._dataset)
+                        self._is_uncoupled = True
             except ValueError as error:
                 raise JobRefused(str(error)) from error
             _warn_of_omissions(selection, own)
@@ -154,8 +158,15 @@ class PyTorchTrainer:
         with self._modes.training(), self._local.evaluation(plan.index):
             selection, own = self._load(parameters)
             count = self._require_per_example(selection, own)
-            sums = ClippedGradients(self._loop, selection, own).sum(self._dataset, poisson_sample(count, plan.sample_rate), plan)
-            return GradientSum(dict(zip(parameters, sums.values())), count)
+            gradients, rows = ClippedGradients(self._loop, selection, own), poisson_sample(count, plan.sample_rate)
+            sums, lost = gradients.sum(self._dataset, rows, plan), gradients.not_finite
+        if lost and not self._has_lost_examples:
+            self._has_lost_examples = True
+            _log.warning(
+                "%s has examples whose gradient is not finite in '%s' (round %d). They count as zero; look for missing or extreme values "
+                "in its data", plan.party, lost[0], plan.round)
+        is_void = len(lost) == len(rows) >= min(count, _TELLING_SAMPLE)
+        return GradientSum(dict(zip(parameters, sums.values())), count, dict(zip(own, parameters))[lost[0]] if is_void else None)
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
         """The figures of ``parameters``, with this party's local tensors, on ``holdout``."""

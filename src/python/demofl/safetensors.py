@@ -6,7 +6,7 @@ import json
 import math
 import os
 import struct
-from typing import Any, Dict, Iterable, Mapping
+from typing import Any, Dict, Iterable, Mapping, Optional
 
 import numpy as np
 
@@ -44,18 +44,19 @@ def load(path: str) -> Parameters:
     return tensors
 
 
-def save(path: str, tensors: Mapping[str, np.ndarray], *, buffers: Iterable[str] = (), variances: Iterable[str] = ()) -> None:
+def save(
+    path: str, tensors: Mapping[str, np.ndarray], *, buffers: Optional[Iterable[str]] = None, variances: Optional[Iterable[str]] = None,
+) -> None:
     """Writes the tensors as float32, in their order, by way of a temporary file beside it.
 
     In a start file, ``buffers`` names the tensors that skip the server optimiser, and ``variances`` the buffers that must not become
     negative. By default both are recognised by their usual names, such as ``running_var``.
     """
     header: Dict[str, Dict[str, Any]] = {"__metadata__": {"format": "pt"}}  # without which transformers refuse the file
-    for key, names in {"buffers": list(buffers), "variances": list(variances)}.items():
+    for key, names in ((key, list(given)) for key, given in (("buffers", buffers), ("variances", variances)) if given is not None):
         if not set(names) <= set(tensors):
             raise ValueError(f"{key}= names '{min(set(names) - set(tensors))}', which is not among the tensors; give a list of their names")
-        if names:
-            header["__metadata__"][key] = json.dumps(names)
+        header["__metadata__"][key] = json.dumps(names)
     arrays, at = [], 0
     for name, tensor in tensors.items():
         array = np.ascontiguousarray(tensor, dtype="<f4").reshape(np.shape(tensor))

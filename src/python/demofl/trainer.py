@@ -149,6 +149,9 @@ class GradientSum:
     dataset_size: int
     """The number of examples that the sample was drawn from. Never the sample's own size, which must stay secret."""
 
+    not_finite: Optional[str] = None
+    """A tensor's name, if no sampled example had a finite gradient. It ends a :func:`demofl.run`, and is never sent to the node."""
+
 
 class Trainer(Protocol):
     """Trains one party. Called from one thread at a time, though not always the same one.

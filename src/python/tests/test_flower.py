@@ -197,7 +197,7 @@ def test_an_app_evaluates():
     app.evaluate()(lambda message, context: Message(reply(ArrayRecord(), eval_loss=0.5, eval_acc=0.0), reply_to=message))
     trainer = FlowerTrainer(app, initial=ArrayRecord({"w": Array(MODEL["w"])}))
 
-    assert trainer.evaluates and trainer.evaluate(MODEL, plan()) == demofl.Evaluation(0.5, 0, 1, {}, True)
+    assert trainer.evaluates and trainer.evaluate(MODEL, plan()) == demofl.Evaluation(0.5, 0, 1, {"eval_acc": (0, 1)}, True)
 
 
 @needs_flower

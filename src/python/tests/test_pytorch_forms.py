@@ -102,6 +102,50 @@ def test_parties_that_share_a_module_train_as_with_one_each(share):
     np.testing.assert_array_equal(one[1].bias.detach(), separate[1].local_tensors()["1.bias"])
 
 
+def heads_after_a_round(trainers):
+    start = start_of(trainer_of(normed(), local="2"))
+    for trainer in trainers:
+        trainer.train({**pytorch.tensors_of(normed()), **start} if not trainer.local_tensors() else start, plan())
+    return [trainer.local_tensors() for trainer in trainers]
+
+
+def parties_of(module, local=("2", "2", "2")):
+    return [trainer_of(module(), data.TensorDataset(X + party, Y.roll(party)), local=own) for party, own in enumerate(local)]
+
+
+@pytest.mark.parametrize("copied, local", [(False, ("2", "2", "2")), (True, ("2", "2", "2")), (False, ("2", (), "2"))])
+def test_what_others_write_into_a_shared_module_leaves_a_partys_tensors(copied, local):
+    one, expected = normed(), heads_after_a_round(parties_of(normed, local))
+    trainers = copy.deepcopy(parties_of(lambda: one, local)) if copied else parties_of(lambda: one, local)
+    heads_after_a_round(trainers)
+
+    for trainer, own in zip(trainers, expected):
+        np.testing.assert_equal(trainer.local_tensors(), own)
+        pytorch.load(trainer.model, own, strict=False)
+
+
+def test_a_party_without_a_file_does_not_start_from_anothers_file(tmp_path):
+    heads_after_a_round([trainer_of(normed(), local="2", local_path=tmp_path / "a")])
+    one = normed()
+
+    resumed, new = (trainer_of(one, local="2", local_path=tmp_path / name) for name in "ab")
+
+    np.testing.assert_equal(new.local_tensors(), trainer_of(normed(), local="2").local_tensors())
+    np.testing.assert_equal(resumed.local_tensors(), trainer_of(normed(), local="2", local_path=tmp_path / "a").local_tensors())
+
+
+@pytest.mark.parametrize("step", [0, 1])
+def test_a_late_start_names_an_integer_buffer_only_if_training_changes_it(step, caplog):
+    model = normed()
+    model.register_buffer("step", torch.tensor(0))
+    model.register_forward_hook(lambda module, *_: setattr(module, "step", module.step + step))
+    trainer = trainer_of(model)
+
+    trainer.train(start_of(trainer), plan(round=2))
+
+    assert ("local tensors 'step' start from their initial values" in caplog.text) == bool(step)
+
+
 def test_second_job_continues_from_the_local_tensors_whatever_its_index():
     twice, once = (trainer_of(cumulative(), local="1") for _ in range(2))
     start = start_of(once)

@@ -13,7 +13,11 @@ internal sealed partial class Guide
 
     /// <summary>The pages of docs/operate that install or upgrade a deployment.</summary>
     public static readonly string Page =
-        Read("deployment.md") + Read("kubernetes.md") + Read("upgrading.md") + Read("upgrading-release-1.md");
+        Read("deployment.md")
+        + Read("kubernetes.md")
+        + Read("upgrading.md")
+        + Read("upgrading-release-2.md")
+        + Read("upgrading-release-1.md");
 
     private readonly TemporaryFolder _folder;
 

@@ -13,14 +13,7 @@ public sealed class PackageTests
     public Task Sklearn_ItsOwnTests_Pass() => PassAsync("test_scikit.py");
 
     [PythonFact("pytest", "grpc", "google.protobuf", "pandas")]
-    public async Task Federation_ItsOwnTests_Pass()
-    {
-        // A run for each file, because one process has three minutes.
-        foreach (string file in Files("federated/test_*.py"))
-        {
-            await PassAsync($"federated/{file}");
-        }
-    }
+    public Task Federation_ItsOwnTests_Pass() => PassAsync("federated");
 
     private static string[] Files(string pattern) =>
         [.. new DirectoryInfo(Path.Combine(Interpreter.Package, "tests")).GetFiles(pattern).Select(file => file.Name)];

@@ -77,7 +77,7 @@ public sealed class StrategyTests
     public void Take_StrategyThatCannotBe_GivesTheRoundUpWithItsReason()
     {
         Assert.Equal("the strategy failed: no luck", Reason((_, _) => throw new InvalidOperationException("no luck")));
-        Assert.Equal("the strategy made parameter 1 of the model NaN", Reason((_, model) => model[1] = float.NaN));
+        Assert.StartsWith("the next model is not finite in ", Reason((_, model) => model[1] = float.NaN));
         Assert.StartsWith(
             "the strategy wants to keep 65,537 bytes",
             Reason((round, _) => round.Memory = new byte[StrategyRound.MaxMemory + 1]),

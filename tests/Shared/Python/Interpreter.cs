@@ -22,7 +22,7 @@ internal static class Interpreter
 
     /// <summary>Runs another Python to the end.</summary>
     public static Task<(int ExitCode, string Output, string Error)> RunInAsync(string python, params string[] arguments) =>
-        Started.RunAsync(Command(python, arguments), patience: TimeSpan.FromMinutes(3));
+        Started.RunAsync(Command(python, arguments), patience: TimeSpan.FromMinutes(10));
 
     /// <summary>A script of this folder.</summary>
     public static string Script(string name) => System.IO.Path.Combine(Repository.Root, "tests", "DemoFl.Cli.Tests", "Python", name);

@@ -105,10 +105,6 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             }
 
             kept.CopyTo(parameters);
-            if (parameters.IndexOfAnyExceptInRange(float.MinValue, float.MaxValue) is >= 0 and var at)
-            {
-                throw new UnusableSumException($"the strategy made parameter {at} of the model {parameters[at]}");
-            }
         });
         beside = StrategyMemory.Of(round).ToBytes();
         return (next, state.Moments, totals);

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import enum
 import inspect
 import time
 from typing import Any, Callable, Dict, List, NamedTuple, Optional, Sequence
@@ -24,6 +25,10 @@ class ClassWeights(TorchFunctionMode):
     PyTorch divides by the sum of the targets' weights, which cancels the weight of a single example.
     """
 
+    def __init__(self) -> None:
+        super().__init__()
+        self.seen: List[torch.Tensor] = []
+
     def __torch_function__(self, func: Any, types: Any, args: Sequence[Any] = (), kwargs: Optional[Dict[str, Any]] = None) -> Any:
         if func in (functional.cross_entropy, functional.nll_loss):
             call = inspect.signature(func).bind(*args, **(kwargs or {}))
@@ -31,6 +36,7 @@ class ClassWeights(TorchFunctionMode):
             given = call.arguments
             is_mean = given["reduction"] == "mean" and given["size_average"] is None and given["reduce"] is None
             if given["weight"] is not None and is_mean and not given["target"].is_floating_point():
+                self.seen.append(given["weight"])
                 return func(**{**given, "reduction": "sum"}) / (given["target"] != given["ignore_index"]).sum()
         return func(*args, **(kwargs or {}))
 
@@ -40,7 +46,15 @@ class Probe(NamedTuple):
 
     gradient: torch.Tensor
     is_finite: bool
-    targets: int
+    target: Any
+
+
+class Coupling(enum.IntEnum):
+    """How the gradient of one example depends on the others of its batch."""
+
+    NONE = 0
+    WEIGHTS = 1  # only in its scale, which may or may not be meant
+    FULL = 2
 
 
 def varied_examples(count: int, example: Callable[[int], Any]) -> List[Any]:
@@ -57,42 +71,46 @@ def varied_examples(count: int, example: Callable[[int], Any]) -> List[Any]:
     return found
 
 
-def couples(examples: List[Any], collate: Callable[[List[Any]], Any], probe: Callable[[Any], Probe]) -> bool:
-    """Whether some examples' gradients depend on each other. False also where that cannot be told."""
+def coupling_of(examples: List[Any], collate: Callable[[List[Any]], Any], probe: Callable[[Any], Probe]) -> Coupling:
+    """The strongest dependence among some examples' gradients. NONE also where that cannot be told."""
     def of(*items: Any) -> Probe:
         with restored():  # so that each position in a batch has the same dropout and noise in every call
             return probe(collate(list(items)))
 
-    end = time.monotonic() + _SECONDS
+    found, end = Coupling.NONE, time.monotonic() + _SECONDS
     try:
         if not any(_moves(of(example)) for example in examples):
-            return _moves(of(*examples))
+            return Coupling.FULL if _moves(of(*examples)) else found
     except Exception:  # the user's code may raise anything; a round reports it
-        return False
+        return found
     for first, second in zip(examples, examples[1:]):
         try:
-            if _shapes(collate([first])) == _shapes(collate([second])) and _couples_pair(of, first, second):  # padding may change a loss
-                return True
+            if _shapes(collate([first])) == _shapes(collate([second])):  # padding may change a loss
+                found = max(found, _coupling_of_pair(of, first, second))
         except Exception:  # such as examples that can be collated only alone
             continue
-        if time.monotonic() > end:
+        if found is Coupling.FULL or time.monotonic() > end:
             break
-    return False
+    return found
 
 
-def _couples_pair(of: Callable[..., Probe], first: Any, second: Any) -> bool:
+def _coupling_of_pair(of: Callable[..., Probe], first: Any, second: Any) -> Coupling:
     """If a loss is a sum or a mean over examples, plus a penalty, then g(a, b) + g(b, a) = g(a, a) + g(b, b) for its gradient g."""
     probes = [of(first, first), of(second, second), of(first, second), of(second, first)]
     a, b, mixed = probes[0].gradient, probes[1].gradient, (probes[2].gradient + probes[3].gradient) / 2
     allowed = _TOLERANCE * (a.norm() + b.norm() + mixed.norm()) / 3
     if not all(probe.is_finite for probe in probes) or (mixed - (a + b) / 2).norm() <= allowed:
-        return False
+        return Coupling.NONE
     if (of(first, first).gradient - a).norm() > allowed / 10:  # the loss has a generator of its own
-        return False
+        return Coupling.NONE
     # A mean over tokens or pixels, or over labelled examples, only weighs the two differently. Each is then averaged over its own.
     share = (mixed - b).dot(a - b) / (a - b).dot(a - b).clamp(min=1e-30)
-    only_weighs = bool((mixed - b - share * (a - b)).norm() <= allowed)
-    return not (only_weighs and (probes[0].targets != 2 or not (a.any() and b.any())))
+    if (mixed - b - share * (a - b)).norm() > allowed:
+        return Coupling.FULL
+    target = probes[0].target
+    if not (a.any() and b.any()) or (torch.is_tensor(target) and target.numel() > 2 and not target.is_floating_point()):
+        return Coupling.NONE
+    return Coupling.FULL if torch.is_tensor(target) and target.numel() == 2 else Coupling.WEIGHTS
 
 
 def _moves(probe: Probe) -> bool:

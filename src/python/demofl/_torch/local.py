@@ -9,7 +9,7 @@ import tempfile
 import threading
 import weakref
 from contextlib import contextmanager
-from typing import Any, Collection, Dict, Iterator, NamedTuple, Optional
+from typing import Any, Collection, Dict, Iterator, List, NamedTuple, Optional
 
 import torch
 
@@ -17,8 +17,8 @@ from ..trainer import Plan
 from .state import ModuleState, is_continuous, listed, set_extra_state, spelling
 
 _log = logging.getLogger("demofl")
-_loaded: weakref.WeakSet[LocalState] = weakref.WeakSet()
-"""The states whose values are in their modules. Parties that share a module take turns to be here."""
+_in_module: weakref.WeakSet[LocalState] = weakref.WeakSet()
+"""The states whose only copy is in their module. A state leaves for good once another party uses one of its layers."""
 _loading = threading.Lock()
 
 
@@ -36,13 +36,19 @@ class LocalState:
             name for name, tensor in state.tensors.items() if name in local or not (is_continuous(tensor) or name in state.parameters)]
         self._owners = {state.owner(name) for name in [*self._names, *state.extra]}
         # A batch norm's count matters only to a cumulative average.
-        self._learned = [name for name in self._names if name in local or getattr(state.owner(name), "momentum", 0) is None]
+        self._telling = [
+            name for name in self._names if name in local or not name.endswith("num_batches_tracked") or state.owner(name).momentum is None]
         self._index: Optional[int] = None
         self._before = _Snapshot({}, {})
         self._aside: Optional[_Snapshot] = None
-        self._is_new = True
+        self._replaced: Optional[_Snapshot] = None  # what the module had before this party's file was read
+        self._is_new, self._has_trained = True, False
         with _loading:
-            _loaded.add(self)
+            for other in self._sharing():
+                if other._replaced is not None:
+                    other._step_aside()
+                    other._restore(other._replaced)
+            _in_module.add(self)
         if path is None:
             return
         if not local:
@@ -50,7 +56,16 @@ class LocalState:
         if not os.access(os.path.dirname(os.path.abspath(path)), os.W_OK):
             raise ValueError(f"the folder of local_path '{path}' is missing or not writable")
         if os.path.exists(path):
+            replaced = self.snapshot()
             self._resume(path, "choose another local_path")
+            self._replaced = replaced
+
+    def __setstate__(self, values: Dict[str, Any]) -> None:
+        """A deep copy also takes turns."""
+        vars(self).update(values)
+        if self._aside is None:
+            with _loading:
+                _in_module.add(self)
 
     def keep(self, path: Optional[str], resume: bool) -> None:
         """Keeps the state in a run's file until it is called with None, unless the owner has named a file."""
@@ -67,24 +82,23 @@ class LocalState:
     def training(self, plan: Plan) -> Iterator[None]:
         """A training round. A repeated index restarts from the state before it. A failed or diverged round is rolled back."""
         self._load()
-        if self._is_new and plan.index > 1 and self._learned:
-            _log.warning(
-                "%s first trains in round %d, so its local tensors %s start from their initial values; "
-                "if it has trained before, they were lost, which local_path= prevents", plan.party, plan.index, listed(self._learned))
-        self._is_new = False
+        self._replaced = None
         if plan.index == self._index:
             self._restore(self._before)
         else:
             self._index, self._before = plan.index, self.snapshot()
         try:
             yield
-            after = self.snapshot()
+            after = self._read()
             if any(_is_finite(self._before.tensors[name]) and not _is_finite(tensor) for name, tensor in after.tensors.items()):
                 self._restore(self._before)
+            self._warn_of_loss(plan, after)
             self._save()
         except BaseException:
             self._restore(self._before)
             raise
+        finally:
+            self._remember()
 
     @contextmanager
     def evaluation(self, index: int) -> Iterator[None]:
@@ -106,21 +120,41 @@ class LocalState:
 
     def snapshot(self) -> _Snapshot:
         """This party's values, also while the module has another party's."""
-        if self._aside is not None:
-            return self._aside
+        return self._read() if self._aside is None else self._aside
+
+    def _read(self) -> _Snapshot:
         state = ModuleState(self._model)
         return _Snapshot({name: state.tensors[name].to("cpu", copy=True) for name in self._names}, state.extra)
+
+    def _remember(self) -> None:
+        if self._aside is not None:
+            self._aside = self._read()
+
+    def _sharing(self) -> List[LocalState]:
+        modules = set(self._model.modules())
+        return [other for other in _in_module if other is not self and not modules.isdisjoint(other._owners)]
+
+    def _step_aside(self) -> None:
+        self._aside = self._read()
+        _in_module.remove(self)
 
     def _load(self) -> None:
         """Sets aside the state of every other party that shares a layer, and puts this one's back."""
         with _loading:
-            for other in [other for other in _loaded if other is not self and not self._owners.isdisjoint(other._owners)]:
-                other._aside = other.snapshot()
-                _loaded.remove(other)
+            for other in self._sharing():
+                other._step_aside()
             if self._aside is not None:
                 self._restore(self._aside)
-                self._aside = None
-                _loaded.add(self)
+
+    def _warn_of_loss(self, plan: Plan, after: _Snapshot) -> None:
+        """What training changes, and no file gave back, may have been lost. Extra state is saved only where it is a tensor."""
+        if not self._has_trained and plan.index > 1:
+            lost = [name for name in self._telling if self._is_new and not torch.equal(after.tensors[name], self._before.tensors[name])]
+            if lost := lost + ModuleState(self._model).objects:
+                _log.warning(
+                    "%s first trains in round %d, so its local tensors %s start from their initial values; if it has trained before, "
+                    "they were lost, which local_path= prevents for tensors", plan.party, plan.index, listed(lost))
+        self._has_trained = True
 
     def _restore(self, snapshot: _Snapshot) -> None:
         set_extra_state(self._model, snapshot.extra)
@@ -134,7 +168,7 @@ class LocalState:
         handle, temporary = tempfile.mkstemp(dir=folder, suffix=".tmp")
         try:
             with os.fdopen(handle, "wb") as file:
-                torch.save({"index": self._index, "before": self._before.tensors, "tensors": self.snapshot().tensors}, file)
+                torch.save({"index": self._index, "before": self._before.tensors, "tensors": self._read().tensors}, file)
                 file.flush()
                 os.fsync(file.fileno())
             os.replace(temporary, path)
@@ -155,6 +189,7 @@ class LocalState:
         self._load()
         self._index, self._before, self._is_new = index, _Snapshot(before, {}), False
         ModuleState(self._model).assign(tensors.items())
+        self._remember()
 
 
 def _is_finite(tensor: torch.Tensor) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 from contextlib import contextmanager
 from typing import Any, Collection, Dict, Iterator, List, Sequence
@@ -13,7 +14,7 @@ from torch.utils._pytree import tree_flatten, tree_unflatten
 
 from .._seeding import restored
 from ..trainer import Parameters, Plan
-from .coupling import ClassWeights, Probe, couples, varied_examples
+from .coupling import ClassWeights, Coupling, Probe, coupling_of, varied_examples
 from .data import Batch, Source, to_device
 from .loop import Loop
 from .selection import Selection
@@ -24,6 +25,8 @@ Tensors = Dict[str, torch.Tensor]
 _func: Any = getattr(torch, "func", None)  # PyTorch 1.13 lacks it, and takes the examples one by one
 _MAX_CHUNK = 64
 _MAX_CHUNK_VALUES = 1 << 24  # of per-example gradients held at once
+_USUAL_WEIGHT = 10
+_log = logging.getLogger("demofl")
 
 
 def poisson_sample(count: int, rate: float) -> List[int]:
@@ -55,9 +58,11 @@ class ClippedGradients:
 
     def __init__(self, loop: Loop, selection: Selection, names: Collection[str]) -> None:
         self._loss = _ExampleLoss(loop)
-        self._device = loop.device
+        self._device, self._weights = loop.device, ClassWeights()
         self._parameters = {name: selection.state.parameters[name] for name in names}
         self._vectorises = _func is not None
+        self.not_finite: List[str] = []
+        """For each example that counted as zero, the first tensor with a gradient that is not finite."""
 
     def sum(self, data: Source, rows: List[int], plan: Plan) -> Parameters:
         """The sum over ``rows``, each gradient clipped to the L2 norm ``plan.clip``. A gradient that is not finite counts as zero."""
@@ -70,6 +75,9 @@ class ClippedGradients:
                 flat = torch.cat([gradient.reshape(len(gradient), -1).cpu() for gradient in gradients], dim=1).double()
                 norms = flat.norm(dim=1)
                 if not norms.isfinite().all():
+                    for row in (~norms.isfinite()).nonzero().flatten().tolist():
+                        broken = (name for name, part in zip(self._parameters, gradients) if not part[row].isfinite().all())
+                        self.not_finite.append(next(broken, next(iter(self._parameters))))
                     flat, norms = flat[norms.isfinite()], norms[norms.isfinite()]
                 total += (plan.clip / norms.clamp(min=plan.clip)) @ flat
         parts = zip(self._parameters.items(), total.float().split(sizes))
@@ -78,17 +86,26 @@ class ClippedGradients:
     def require_uncoupled(self, data: Source) -> None:
         """Raises ValueError if a few examples show that the loss or the forward pass couples the examples of a batch."""
         with restored():
-            if couples(varied_examples(data.population(), data.example), data.collate, self._probe):
-                raise ValueError(
-                    "the loss or the forward pass couples the examples of a batch, so there is no per-example gradient for differential "
-                    "privacy per record; use a sum or mean of per-example losses, multiply by weights without dividing by their sum, "
-                    "or set unit to owner in the job")
+            coupling = coupling_of(varied_examples(data.population(), data.example), data.collate, self._probe)
+        if coupling is Coupling.FULL:
+            raise ValueError(
+                "the loss or the forward pass couples the examples of a batch, so there is no per-example gradient for differential "
+                "privacy per record; use a sum or mean of per-example losses, multiply by weights without dividing by their sum, "
+                "or set unit to owner in the job")
+        if coupling is Coupling.WEIGHTS:
+            _log.warning(
+                "the loss divides by a sum over the batch. With differential privacy per record each example is a batch of its own, so "
+                "weights of whole examples cancel; if the loss has such weights, multiply by them without dividing by their sum")
+        if any(not 1 / _USUAL_WEIGHT <= weight.max() or weight[weight > 0].min() > _USUAL_WEIGHT for weight in self._weights.seen[:1]):
+            _log.warning(
+                "the class weights are far from 1. With differential privacy per record they scale each gradient, while gradient-clip and "
+                "the noise stay the same; scale them so that the average example has a weight of about 1")
 
     def _probe(self, batch: Any) -> Probe:
-        with _scratch_buffers(self._loss), ClassWeights():
+        with _scratch_buffers(self._loss), self._weights:
             loss, _, target = self._loss.loop.run(Batch(batch, 0))
             gradient = torch.cat([part.flatten().float() for part in self._gradients(loss)])
-        return Probe(gradient, bool(loss.isfinite() and gradient.isfinite().all()), target.numel() if torch.is_tensor(target) else 0)
+        return Probe(gradient, bool(loss.isfinite() and gradient.isfinite().all()), target)
 
     def _per_example(self, examples: List[Any]) -> Iterator[List[torch.Tensor]]:
         """Gradients with the examples in their first dimension."""

@@ -22,12 +22,14 @@ FACTORS = {
     "parties": ["equal", "unequal", "missing-class"], "optimizer": ["sgd", "momentum", "adam"],
     "server": ["none", "momentum", "adam", "yogi"], "proximal": [False, True], "sample": [False, True],
     "layout": ["masked", "rotating", "plain"], "encoding": ["default", "ring-64", "clipped", *COMPRESSED], "rule": ["mean", *RULES],
-    "privacy": ["none", *PRIVATE], "evaluate": [False, True], "interruption": ["none", "abort", "resume", "not-finite"],
+    "privacy": ["none", *PRIVATE], "evaluate": [False, True], "interruption": ["none", "abort", "drop", "resume", "not-finite"],
 }
 
 MEANINGLESS = [
     {"trainer": ["script"], "shared": [True]},  # each script is a process
     {"trainer": ["flower", "function"], "model": ["local"]},  # they choose their arrays themselves
+    {"interruption": ["drop"], "sample": [True]},  # with too few parties left, these abort the round
+    {"interruption": ["drop"], "rule": ["krum:1", "multi-krum:1", "group-median:3"]},
 ]
 
 REFUSED = [
@@ -65,12 +67,12 @@ def draws(seed):
 
 def quick():
     """Combinations that have given a wrong model. The other options are drawn."""
-    exact = {"privacy": "none", "encoding": "default"}
+    exact = {"privacy": "none", "encoding": "default", "rule": "mean"}
     given = [
-        {**exact, "model": "batch-norm", "server": "momentum", "trainer": "flower", "rule": "mean"},
-        {**exact, "model": "cumulative-norm", "server": "adam", "trainer": "pytorch", "shared": True, "interruption": "not-finite"},
+        {**exact, "model": "batch-norm", "server": "momentum", "trainer": "flower", "interruption": "drop"},
+        {**exact, "model": "cumulative-norm", "server": "adam", "shared": True, "trainer": "pytorch", "interruption": "not-finite"},
         {**exact, "model": "dropout", "trainer": "loader", "sample": True, "interruption": "abort"},
-        {**exact, "model": "local", "trainer": "script", "rule": "mean", "interruption": "resume"},
+        {**exact, "model": "local", "trainer": "pytorch", "interruption": "resume"},
         {"privacy": "record", "loss": "weighted", "interruption": "none"},
     ]
     return [{**drawn(draw, FACTORS, _trains, seed), "seed": seed} for seed, draw in enumerate(given)] + [
@@ -82,7 +84,7 @@ def check(draw):
     try:
         result = run.result()
     except demofl.Error as error:
-        assert refusals and re.search("|".join(refusals), str(error)), f"the run ends: {error}"
+        assert refusals and re.search(rf"(?<!\w)({'|'.join(refusals)})(?!\w)", str(error)), f"the run ends: {error}"
         assert not run.calls, f"refused only after training: {error}"
         return "refused"
     assert not refusals, "the manual excludes these options, but the run accepts them"
@@ -119,7 +121,7 @@ def _compare(draw, run, result):
         # A round under an epsilon is never repeated, so local tensors keep an aborted one's training.
         answers = {call.party: _answer(draw, parties[call.party], model, call) for call in calls or attempts}
         if not calls:
-            assert draw["privacy"] != "none" and draw["interruption"] != "none" and index == 2, f"round {index} is missing"
+            assert draw["privacy"] != "none" and draw["interruption"] not in ("none", "drop") and index == 2, f"round {index} is missing"
             continue
         delta, error = _aggregate(draw, calls, answers, [len(party.rows) for party in parties], model)
         deltas.append(delta)
@@ -144,7 +146,7 @@ def _summed(draw, attempts, committed):
     latest = {call.party: call for call in attempts}
     if draw["privacy"] != "none":
         return attempts if attempts and attempts[0].round in committed else []
-    expected = math.ceil(party_count(draw) * (0.75 if draw["sample"] else 1))
+    expected = math.ceil(party_count(draw) * (0.75 if draw["sample"] else 1)) - (draw["interruption"] == "drop" and attempts[0].index == 2)
     assert len(latest) == expected, f"the parties {sorted(latest)} trained, and a round has {expected}"
     for call in attempts:
         assert call.batches == latest[call.party].batches, f"a repeat of round {call.index} drew other batches or dropout masks"

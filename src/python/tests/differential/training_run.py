@@ -71,7 +71,7 @@ class Run:
         generators = _generators()
         try:
             result = self._run()
-            assert self.draw["interruption"] in ("none", "abort"), "the run succeeded without the party that failed"
+            assert self.draw["interruption"] in ("none", "abort", "drop"), "the run succeeded without the party that failed"
         except demofl.Error as error:
             is_named = all(re.search(words, str(error)) for words in (r"node-00\d", r"round \d", "finite", f"'{self._poisoned}'"))
             if not (isinstance(error.__cause__, Interruption) or is_named):
@@ -87,7 +87,7 @@ class Run:
         self.trainers = [self._watched(party, shared if draw["shared"] else model_of(draw)) for party in range(party_count(draw))]
         return demofl.run(
             self.trainers, job_of(draw), start=OwnLoop(draw, 0, shared).arrays() if draw["trainer"] == "function" else None,
-            folder="run", resume=self._has_resumed, progress=False, accept_failures=draw["interruption"] == "abort",
+            folder="run", resume=self._has_resumed, progress=False, accept_failures=draw["interruption"] in ("abort", "drop"),
             options={"keep_checkpoints": "all", "allow_plain": draw["layout"] == "plain", "min_k": 2})
 
     def _watched(self, party, model):
@@ -96,7 +96,7 @@ class Run:
         inner = getattr(trainer, method)
 
         def call(parameters, plan):
-            if self._fails(plan):
+            if self._fails(party, plan):
                 return self._failure(parameters, method)
             # Logging does not work under vmap, so with dropout the examples go one by one.
             received, model.log = flat(parameters), [] if method == "train" or self.draw["model"] == "dropout" else None
@@ -109,10 +109,13 @@ class Run:
         setattr(trainer, method, call)
         return trainer
 
-    def _fails(self, plan):
-        """In the second round, one party trains and all others fail."""
+    def _fails(self, party, plan):
+        """In the second round, one party trains and all others fail; or only the first fails, and is dropped."""
         if self.draw["interruption"] == "none" or self._has_resumed or plan.index != 2:
             return False
+        if self.draw["interruption"] == "drop":
+            self._interrupted_round = plan.round
+            return party == 0
         fails, self._interrupted_round = self._interrupted_round == plan.round, self._interrupted_round or plan.round
         return fails
 
