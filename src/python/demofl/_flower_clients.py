@@ -198,7 +198,7 @@ def _untested(name: str) -> ImportError:
 
 
 def _overrides(client: Any, method: str) -> bool:
-    return not getattr(type(client), method).__module__.startswith("flwr.")
+    return hasattr(client, method) and not getattr(type(client), method).__module__.startswith("flwr.")
 
 
 def _triple(result: Any, method: str, first: str) -> Any:
