@@ -21,7 +21,7 @@ public sealed record TrainingResult(long SampleCount, double LossSum, long Corre
     /// <summary>The trainer's own metrics. Only those that the job names leave the node.</summary>
     public ValueList<MetricSum> Metrics { get; init; }
 
-    /// <summary>Accuracy times <see cref="Evaluated"/>, minus <see cref="Correct"/>: for an accuracy that is no count, or in percent.</summary>
+    /// <summary>Accuracy times <see cref="Evaluated"/>, minus <see cref="Correct"/>, for a mean or a percentage.</summary>
     internal double AccuracyRemainder { get; init; }
 
     /// <summary>Whether the metrics are of the model as received, on the training data.</summary>

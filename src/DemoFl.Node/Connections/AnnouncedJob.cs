@@ -56,7 +56,8 @@ internal static class AnnouncedJob
                 Subject = job.Subject.Length > 0 ? SubjectOrders.Name(job.Subject, "job.subject") : null,
                 Table = job.Table.Length > 0 ? Table(job.Table) : null,
                 Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly,
-                AveragingKeys = new(Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
+                AveragingKeys = new(
+                    Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 ReadsExtendedFigures = job.ExtendedFigures,
             }
             : throw new WireFormatException($"job.tensors have {tensors.Length} values together, and job.dimension is {dimension}.");

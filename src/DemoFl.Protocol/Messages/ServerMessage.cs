@@ -96,7 +96,7 @@ public sealed record RoundTotals(ulong SampleCount, ulong Clipped, double LossSu
     /// <summary>The job's named metrics.</summary>
     public ValueList<MetricSum> Metrics { get; init; }
 
-    /// <summary>The sum of accuracy times examples, minus <see cref="Correct"/>: for accuracies that are no counts, or in percent.</summary>
+    /// <summary>The sum of accuracy times examples, minus <see cref="Correct"/>, for means and percentages.</summary>
     public double AccuracyRemainder { get; init; }
 
     /// <summary>Whether the metrics are of the model that the parties received, on their training data.</summary>

@@ -58,7 +58,8 @@ internal sealed class RoundsView(Ledger<ulong, RoundRow> rows)
 
     public void On(RoundReport report) => rows.Change(report.Round.Value, r => r with
     {
-        Loss = Known(report.Loss), Accuracy = Known(report.Accuracy), TrainingLoss = Known(report.TrainingLoss), TrainingAccuracy = Known(Judgement.ShareOf(report.TrainingAccuracy)),
+        Loss = Known(report.Loss), Accuracy = Known(report.Accuracy), TrainingLoss = Known(report.TrainingLoss),
+        TrainingAccuracy = Known(Judgement.ShareOf(report.TrainingAccuracy)),
         Figures = report is { Subject: null, Stage: TrainingStage.Training } ? MetricText.OfRound(report) : null,
         Up = report.Traffic.Up, Down = report.Traffic.Down, Plot = report.Plot, IsDrawn = report.Drawing is null ? null : true,
     });

@@ -33,7 +33,8 @@ def plain_fedavg(parties: List[Party], folder: str) -> Tuple[Dict[str, Any], int
     adapters = {name: parameter.data for name, parameter in model.named_parameters() if parameter.requires_grad}
     average = {name: tensor.clone() for name, tensor in adapters.items()}
     batches = []
-    model.register_forward_pre_hook(lambda _, __, inputs: batches.append(str(inputs["input_ids"].tolist())), with_kwargs=True)
+    embedding: Any = getattr(model, "get_input_embeddings")()
+    embedding.register_forward_pre_hook(lambda _, inputs: batches.append(str(inputs[0].tolist())))
     for index in range(1, ROUNDS + 1):
         weighted, examples = [], 0
         for party in range(PARTIES):

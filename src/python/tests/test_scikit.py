@@ -137,7 +137,8 @@ def federate(trainers, tmp_path, rounds=10, present=lambda index: slice(None), *
     trainers[0].save_start(str(tmp_path / "start"))
     model = safetensors.load(str(tmp_path / "start"))
     for index in range(1, rounds + 1):
-        updates = [trainer.train(dict(model), plan(**{"round": index, "weight_decay": 0, **values})) for trainer in trainers[present(index)]]
+        own = plan(**{"round": index, "weight_decay": 0, **values})
+        updates = [trainer.train(dict(model), own) for trainer in trainers[present(index)]]
         weights = [update.sample_count for update in updates]
         model = {name: np.float32(np.average([np.float32(u.parameters[name]) for u in updates], 0, weights)) for name in model}
     return model
@@ -208,7 +209,8 @@ def test_a_start_file_of_two_tensors_trains_with_a_warning():
 
 
 def test_without_the_exact_mean_a_logistic_regression_averages_local_fits_and_others_are_refused(tmp_path):
-    job, trainer = demofl.Job("ada", "external", {}, averaging_keys=("fraction",)), SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1])
+    job = demofl.Job("ada", "external", {}, averaging_keys=("fraction",))
+    trainer = SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1])
     with pytest.warns(UserWarning, match="'fraction' rules out.*mean of local fits"):
         trainer.describe(job)
     with pytest.raises(demofl.JobRefused, match="'fraction' rules out.*SGDRegressor"):

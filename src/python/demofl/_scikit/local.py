@@ -25,7 +25,8 @@ def start_of(estimator: Any, columns: int, classes: Optional[np.ndarray]) -> Par
     units = [columns, *map(int, np.atleast_1d(estimator.hidden_layer_sizes)), outputs]
     for layer, shape in enumerate(zip(units, units[1:])):
         bound = np.sqrt((2 if estimator.activation == "logistic" else 6) / sum(shape))
-        start[f"coefs.{layer}"], start[f"intercepts.{layer}"] = random.uniform(-bound, bound, shape), random.uniform(-bound, bound, shape[1])
+        start[f"coefs.{layer}"] = random.uniform(-bound, bound, shape)
+        start[f"intercepts.{layer}"] = random.uniform(-bound, bound, shape[1])
     return start
 
 

@@ -35,8 +35,9 @@ class LimitedMemory:
 
     def __init__(self, pairs: np.ndarray, gradient: np.ndarray) -> None:
         usable = [(step, change) for step, change in pairs if step @ step > 0.5 and step @ change > 0]
-        step, change = usable[-1] if usable else (None, None)
-        self._identity = change @ change / (step @ change) if usable else max(float(np.linalg.norm(gradient)), 0.25)
+        self._identity = max(float(np.linalg.norm(gradient)), 0.25)
+        for step, change in usable[-1:]:
+            self._identity = change @ change / (step @ change)
         self._factors, self._signs = np.zeros((0, len(gradient))), np.zeros(0)
         self.null_space = self._factors.T
         for step, change in usable:

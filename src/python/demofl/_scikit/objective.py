@@ -126,7 +126,8 @@ class Loss:
         hessian = np.zeros((self._rows, width, self._rows, width))
         for row in range(self._rows):
             for other in range(row, self._rows if self._link == "softmax" else row + 1):
-                curvature = np.ones(examples) if self._link == "identity" else predicted[:, row] * ((row == other) - predicted[:, other])
+                spread = predicted[:, row] * ((row == other) - predicted[:, other])
+                curvature: Any = np.ones(examples) if self._link == "identity" else spread
                 hessian[row, :, other] = (self._design * (curvature[:, None] * self._weights)).T @ self._design
         return hessian.reshape(len(point), -1)[np.triu_indices(len(point))]
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 import dataclasses
 import math
 import zlib
-from typing import Any, Dict, Optional, Tuple, Union
+from typing import Any, Dict, List, Optional, Tuple, Union
 
 import numpy as np
 
@@ -186,7 +186,7 @@ class PooledFit:
 
         def penalised(point: np.ndarray) -> Tuple[float, np.ndarray]:
             value, gradient = loss(point)
-            return value + l2 @ point ** 2 / 2, gradient + l2 * point
+            return value + float(l2 @ point ** 2) / 2, gradient + l2 * point
 
         return basis.model_of(minimize(penalised, np.zeros(self._size), jac=True, method="L-BFGS-B", options={"maxiter": 50}).x)
 
@@ -214,7 +214,7 @@ class PooledFit:
         return _State(rounds, point, gradient, base, base_gradient, curvature, shares, census, *scalars)
 
     def _written(self, state: _State) -> Parameters:
-        values = {
+        values: Dict[str, List[Any]] = {
             TOTALS: [[getattr(state, name) for name in _SCALARS], state.shares, state.census],
             VECTORS: [state.point, state.gradient, state.base, state.base_gradient], CURVATURE: [state.curvature]}
         return {name: np.concatenate([[pace * (state.rounds + 1)], *values[name]]) for name, pace in _PACE.items()}

@@ -74,7 +74,8 @@ def estimator_of(draw):
         return linear_model.SGDRegressor(**shared) if kind in REGRESSORS else linear_model.SGDClassifier(class_weight=weights, **shared)
     settings = dict(C=0.05, class_weight=weights, solver="saga" if ratio else "newton-cg")
     if inspect.signature(linear_model.LogisticRegression).parameters["l1_ratio"].default is None:  # before scikit-learn 1.8
-        settings.update({"none": dict(penalty=None, C=1.0), "elasticnet": dict(penalty=penalty, l1_ratio=ratio)}.get(penalty, dict(penalty=penalty)))
+        special = {"none": dict(penalty=None, C=1.0), "elasticnet": dict(penalty=penalty, l1_ratio=ratio)}
+        settings.update(special.get(penalty, dict(penalty=penalty)))
     else:
         settings.update(l1_ratio=ratio, C=np.inf if penalty == "none" else 0.05)
     return linear_model.LogisticRegression(**settings)
@@ -232,7 +233,8 @@ def check_loop(draw, estimator, rows, labels, classes, parts, calls, final):
         steps = []
         for party in present:
             seed = calls[party][index][0].seed % 2 ** 32
-            local = fitted_at(weights, **settings).set_params(random_state=np.random.RandomState(seed) if "batch_size" in settings else seed)
+            local = fitted_at(weights, **settings)
+            local.set_params(random_state=np.random.RandomState(seed) if "batch_size" in settings else seed)
             for _ in range(2):
                 local.partial_fit(rows[parts[party]], labels[parts[party]])
             trained = np.concatenate([array.ravel() for array in arrays(local)])
