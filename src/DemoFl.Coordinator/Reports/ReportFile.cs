@@ -16,27 +16,20 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     /// <summary>Keeps an addition within the size of a consensus log entry.</summary>
     private const int DroppedPerNews = 8;
 
-    /// <summary>Minimum interval between writes: rewriting a long report after every fast round would saturate the disk.</summary>
-    private static readonly TimeSpan WriteInterval = TimeSpan.FromSeconds(1);
-
     private readonly Lock _gate = new();
-    private readonly Lock _disk = new();
+    private readonly ReportDisk _disk = new(Path.Combine(folder, RunReport.FileName), clock);
     private readonly Reorganisations _reorganisations = new();
     private readonly List<ReportedRound> _rounds = [];
     private readonly DroppedParties _dropped = new();
     private readonly List<DroppedRow> _untold = [];
     private RunReport? _report;
     private int _told;
-    private long? _written;
-    private bool _isDue;
 
     /// <summary>Receives each round's additions, for replication to the run's other servers.</summary>
     public Action<RunReport>? Tell { get; set; }
 
-    private string Path => System.IO.Path.Combine(folder, RunReport.FileName);
-
     /// <summary>Chains another observer after this one.</summary>
-    public IRunObserver And(IRunObserver next) => new Both(this, next);
+    public IRunObserver And(IRunObserver next) => new ObserverPair(this, next);
 
     public void On(CoordinatorEvent happened)
     {
@@ -139,7 +132,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             }
 
             _dropped.Add(news.Dropped);
-            WriteSoon();
+            _disk.WriteSoon(Snapshot);
         }
     }
 
@@ -162,7 +155,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         finally
         {
             // Flush now, because nothing may be written after the folder is released.
-            Write(onlyIfDue: true);
+            _disk.Flush();
         }
     }
 
@@ -185,36 +178,22 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             };
         }
 
-        Write();
+        _disk.Write(Snapshot);
     }
 
     /// <summary>Completes a pending write now.</summary>
-    internal void Flush() => Write(onlyIfDue: true);
+    internal void Flush() => _disk.Flush();
 
     private RunReport Known()
     {
         if (_report is null)
         {
-            _report = Earlier();
+            _report = _disk.Read();
             _rounds.AddRange(_report.Rounds);
             _dropped.Add(_report.Dropped);
         }
 
         return _report;
-    }
-
-    private RunReport Earlier()
-    {
-        try
-        {
-            return RunReport.Read(Path) ?? new RunReport();
-        }
-        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
-        {
-            // Keep the unreadable file for inspection.
-            Try(() => File.Move(Path, $"{Path}.unreadable", overwrite: true));
-            return new RunReport();
-        }
     }
 
     private void Add(DroppedRow row)
@@ -224,7 +203,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             Known();
             _dropped.Add([row]);
             _untold.Add(row);
-            WriteSoon();
+            _disk.WriteSoon(Snapshot);
         }
     }
 
@@ -270,76 +249,19 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             _rounds.Insert(before + 1, row);
         }
 
-        WriteSoon();
+        _disk.WriteSoon(Snapshot);
     }
 
-    private void WriteSoon()
+    private RunReport Snapshot()
     {
-        if (!_isDue)
+        lock (_gate)
         {
-            _isDue = true;
-            var rest = _written is { } last ? WriteInterval - clock.GetElapsedTime(last) : TimeSpan.Zero;
-            _ = WriteAsync(rest > TimeSpan.Zero ? rest : TimeSpan.Zero);
-        }
-    }
-
-    /// <summary>Writes on the thread pool, so that the run does not wait.</summary>
-    private async Task WriteAsync(TimeSpan pause)
-    {
-        await Task.Delay(pause, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        Write(onlyIfDue: true);
-    }
-
-    /// <param name="onlyIfDue">Skips the write if nothing is pending: once the run ends, this process no longer owns the folder.</param>
-    private void Write(bool onlyIfDue = false)
-    {
-        lock (_disk)
-        {
-            RunReport report;
-            lock (_gate)
+            return _report! with
             {
-                if (onlyIfDue && !_isDue)
-                {
-                    return;
-                }
-
-                (_isDue, _written) = (false, clock.GetTimestamp());
-                report = _report! with
-                {
-                    Rounds = [.. _rounds],
-                    Reorganisations = [.. _report.Reorganisations, .. _reorganisations.Rows],
-                    Dropped = _dropped.Rows,
-                };
-            }
-
-            Try(() => report.Write(Path));
-        }
-    }
-
-    private static void Try(Action write)
-    {
-        try
-        {
-            write();
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // The journal is on the same disk and reports failures that affect the run.
-        }
-    }
-
-    private sealed class Both(IRunObserver first, IRunObserver next) : IRunObserver
-    {
-        public void On(CoordinatorEvent happened)
-        {
-            first.On(happened);
-            next.On(happened);
-        }
-
-        public void On(RoundReport report)
-        {
-            first.On(report);
-            next.On(report);
+                Rounds = [.. _rounds],
+                Reorganisations = [.. _report.Reorganisations, .. _reorganisations.Rows],
+                Dropped = _dropped.Rows,
+            };
         }
     }
 }
