@@ -73,6 +73,7 @@ internal sealed class LiveRun : IDisposable
                 Sites = job.Sites,
                 Meets = (node, name) => Contacts[node] = name,
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
+                HasFixedScales = job.Table is { HasFixedScales: true },
                 Dataset = job.Dataset,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,

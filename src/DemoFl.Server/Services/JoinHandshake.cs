@@ -39,6 +39,9 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
     /// <inheritdoc cref="TrainingOptions.NeedsDetails"/>
     public bool NeedsDetails { get; init; }
 
+    /// <summary>Whether the model applies a center and scale of its schema.</summary>
+    public bool HasFixedScales { get; init; }
+
     /// <inheritdoc cref="Job.Dataset"/>
     public string Dataset { get; init; } = "";
 
@@ -183,6 +186,7 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
         var (needs, cause) = Needs is not null && !request.Subjects ? (Needs, "SUBJECT_UNKNOWN")
             : HybridKeys == true && !request.Hybrid ? ("shares keys by ML-KEM", "SUITE_UNKNOWN")
             : NeedsDetails && !request.RoundDetails ? ("uses config, metrics or evaluate-every", "DETAILS_UNKNOWN")
+            : HasFixedScales && session.IsRelease3 ? ("applies the optional \"center\" and \"scale\" of its schema", "SCALES_UNKNOWN")
             : Dataset.Length > 0 && !request.Datasets ? ($"chooses the dataset '{Dataset}' by name", "DATASETS_UNKNOWN")
             : default;
         if (needs is not null)

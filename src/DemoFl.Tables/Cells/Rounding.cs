@@ -1,6 +1,6 @@
 namespace DemoFl.Tables;
 
-/// <summary>Comparisons that allow for the rounding of decimal numbers: a unit conversion turns 3 × 0.1 into 0.30000000000000004.</summary>
+/// <summary>Comparisons that allow for the rounding of decimal numbers: a unit conversion turns 0.3 into 0.30000000000000004.</summary>
 internal static class Rounding
 {
     /// <summary>The relative error of a few operations on doubles.</summary>

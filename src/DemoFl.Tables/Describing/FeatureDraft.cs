@@ -35,7 +35,7 @@ internal static class FeatureDraft
         return field with
         {
             Indicator = hasBlanks,
-            Source = field.Source with { Center = Math.Round(mean / scale) * scale, Scale = scale },
+            Source = field.Source with { Center = SchemaText.Element(Math.Round(mean / scale) * scale), Scale = SchemaText.Element(scale) },
         };
     }
 }

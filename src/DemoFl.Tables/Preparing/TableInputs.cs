@@ -100,7 +100,6 @@ public sealed class TableInputs
             FieldType.Category => field.Levels.Select(category => new ModelInput($"{field.Name}={category}", index)),
             FieldType.Date => field.Parts.SelectMany(part => Of(index, field.Name, part)),
             FieldType.YesNo => [new ModelInput($"{field.Name}={field.Levels[1]}", index, IsMeasured: true)],
-            _ when field.FixedScale is not null => [new ModelInput(field.Name, index)],
             _ => [new ModelInput(field.Name, index, IsMeasured: true, IsScaled: field.IsScaled)],
         };
         return field.Indicator ? inputs.Append(new ModelInput($"{field.Name} missing", index)) : inputs;

@@ -55,9 +55,10 @@ internal sealed record FieldDocument
 
     public bool? Scaled { get; set; }
 
-    public double? Center { get; set; }
+    /// <summary>Of any type, because other tools use this name and <see cref="Scale"/> for annotations.</summary>
+    public JsonElement? Center { get; set; }
 
-    public double? Scale { get; set; }
+    public JsonElement? Scale { get; set; }
 
     public List<string>? Parts { get; set; }
 

@@ -53,10 +53,15 @@ internal static class SchemaFile
     }
 
     /// <summary>The field's properties that have no effect, although their author may expect one.</summary>
-    public static string[] Ignored(SchemaField field) =>
-        field.IsExcluded
-            ? []
-            : [.. (field.Source.Others ?? []).Concat(field.Source.Constraints?.Others ?? []).Select(p => p.Key).Except(Annotations)];
+    public static string[] Ignored(SchemaField field)
+    {
+        var source = field.Source;
+        var others = (source.Others ?? []).Concat(source.Constraints?.Others ?? []).Select(p => p.Key).Except(Annotations);
+        (string Name, JsonElement? Value)[] unused = SchemaText.FixedScaleOf(field) is null
+            ? [("center", source.Center), ("scale", source.Scale)]
+            : [];
+        return field.IsExcluded ? [] : [.. others, .. unused.Where(p => p.Value is not null).Select(p => p.Name)];
+    }
 
     private static bool IsTimeOfDay(double? bound) =>
         bound is not { } seconds || (seconds is >= 0 and < DurationCell.SecondsPerDay && double.IsInteger(seconds));

@@ -75,11 +75,6 @@ internal static class SchemaRules
             yield return $"'{field.Name}' is imputed with the {(field.Fill == FillIn.Median ? "median, which only numbers have" : "mode, which only categorical fields have")}";
         }
 
-        if (field.Source is { Center: not null, Scale: not > 0 } && field.IsNumeric)
-        {
-            yield return $"'{field.Name}' has a \"center\", which needs a \"scale\" above 0";
-        }
-
         if (field.Minimum > field.Maximum)
         {
             yield return $"'{field.Name}' has a minimum above its maximum";

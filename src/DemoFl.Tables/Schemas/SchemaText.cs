@@ -55,9 +55,14 @@ internal static class SchemaText
     /// <summary>JSON that parses to an equal schema, but that release 2 refuses.</summary>
     public static string Guarded(TableSchema schema) => Of(schema, field => DocumentOf(field) with { Fill = GuardedFill(field) });
 
-    /// <summary>The file's <c>center</c> and <c>scale</c>, or null.</summary>
+    /// <summary>The file's <c>center</c> and <c>scale</c> if float32 needs them, with a factor of 2 to spare; otherwise null.</summary>
     public static (double Center, double Scale)? FixedScaleOf(SchemaField field) =>
-        field is { IsNumeric: true, Source: { Center: { } center, Scale: { } scale } } ? (center, scale) : null;
+        field.IsNumeric
+        && NumberIn(field.Source.Center) is { } center
+        && NumberIn(field.Source.Scale) is > 0 and { } scale
+        && Rounding.ExceedsFloat(2 * center, scale)
+            ? (center, scale)
+            : null;
 
     public static string Of(SchemaField field) => Write(new SchemaDocument { Fields = [DocumentOf(field)] });
 
@@ -126,13 +131,18 @@ internal static class SchemaText
                 : Fills.First(f => f.Fill == field.Fill).Name,
             Indicator = field.Indicator ? true : null,
             Scaled = field.IsScaled ? null : false,
-            Center = field.FixedScale?.Center,
-            Scale = field.FixedScale?.Scale,
+            Center = Element(field.FixedScale?.Center),
+            Scale = Element(field.FixedScale?.Scale),
             Parts = field.Type == FieldType.Date ? [.. field.Parts.Select(p => p.ToString().ToLowerInvariant())] : null,
             Question = field.Question,
         };
 
     public static JsonElement Element(string text) => JsonSerializer.SerializeToElement(text, Readable.String);
+
+    private static double? NumberIn(JsonElement? element) =>
+        element is { ValueKind: JsonValueKind.Number } number && number.TryGetDouble(out double value) && double.IsFinite(value)
+            ? value
+            : null;
 
     private static string GuardedFill(SchemaField field) =>
         Fills.First(f => f.Fill == field.Fill).Name + (field.FixedScale is null ? VersionGuard : FixedScaleGuard);
@@ -140,7 +150,7 @@ internal static class SchemaText
     private static bool NeedsGuard(SchemaField field) =>
         field.Notation.IsDeclared || field is { ExcludesMinimum: true, Minimum: not null } or { ExcludesMaximum: true, Maximum: not null };
 
-    private static JsonElement? Element(double? number) =>
+    public static JsonElement? Element(double? number) =>
         number is { } value ? JsonSerializer.SerializeToElement(value, Readable.Double) : null;
 
     private static SchemaField FieldOf(FieldDocument? field, List<JsonElement>? missing)

@@ -111,7 +111,7 @@ public sealed class PreparationLevelTests : FolderTests
         var order = sites.OrderOf(new(QueryLevels.SubjectOf(TableRun.Preparation, level), default, preparation.LengthAt(level)), dropouts);
         long[] sum = (await sites.SumAsync(parties, order, new SubjectState(ReadOnlyMemory<byte>.Empty))).Integers();
         float[] layer = new float[PreparationLayer.LengthFor(width)];
-        string warnings = string.Concat(preparation.Apply(sum, level, sites.Rows.Count, layer));
+        string warnings = string.Concat(preparation.Apply(sum, level, sites.Rows.Count, layer, out _));
         Assert.All(layer, constant => Assert.InRange(constant, 0, 1000));
         return (Array.ConvertAll(preparation.Columns, c => ColumnMoments.Read(sum.AsSpan(c.Moments))), layer[width..(2 * width)], warnings);
     }

@@ -41,6 +41,29 @@ public sealed class UnusualColumnTests : FolderTests
         Assert.DoesNotContain("release 4", new TableTask(schema).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Prepare_ConstantsOfANarrowerSite_StillStandardisesTheColumn()
+    {
+        var schema = Parse(TableDescription.Of(Table(i => $"{1e9 + (i / 4.0)}"), "y").ToFileJson());
+        schema = new TableSchema([schema.Fields[0] with { Minimum = null, Maximum = null }, schema.Fields[1]], "y");
+        float[] layer = new float[PreparationLayer.LengthFor(1)];
+        Assert.Empty(Prepare(new TableTask(schema.ForModels()), Table(i => $"{1e9 + (i % 2 * 1e5)}"), layer));
+
+        // Half of the inputs are (0 - 10) / 5, and the others 20,000 more.
+        Assert.Equal([9998, 1e-4f], layer[..2]);
+    }
+
+    [Theory]
+    [InlineData("\"scale\": \"ordinal\"", "scale")]
+    [InlineData("\"center\": 5", "center")]
+    [InlineData("\"center\": 100, \"scale\": 15", "center scale")]
+    public void Parse_CenterOrScaleOfAnotherMeaning_IsIgnored(string properties, string ignored)
+    {
+        var schema = Parse(Plain.Replace("\"name\": \"x\"", $"\"name\": \"x\", {properties}", StringComparison.Ordinal));
+        Assert.Equal(new TableTask(Parse(Plain)).Text, new TableTask(schema.ForModels()).Text);
+        Assert.Equal(ignored.Split(' '), SchemaFile.Ignored(schema.Fields[0]));
+    }
+
     [Theory]
     [InlineData(1.0, "the values of 'x' lie too close together for float32")]
     [InlineData(0.01, "the model ignores 'x', which has one value")]
@@ -67,11 +90,14 @@ public sealed class UnusualColumnTests : FolderTests
 
     private static TableSchema Parse(string json) => TableSchema.Parse(Encoding.UTF8.GetBytes(json));
 
-    private static List<string> Warnings(TableTask task, string path)
+    private static List<string> Warnings(TableTask task, string path) => Prepare(task, path, new float[PreparationLayer.LengthFor(1)]);
+
+    private static List<string> Prepare(TableTask task, string path, float[] layer)
     {
         var (preparation, rows) = (new TablePreparation(task), SchemaExamples.Read(path, task, null, new TableOptions()).Examples);
         const Privacy.ProtectionLevel Level = Privacy.ProtectionLevel.Audited;
-        return preparation.Apply(preparation.Measure(rows, Level, default), Level, 1, new float[PreparationLayer.LengthFor(1)]);
+        Assert.Empty(preparation.Apply(preparation.Measure(rows, Level, default), Level, 1, layer, out var unresolved));
+        return unresolved;
     }
 
     private string Table(Func<int, FormattableString> cell) =>

@@ -19,9 +19,9 @@ public static class PublicBounds
 
         string[] unbounded =
         [
-            .. task
-                .Inputs.All.Where(i => i.IsScaled)
-                .Select(i => fields[i.Field])
+            .. InputsOf(task)
+                .Where(i => i.Item.IsScaled)
+                .Select(i => fields[i.Item.Field])
                 .Append(task.Target)
                 .Where(f => !f.HasLevels && !IsBounded(f))
                 .Select(f => $"'{f.Name}'")
@@ -41,7 +41,7 @@ public static class PublicBounds
     public static void Apply(TableTask task, Model model, Span<float> parameters)
     {
         PreparationLayer.Split(parameters[..model.FixedLength], out var centers, out var scales, out var fills, out var target);
-        foreach (var (feature, input) in task.Inputs.All.Index().Where(i => i.Item.IsMeasured))
+        foreach (var (feature, input) in InputsOf(task))
         {
             var field = task.Schema.Fields[input.Field];
             fills[feature] =
@@ -86,7 +86,7 @@ public static class PublicBounds
     /// <summary>Tells the table's owner, and nobody else, of columns that scaling by their bounds leaves nearly constant.</summary>
     internal static void WarnOfLooseBounds(string path, TableTask task, Dataset rows)
     {
-        foreach (var (feature, input) in task.Inputs.All.Index().Where(i => i.Item.IsScaled))
+        foreach (var (feature, input) in InputsOf(task).Where(i => i.Item.IsScaled))
         {
             Check(task.Schema.Fields[input.Field], row => rows.FeaturesOf(row)[feature]);
         }
@@ -110,6 +110,10 @@ public static class PublicBounds
             }
         }
     }
+
+    /// <summary>The inputs that need constants from their bounds. A fixed scale is public too, and closer.</summary>
+    private static IEnumerable<(int Index, ModelInput Item)> InputsOf(TableTask task) =>
+        task.Inputs.All.Index().Where(i => i.Item.IsMeasured && task.Schema.Fields[i.Item.Field].FixedScale is null);
 
     private static bool IsBounded(SchemaField field) => field.Minimum < field.Maximum;
 

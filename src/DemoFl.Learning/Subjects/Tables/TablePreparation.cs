@@ -67,9 +67,9 @@ internal sealed class TablePreparation
         return answer;
     }
 
-    /// <summary>Writes the constants into the model's preprocessing layer, and returns the warnings for the user.</summary>
+    /// <summary>Writes the constants into the model's preprocessing layer, and returns the limits of disclosure control.</summary>
     /// <exception cref="UnusableSumException">The aggregate is inconsistent.</exception>
-    public List<string> Apply(long[] sum, ProtectionLevel? level, int parties, Span<float> layer)
+    public List<string> Apply(long[] sum, ProtectionLevel? level, int parties, Span<float> layer, out List<string> unresolved)
     {
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out var target);
         var least = new SmallestCount(FullSupport, parties);
@@ -104,7 +104,8 @@ internal sealed class TablePreparation
             }
         }
 
-        return [.. Warnings(level, isNoisy: sum[0] != 0, ignored, rough), .. warnings.Take(MaxNamed)];
+        unresolved = [.. warnings.Take(MaxNamed)];
+        return [.. Warnings(level, isNoisy: sum[0] != 0, ignored, rough)];
     }
 
     private static bool HasSpread(double mean, double stdDev) => stdDev > MinRelativeStdDev * Math.Abs(mean);
@@ -165,7 +166,7 @@ internal sealed class TablePreparation
         /// <summary>The midpoint and half the range of the public bounds, or null.</summary>
         public (double Center, double Scale)? Bounds =>
             Field.HasLevels ? (0.5, 0.5)
-            : Field is { Minimum: { } low, Maximum: { } high } && low < high ? ((low + high) / 2, (high - low) / 2)
+            : Field is { FixedScale: null, Minimum: { } low, Maximum: { } high } && low < high ? ((low + high) / 2, (high - low) / 2)
             : null;
 
         public double[] ValuesIn(Dataset rows) =>

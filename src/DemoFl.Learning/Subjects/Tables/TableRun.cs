@@ -79,7 +79,8 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
 
         long[] words = sum.Integers();
         var history = current.HistoryUnder(rules) with { IsEvaluation = false, Measured = null };
-        List<string> warnings = [];
+        List<string> limits = [],
+            unresolved = [];
         var next = other.Terms.Subject switch
         {
             Evaluation => new EvaluatedState(current, words)
@@ -88,11 +89,17 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
                 History = history with { IsFinal = true, FinalEvaluations = history.FinalEvaluations + 1 },
             },
             Filling => Prepared(current, order.Round, layer => _filling.Apply(words, layer)),
-            _ => Prepared(current, order.Round, layer => warnings = _preparation.Apply(words, QueryLevels.Of(order), sum.Parties, layer)),
+            _ => Prepared(current, order.Round, layer =>
+                limits = _preparation.Apply(words, QueryLevels.Of(order), sum.Parties, layer, out unresolved)
+            ),
         };
+        string reason = string.Join(". Also, ", limits.Concat(unresolved));
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
         {
-            Notice = warnings.Count > 0 ? new CoordinatorEvent.PreparationLimited(string.Join(". Also, ", warnings)) : null,
+            Notice =
+                limits.Count > 0 ? new CoordinatorEvent.PreparationLimited(reason)
+                : unresolved.Count > 0 ? new CoordinatorEvent.Warning(reason)
+                : null,
         };
     }
 

@@ -128,6 +128,9 @@ public sealed class TableTask
 
     internal string? FilterText => Filter?.Text;
 
+    /// <summary>Whether any input has a <see cref="SchemaField.FixedScale"/>.</summary>
+    internal bool HasFixedScales => Schema.Fields.Any(column => column.FixedScale is not null);
+
     /// <summary>Infers the task from the job's own dataset; null if its columns are unnamed or too many to announce.</summary>
     public static TableTask? Of(Dataset table)
     {
