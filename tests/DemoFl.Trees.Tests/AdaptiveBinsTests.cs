@@ -34,8 +34,19 @@ public sealed class AdaptiveBinsTests : FolderTests
         Assert.InRange(Explained(Folder, progress.ToModel(), fresh), 0.97, 1);
         Assert.Equal(hasOrigin, play.Warnings.Contains("float32 cannot hold the thresholds", StringComparison.Ordinal));
         Assert.Equal(play.Pooled(lines), TreeRunFixture.Bytes(progress.ToModel()));
+        Assert.Equal(hasOrigin, play.Pooled(lines).AsSpan().IndexOf("needs DemoFl release 4"u8) >= 0);
         play.Method = TableMethod.Release3;
         Assert.InRange(Explained(Folder, await play.GrowAsync(), fresh), -1, 0.5);
+    }
+
+    [Theory]
+    [InlineData(2e-5, true)]
+    [InlineData(1, false)]
+    public async Task Bins_OfValuesThatDifferOnlyInTheirLastDigits_Warn(double width, bool warns)
+    {
+        var play = Play(Unbounded, Few with { Rounds = 1 }, Lines(900, u => 1e9 + (width * u), Band));
+        await play.RunAsync();
+        Assert.Equal(warns, play.Warnings.Contains("too few bins for 'x'", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -44,6 +55,15 @@ public sealed class AdaptiveBinsTests : FolderTests
         var play = Play(Unbounded, Few, Lines(3000, u => 2000.1 + Math.Floor(u * 20), Band));
         var progress = TreeState.Of(await play.RunAsync()).Progress;
         Assert.Equal((19, 0, ""), (progress.Cuts[0].Length, progress.Origins[0], play.Warnings));
+    }
+
+    [Fact]
+    public async Task Bins_OfADoseWithTheRoundingErrorOfAUnitConversion_KeepItTogether()
+    {
+        double[] doses = [250, 500, 1005, 1.005 * 1000];
+        var play = Play(Unbounded, Few, Lines(900, u => doses[(int)(u * 4)], Band));
+        var progress = TreeState.Of(await play.RunAsync()).Progress;
+        Assert.Equal((2, 0, ""), (progress.Cuts[0].Length, progress.Origins[0], play.Warnings));
     }
 
     /// <summary>All parties read the log, so a grid must not close in on a small group.</summary>
@@ -84,6 +104,17 @@ public sealed class AdaptiveBinsTests : FolderTests
         Assert.InRange(Explained(Folder, model, lines), 0.99, 1);
         play.Method = TableMethod.Release3;
         Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.6);
+    }
+
+    [Fact]
+    public async Task Split_OfFourCategories_CanBeTwoAgainstTwo()
+    {
+        var task = TaskOf(new SchemaField("x", FieldType.Category) { Levels = ["0", "1", "2", "3"] });
+        string[] lines = Lines(900, u => Math.Floor(u * 4), u => Math.Floor(u * 4) % 2);
+        var play = Play(task, Few with { Rounds = 1, Depth = 1, LearningRate = 1 }, lines);
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), 0.99, 1);
+        play.Method = TableMethod.Release3;
+        Assert.InRange(Explained(Folder, await play.GrowAsync(), lines), -1, 0.5);
     }
 
     [Fact]

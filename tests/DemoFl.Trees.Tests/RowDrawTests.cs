@@ -74,6 +74,28 @@ public sealed class RowDrawTests : FolderTests
         Assert.Equal(first.Seen.Select(round => round.Sum), second.Seen.Select(round => round.Sum));
     }
 
+    /// <summary>Otherwise a resumed run would validate on rows that it has trained on.</summary>
+    [Fact]
+    public async Task Draws_AfterARowIsAppended_StayForAllButItsEquals()
+    {
+        var task = Columns.TaskOf(new SchemaField("x", FieldType.Number), -1e30, 1e30);
+        var play = new TreeRunFixture(Folder, task, new TreeSettings { Rounds = 1, Depth = 1 });
+        play.Join("a", Columns.Lines(300, u => u, Columns.Band));
+        var progress = TreeState.Of(await play.RunAsync()).Progress;
+
+        ulong[] before = Of(1, 2, 2, 3);
+        Assert.Equal(4, before.Distinct().Count());
+        Assert.Equal(before, Of(1, 2, 2, 3, 4)[..4]);
+        Assert.Equal(before[..3], Of(1, 2, 2, 3, 3)[..3]);
+
+        ulong[] Of(params double[] values)
+        {
+            var rows = new FloatRows(1);
+            Array.ForEach(values, value => rows.Add([value]));
+            return RowIdentities.Of(progress, rows, new float[values.Length], Workers.All);
+        }
+    }
+
     private static string[] Lines(int count)
     {
         var random = new Random(1);

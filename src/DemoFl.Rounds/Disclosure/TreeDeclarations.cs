@@ -25,16 +25,16 @@ internal static class TreeDeclarations
                 "fine histograms of numeric columns, down to single values where min-rows rows lie close together; the target's class "
                 + "counts, or its rough histogram, sum and sum of squares; "
                 + "the row count, gradient sum and Hessian sum of every bin and tree node; "
-                + "and, of the held-out rows, the total loss and error, the target's mean and variance, a histogram of the final predictions "
-                + "without classes, and each class's count and rank sum",
+                + "and, of the held-out rows, the total loss and error, the target's mean and variance, a histogram of the final "
+                + "predictions without classes, and each class's count and rank sum",
             Parties =
                 "each column's occupied and crowded ranges, bin edges, splits, leaf values, rounded leaf sizes, validation metrics, "
                 + "and bins of predictions with at least min-rows held-out rows",
             Result = "splits and leaf values",
             Caveat =
                 "A bin with one row shows the server that row's outcome. Bin edges and splits can show everyone a unique value or a rare "
-                + "category. A run with a server or node of release 3 also shows the server the held-out rows' classes in 1,000 bins of "
-                + "predictions.",
+                + "category. The server can also ask for the held-out rows' classes in 1,000 bins of predictions, or for rank sums after "
+                + "any boosting round.",
         },
         new(Private, "trees", Protection.Dp)
         {

@@ -1,3 +1,5 @@
+using DemoFl.Tables;
+
 namespace DemoFl.Trees;
 
 /// <summary>
@@ -13,8 +15,9 @@ internal static class FineOrder
 
     private const long Steps = 1L << ExtraBits;
 
-    /// <summary>The difference between a value and its nearest float, where it is kept; otherwise 0.</summary>
-    public static float ResidualOf(double value) => IsExtended((float)value) ? (float)(value - (float)value) : 0;
+    /// <summary>A value minus its nearest float; 0 where that is not kept, or is the rounding error of a unit conversion.</summary>
+    public static float ResidualOf(double value) =>
+        IsExtended((float)value) && !Rounding.AreEqual(value, (float)value) ? (float)(value - (float)value) : 0;
 
     public static ulong KeyOf(float value, float residual) =>
         ((ulong)FloatOrder.PlaceOf(value) << ExtraBits)

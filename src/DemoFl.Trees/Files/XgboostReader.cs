@@ -21,10 +21,13 @@ internal static class XgboostReader
                 );
             }
 
+            string text = (string)task;
             var model = Member(Member(learner, "gradient_booster"), "model");
             string[] scores = ((string)Member(learner, "learner_model_param")["base_score"]).Trim('[', ']').Split(',');
             var trees = ModelOf(
-                TableTask.Parse((string)task),
+                TableTask.Parse(
+                    text.StartsWith(XgboostFile.OriginsGuard, StringComparison.Ordinal) ? text[XgboostFile.OriginsGuard.Length..] : text
+                ),
                 [.. scores.Select(score => float.Parse(score, NumberStyles.Float, CultureInfo.InvariantCulture))],
                 [.. ((object[])model["trees"]).Select(t => TreeOf((Dictionary<string, object>)t))]
             );

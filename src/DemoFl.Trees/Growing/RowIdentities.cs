@@ -6,9 +6,10 @@ using DemoFl.Privacy;
 namespace DemoFl.Trees;
 
 /// <summary>
-/// The number from which each row's draws follow. It depends on neither row order nor the run, so a rerun reveals nothing new. In a table
-/// without equal rows it is a hash of the row's values, and so the same at any site. Otherwise it also covers the row's rank among its
-/// equals, and a digest of the site's table, without which the n-th copies at all sites would be drawn together.
+/// The number from which each row's draws follow. It depends on neither row order nor the run, so a rerun reveals nothing new. It is a
+/// hash of the row's values, and so the same at any site. For a row with equals it also covers its rank among them, and their number,
+/// without which the n-th copies at all sites would be drawn together. A new row therefore changes only the draws of its equals, unless
+/// all rows must have equals: then a digest of the site's table tells apart the sites that have one copy each.
 /// </summary>
 internal static class RowIdentities
 {
@@ -26,13 +27,13 @@ internal static class RowIdentities
             return hashes;
         }
 
-        int[] ranks = RanksAmongEquals(hashes);
-        if (ranks.AsSpan().ContainsAnyExcept(0) || MustHaveEqualRows(progress))
+        var (ranks, copies) = RanksAmongEquals(hashes);
+        ulong site = MustHaveEqualRows(progress) ? hashes.Aggregate(0UL, (digest, hash) => digest + hash) : 0;
+        for (int row = 0; row < hashes.Length; row++)
         {
-            ulong site = hashes.Aggregate(0UL, (digest, hash) => digest + hash);
-            for (int row = 0; row < hashes.Length; row++)
+            if (copies[row] > 1 || site != 0)
             {
-                hashes[row] = Mixing.Of(Mixing.Of(hashes[row] ^ site) + (ulong)ranks[row]);
+                hashes[row] = Mixing.Of(Mixing.Of(hashes[row] ^ site) + ((ulong)copies[row] << 32) + (ulong)ranks[row]);
             }
         }
 
@@ -67,11 +68,13 @@ internal static class RowIdentities
         return hashes.Length;
     }
 
-    /// <summary>For each row, the number of earlier rows with its hash. A hash table holds the latest of each, plus 1.</summary>
+    /// <summary>For each row, the numbers of earlier rows and of all rows with its hash.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static int[] RanksAmongEquals(ulong[] hashes)
+    private static (int[] Ranks, int[] Copies) RanksAmongEquals(ulong[] hashes)
     {
+        // A hash table holds the latest row with each hash, plus 1.
         var (ranks, latest) = (new int[hashes.Length], new int[BitOperations.RoundUpToPowerOf2((2 * (uint)hashes.Length) + 1)]);
+        var (earlier, copies) = (new int[hashes.Length], new int[hashes.Length]);
         for (int row = 0, mask = latest.Length - 1; row < hashes.Length; row++)
         {
             int slot = (int)hashes[row] & mask;
@@ -80,10 +83,19 @@ internal static class RowIdentities
                 slot = (slot + 1) & mask;
             }
 
-            ranks[row] = latest[slot] == 0 ? 0 : ranks[latest[slot] - 1] + 1;
-            latest[slot] = row + 1;
+            (earlier[row], latest[slot]) = (latest[slot] - 1, row + 1);
+            ranks[row] = earlier[row] < 0 ? 0 : ranks[earlier[row]] + 1;
         }
 
-        return ranks;
+        for (int row = hashes.Length - 1; row >= 0; row--)
+        {
+            copies[row] = Math.Max(copies[row], ranks[row] + 1);
+            if (earlier[row] >= 0)
+            {
+                copies[earlier[row]] = copies[row];
+            }
+        }
+
+        return (ranks, copies);
     }
 }

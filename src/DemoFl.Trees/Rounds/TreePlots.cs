@@ -19,7 +19,8 @@ internal static class TreePlots
             return report;
         }
 
-        string best = quality is null ? "" : $" ({ScoreOf(progress, quality)}lowest loss after {progress.BestRound})";
+        var kept = progress.Qualities.LastOrDefault(earlier => earlier.Rounds == progress.ModelRounds) ?? quality;
+        string best = kept is null ? "" : $" ({ScoreOf(progress, kept)}lowest loss after {progress.BestRound})";
         string title = $"Feature importance (gain) in %, after {progress.Round} boosting rounds{best}";
         return Of(progress.ToModel(), title) with { HeldOut = report.HeldOut };
     }

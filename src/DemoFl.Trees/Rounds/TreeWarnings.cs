@@ -27,7 +27,7 @@ internal static class TreeWarnings
     /// <param name="rows">The number of rows.</param>
     /// <param name="target">That round's target statistics.</param>
     public static CoordinatorEvent.Warning? AfterBinning(TreeProgress progress, long rows, ReadOnlySpan<long> target) =>
-        Of(Origins(progress.Features, progress.Origins), NarrowTarget(progress, rows, target), RareEvents(progress));
+        Of(Origins(progress.Features, progress.Origins), TooFine(progress), NarrowTarget(progress, rows, target), RareEvents(progress));
 
     /// <summary>The warnings of coopetitive trees after a round.</summary>
     /// <param name="before">The state before it.</param>
@@ -81,6 +81,23 @@ internal static class TreeWarnings
             ? null
             : $"XGBoost's float32 cannot hold the thresholds of every column, so the model subtracts {list}. DemoFl and "
                 + "demofl.trees.dmatrix do that for you; subtract it yourself if you pass rows to XGBoost in another way";
+    }
+
+    /// <summary>Columns with bins to spare, of which two edges are only one step of <see cref="FineOrder"/> apart.</summary>
+    private static string? TooFine(TreeProgress progress)
+    {
+        var columns = Enumerable.Range(0, progress.Features.Length).Where(IsTooFine);
+        string names = string.Join(", ", columns.Select(f => $"'{TextTable.Printable(progress.Features[f].Name)}'"));
+        return names.Length > 0
+            ? $"too few bins for {names}: the values differ only beyond 14 digits. Subtract a constant from them at every site"
+            : null;
+
+        bool IsTooFine(int feature)
+        {
+            var edges = progress.Cuts[feature];
+            double step = Math.ScaleB(Math.Abs(progress.Origins[feature]), -FineOrder.ExtraBits - FloatOrder.FractionBits);
+            return 2 * edges.Length < progress.Settings.Bins && edges.Zip(edges.Skip(1)).Any(pair => pair.Second - pair.First < 1.5 * step);
+        }
     }
 
     private static string? NarrowTarget(TreeProgress progress, long rows, ReadOnlySpan<long> target)

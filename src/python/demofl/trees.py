@@ -49,7 +49,8 @@ def encode(booster: Any, table: Any) -> np.ndarray:
     if task is None:
         raise ValueError("The model has no DemoFl schema. Load the model.json or model.ubj of a run.")
     features = {}
-    for field in json.loads(task)["schema"]["fields"]:
+    # In a model with origins, a note that earlier releases cannot parse precedes the JSON.
+    for field in json.loads(task[task.index("{"):])["schema"]["fields"]:
         parts: Dict[str, Any] = {f"{field['name']} {part.capitalize()}": _DATE_PARTS[part] for part in field.get("parts", [])}
         coders = {name.translate(_FEATURE_NAME): coder for name, coder in (parts or {field["name"]: float}).items()}
         if any(name in booster.feature_names for name in coders):

@@ -56,6 +56,6 @@ def test_a_table_that_does_not_fit_is_refused(table, message):
 
 
 def test_origins_are_subtracted_before_rounding():
-    attributes = {"demofl_table": BOOSTER.attr("demofl_table"), "demofl_origins": "1000000000,0"}
+    attributes = {"demofl_table": "needs DemoFl release 4 or later: " + BOOSTER.attr("demofl_table"), "demofl_origins": "1000000000,0"}
     booster = SimpleNamespace(attr=attributes.get, feature_names=["dose (mg)", "group"])
     np.testing.assert_array_equal(trees.encode(booster, {"dose [mg]": [1e9 + 0.25], "group": ["A"]}), [[0.25, 2]])
