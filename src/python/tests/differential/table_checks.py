@@ -1,5 +1,7 @@
 """What must hold of a model on a drawn table. Each check yields a sentence for each fault."""
 
+import warnings
+
 import numpy as np
 import pandas as pd
 import xgboost
@@ -34,7 +36,7 @@ def evaluation(run, predictions):
         gaps = np.bincount(np.minimum(10 * confidence, 9).astype(int), confidence - is_right)
         true["calibrationError"] = np.abs(gaps).sum() / len(labels)
     for name, value in {**true, "count": len(labels)}.items():
-        if shown.get(name) is None or abs(shown[name] - value) > 1e-3 * (value if name in ("rmse", "mae") else 1):
+        if shown.get(name) is None or abs(shown[name] - value) > 1e-6 * (value if name in ("rmse", "mae") else 1):
             yield f"model evaluate gives {name} {shown.get(name)}, and scikit-learn {value:.6g}"
 
 
@@ -79,7 +81,9 @@ def one_prediction(run, is_trees):
             yield f"{source} does not warn of values beyond the bounds or unknown categories in {', '.join(silent)}"
     if is_trees:
         booster = xgboost.Booster({"nthread": 1}, model_file=str(run.result.model_path))
-        exported = booster.predict(demofl.trees.dmatrix(booster, known[:39])).astype(float)
+        with warnings.catch_warnings():
+            warnings.filterwarnings("ignore", ".* does not fit the schema")
+            exported = booster.predict(demofl.trees.dmatrix(booster, known[:39])).astype(float)
         if command.ndim == 2:
             exported = run.in_table_order(exported if exported.ndim == 2 else np.column_stack([1 - exported, exported]))
         if np.abs(command[:39] - exported).max() > tolerance:
@@ -87,5 +91,5 @@ def one_prediction(run, is_trees):
 
 
 def is_explained(run, names):
-    """Whether the run warns that one of these columns has too few bins, or does not fit float32."""
-    return any(name in message and ("float32" in message or " bin" in message) for name in names for message in run.messages)
+    """Whether the run warns that one of these columns has too few bins. An origin excuses nothing: it is there to prevent the loss."""
+    return any(name in part.split(":")[0] for name in names for message in run.messages for part in message.split("too few bins for")[1:])

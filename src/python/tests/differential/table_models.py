@@ -121,12 +121,11 @@ def _score_changed(outcome, run, how, column, reference):
     """Other values draw other held-out rows, so the reference's spread over seeds applies here too."""
     outcome.is_changed = True
     changed = checks.compare(run.table, run.predict(run.table.fresh)[0], reference)
-    values = run.table.rows[column].dropna()
-    is_too_fine = values.astype(np.float32).nunique() < values.nunique()
+    outcome.faults += [f"{how}, {fault}" for fault in checks.one_prediction(run, is_trees=outcome.model != "linear")]
     for (name, before, *_), (_, score, mean, allowed) in zip(outcome.scores, changed):
         if before - score < checks.TOLERANCE or mean - score <= allowed:
             continue
-        if outcome.model != "linear" and (is_too_fine or outcome.model != "exact") and checks.is_explained(run, [column]):
+        if checks.is_explained(run, [column]):
             outcome.is_warned = True
         else:
             outcome.faults.append(f"{name} falls from {before:.3f} to {score:.3f} {how}")

@@ -30,8 +30,11 @@ def measure(labels, predictions):
             "r2": metrics.r2_score(labels, predictions), "mae": metrics.mean_absolute_error(labels, predictions),
             "rmse": metrics.mean_squared_error(labels, predictions) ** 0.5}
     truth = np.eye(predictions.shape[1])[labels]
+    # With two classes the AUC is that of the second, whose probabilities round to other ties than the first's.
+    ranked = slice(1 if truth.shape[1] == 2 else 0, None)
     return {
-        "auc": metrics.roc_auc_score(truth, predictions), "accuracy": metrics.accuracy_score(labels, predictions.argmax(axis=1)),
+        "auc": metrics.roc_auc_score(truth[:, ranked], predictions[:, ranked]),
+        "accuracy": metrics.accuracy_score(labels, predictions.argmax(axis=1)),
         "loss": metrics.log_loss(truth, predictions / predictions.sum(axis=1, keepdims=True))}
 
 

@@ -77,7 +77,10 @@ class TableRun:
     def _predictions(self, frame):
         if not self._classes and "class" in frame:
             raise Refusal("describe drafted a numeric target as classes")
-        return np.array(frame[[f"probability {name}" for name in self._classes] or "predicted"], float)
+        # A number is written with the fewest digits that identify its float32.
+        if not self._classes:
+            return np.array(frame["predicted"], np.float32).astype(float)
+        return np.array(frame[[f"probability {name}" for name in self._classes]], float)
 
     def _train(self, keys, data):
         # An epsilon that leaves little noise exceeds the budget in a disclosure log.
