@@ -163,7 +163,10 @@ public static class Records
     /// <summary>How good a model is.</summary>
     public static V1.Judged ToWire(Judgement value)
     {
-        var judged = new V1.Judged { Loss = value.Loss, Accuracy = value.Accuracy, Validation = value.IsValidation };
+        var judged = new V1.Judged
+        {
+            Loss = value.Loss, Accuracy = Judgement.ShareOf(value.Accuracy), Percent = value.Accuracy > 1, Validation = value.IsValidation,
+        };
         if (value.Score is { } score)
         {
             judged.Score = score;
@@ -174,7 +177,9 @@ public static class Records
 
     /// <summary>How good a model is.</summary>
     public static Judgement FromWire(V1.Judged value) =>
-        new(value.Loss, double.IsNaN(value.Accuracy) ? value.Accuracy : Field.Between(value.Accuracy, "judged.accuracy", 0, 100))
+        new(
+            value.Loss,
+            double.IsNaN(value.Accuracy) ? value.Accuracy : Field.Between(value.Accuracy, "judged.accuracy", 0, 1) * (value.Percent ? 100 : 1))
         {
             Score = value.HasScore ? value.Score : null, IsValidation = value.Validation,
         };

@@ -25,13 +25,14 @@ internal static class Samples
     public static readonly RoundTotals Totals = new(600, 1, 0.5, 20, 30)
     {
         Classified = 25, Source = MetricSource.Validation, Metrics = new([new MetricSum("dice", -1.5, 4)]),
+        AccuracyRemainder = -0.25, IsAsReceived = true,
     };
 
     public static readonly TrainingHistory History = new(IsExact: true)
     {
         Limits = Details.Limits, ModelRound = new Round(41), IsEvaluation = true, CanValidate = true, ValidatesInTraining = true,
         Measured = new Judgement(0.5, double.NaN) { Score = 0, IsValidation = true }, MeasuredRound = new Round(40),
-        Best = new Judgement(0.25, 0.75), BestIndex = 3, RoundsSinceBest = 2,
+        Best = new Judgement(0.25, 75), BestIndex = 3, RoundsSinceBest = 2,
     };
 
     public static readonly PartySet Parties = new([new Contribution(Node(1), Hash("n1")), new Contribution(Node(2), Hash("n2"))]);

@@ -19,6 +19,11 @@ internal static class ServerCommand
         Description = "With --service: keep this many finished jobs, and delete older ones with their results. Default: keep all.",
     };
     private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
+
+    private static readonly Option<bool> WaitForAll = new("--wait-for-all")
+    {
+        Description = "Wait for all parties on resume too. For use by a parent process that starts them.", Hidden = true,
+    };
     private static readonly ServerOptions Server = new();
 
     public static Command Create()
@@ -35,7 +40,7 @@ internal static class ServerCommand
               demofl server --service --cluster servers.yaml --key server-1.key --admin-token-file operators.token --roster roster.txt
             """)
         {
-            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable,
+            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -72,7 +77,7 @@ internal static class ServerCommand
             };
             return servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
                 : service ? JobHost.RunAsync(ready)
-                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable));
+                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable), parsed.GetValue(WaitForAll));
         });
     }
 }

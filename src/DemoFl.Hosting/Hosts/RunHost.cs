@@ -12,7 +12,7 @@ namespace DemoFl.Hosting;
 internal static class RunHost
 {
     /// <summary>Runs until the job is done or somebody stops it.</summary>
-    public static Task<int> RunAsync(ReadyServer ready, JobValues values, bool isRepeatable = false)
+    public static Task<int> RunAsync(ReadyServer ready, JobValues values, bool isRepeatable = false, bool waitsForAll = false)
     {
         RequireSameJob(ready.Settings, values);
         IRunObserver observer = ready.Events is { } events ? events : new RunLines(Console.Out, ready.Names);
@@ -45,7 +45,8 @@ internal static class RunHost
         Relay.Job Make(JobValues settings)
         {
             var job = JobFactory.Make(settings);
-            return job with { Rules = job.Rules with { Training = job.Rules.Training with { IsRepeatable = isRepeatable } } };
+            var training = job.Rules.Training with { IsRepeatable = isRepeatable };
+            return job with { Rules = job.Rules with { Training = training, GathersOnResume = waitsForAll } };
         }
     }
 

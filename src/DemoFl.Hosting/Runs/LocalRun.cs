@@ -174,7 +174,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             "--exit-with-input", "--log", options.Log.ToString(), "--keep-checkpoints", $"{new KeptCheckpoints(options.OlderCheckpoints)}", .. job.Texts.SelectMany(t => new[] { "--set", $"{t.Key}={t.Value}" }),
             .. _repeatable,
         ];
-        arguments = options.Resume ? arguments.Append("--resume") : arguments;
+        arguments = options.Resume ? arguments.Concat(["--resume", "--wait-for-all"]) : arguments;
         return options.HttpPort is { } port ? arguments.Concat(["--http-port", $"{port}"]) : arguments;
     }
 

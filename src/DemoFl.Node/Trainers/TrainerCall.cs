@@ -151,7 +151,7 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
                 HasAccuracy = summary.HasAccuracy,
                 Source = summary.HeldOut ? MetricSource.Validation : summary.InTraining ? MetricSource.Training : MetricSource.Unspecified,
                 Metrics = MetricsOf(summary),
-                AccuracyRemainder = summary.HasAccuracy ? summary.AccuracyRemainder : 0,
+                AccuracyRemainder = summary.AccuracyRemainder,
                 IsAsReceived = summary is { AsReceived: true, HeldOut: false, InTraining: false },
             }
             : throw Unusable($"says that its loss is {summary.LossSum}; it must be a finite number", DropReasons.NotFinite);

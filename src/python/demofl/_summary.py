@@ -46,11 +46,13 @@ def summary_of(result: Union[Update, Evaluation]) -> Any:
         raise NotFinite("the accuracy is not finite; give correct=0 where it is undefined")
     if not 0 <= accuracy_sum <= 100 * evaluated:
         raise ValueError("correct must be the number of right examples, or evaluated times an accuracy from 0 to 1 or in percent")
-    # An older node or server reads this count alone, which must not exceed the number of examples.
-    correct = round(accuracy_sum / 100 if accuracy_sum > evaluated else accuracy_sum)
+    # A percentage travels in the remainder alone, so that an older node or server shows no accuracy and not a wrong one.
+    is_percent = accuracy_sum > evaluated * (1 + 1e-6)
+    accuracy_sum = accuracy_sum if is_percent else min(accuracy_sum, evaluated)
+    correct, has_accuracy = (0, False) if is_percent else (round(accuracy_sum), bool(result.has_accuracy) or accuracy_sum > 0)
     summary = wire.TrainSummary(
         sample_count=int(sample_count), loss_sum=float(result.loss_sum), correct=correct, evaluated=evaluated,
-        accuracy_remainder=accuracy_sum - correct, has_accuracy=bool(result.has_accuracy) or accuracy_sum > 0, held_out=bool(held_out),
+        accuracy_remainder=accuracy_sum - correct, has_accuracy=has_accuracy, held_out=bool(held_out),
         in_training=held_out is not None and not held_out, as_received=held_out is None and getattr(result, "as_received", False))
     for name, value in result.metrics.items():
         total, count = sum_and_count(name, value)

@@ -80,6 +80,10 @@ class SklearnTrainer:
         self._set_alpha(plan.weight_decay)
         order = self._load(parameters)
         figures, is_of_result = self._measure(self._holdout or self._data), False
+        if TOTALS in parameters and self._is_exact and plan.index > 1 and not self._pooled().has_run(parameters):
+            # An older node does not tell the job's keys, and no node tells a trainer that has restarted.
+            averaged.check(self.estimator, self._data, "the solver's tensors were not averaged exactly", "remove job keys such as compress")
+            self._is_exact = False
         if TOTALS in parameters and self._is_exact:
             trained = {**parameters, **self._pooled().train(parameters, plan, order)}
             self._load(trained)
@@ -114,8 +118,8 @@ class SklearnTrainer:
         self._load(parameters)
         if TOTALS in parameters and self._pooled().has_run(parameters):
             self._set_alpha(self._pooled().weight_decay(parameters))
-            coef, shortfall = self._pooled().result(parameters)
-            self._load({**parameters, "coef": coef})
+            model, shortfall = self._pooled().result(parameters)
+            self._load({**parameters, **model})
             if shortfall:
                 warnings.warn(shortfall, ConvergenceWarning)
         if self._data.has_feature_names:
@@ -175,7 +179,8 @@ class SklearnTrainer:
         """Trains ``estimator``, and returns the tensors beside the model that change."""
         if self._is_convex:
             averaged.solve(self.estimator, self._data, plan)
-            return {}
+            is_stale = TOTALS in parameters and self._pooled().has_run(parameters)  # the start is the result of a pooled fit
+            return {TOTALS: np.zeros_like(parameters[TOTALS])} if is_stale else {}
         if self._is_balanced and self._classes is not None:
             weights = class_weights("balanced", self._classes, parameters[_SHARES])
             self.estimator.set_params(class_weight=dict(zip(self._classes.tolist(), weights)))

@@ -174,14 +174,15 @@ def test_a_model_too_large_for_its_hessian_converges_in_more_rounds(estimator, t
     assert_pooled(trainers[0], federate(trainers, tmp_path, rounds=50), estimator, *table)
 
 
-@pytest.mark.parametrize("rounds, absent, words", [(1, 0, "not converged"), (4, 0, "not converged"), (5, 5, "parties were missing")])
+@pytest.mark.parametrize("rounds, absent, words", [
+    (1, 0, "not converged"), (4, 0, "not converged"), (5, 5, "may lack their rows"), (14, 14, "is the earlier fit")])
 def test_a_fit_that_is_not_the_pooled_one_says_so(rounds, absent, words, tmp_path):
     trainers = sorted_parties(LogisticRegression(), *CANCER)
     with pytest.warns(ConvergenceWarning, match=words):
         trainers[0].load_result(federate(trainers, tmp_path, rounds, lambda index: slice(index == absent, None)))
 
 
-@pytest.mark.parametrize("absent", [(1,), (2,), (4, 5), (14, 15, 16)])
+@pytest.mark.parametrize("absent", [(1,), (2,), (4, 5), (11, 12)])
 def test_a_party_may_miss_rounds(absent, tmp_path):
     estimator = LogisticRegression(class_weight="balanced")
     trainers = sorted_parties(estimator, *SCALED_WINE)
@@ -194,11 +195,18 @@ def test_weight_decay_sets_alpha_also_for_a_trainer_that_only_loads_the_result(t
     assert_pooled(sorted_parties(Lasso(5), *DIABETES)[0], model, Lasso(0.5), *DIABETES)
 
 
+def test_corrected_labels_move_a_fit_that_had_converged(tmp_path):
+    corrected = SCALED_WINE[0], np.roll(WINE[1], 9)
+    before, after = (sorted_parties(LogisticRegression(), *table) for table in (SCALED_WINE, corrected))
+    model = federate(before + after, tmp_path, 20, lambda index: slice(3) if index <= 10 else slice(3, None))
+    assert_pooled(after[0], model, LogisticRegression(), *corrected)
+
+
 def test_parties_with_different_penalties_or_an_inexact_mean_are_refused(tmp_path):
     trainers = sorted_parties(Ridge(), *DIABETES)
     with pytest.raises(ValueError, match="estimators or classes differ"):
         federate([*trainers, SklearnTrainer(Ridge(2), *DIABETES)], tmp_path)
-    with pytest.raises(ValueError, match="not averaged exactly"):
+    with pytest.raises(demofl.JobRefused, match="not averaged exactly"):
         trainers[0].train({name: np.clip(values, -0.5, 0.5) for name, values in federate(trainers, tmp_path, 1).items()}, plan(round=2))
 
 

@@ -82,7 +82,7 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
         long fraction = (long)Math.Round(Math.ScaleB(result.AccuracyRemainder - whole, FractionBits));
         Words[Reporters] = 1 + ((long)whole << PartyBits);
         Words[Validators] = (hasValidationData ? 1 : 0) + (fraction << PartyBits);
-        Words[Classified] = result.HasAccuracy || result.Correct > 0 ? result.Evaluated : 0;
+        Words[Classified] = result.HasAccuracy || result.Correct + result.AccuracyRemainder > 0 ? result.Evaluated : 0;
 
         // Like validation, figures as received are measured before training; like training figures, on the training data.
         Words[InValidation] = result.Source == MetricSource.Validation || result.IsAsReceived ? result.Evaluated : 0;

@@ -46,10 +46,13 @@ class Objective:
         return (self.l1 / examples, self.l2 / examples) if self.per_example else (self.l1, self.l2)
 
 
-def moments_of(features: np.ndarray, targets: np.ndarray) -> np.ndarray:
-    """One party's values, whose weighted mean gives a :class:`Basis`: means, squared means, standard deviations and 1 / n."""
+def moments_of(features: np.ndarray, targets: np.ndarray) -> Tuple[np.ndarray, np.ndarray]:
+    """One party's values, whose weighted means give a :class:`Basis`: means, standard deviations and log n; and the squared means.
+
+    The squares have a tensor, and so a fixed-point scale, of their own. Those of a timestamp would round everything else away.
+    """
     means, deviations = np.append(features.mean(axis=0), targets.mean()), np.append(features.std(axis=0), targets.std())
-    return np.concatenate([means, np.minimum(means ** 2, 1e20), deviations, [1 / len(targets)]])
+    return np.concatenate([means, deviations, [np.log(len(targets))]]), np.minimum(means ** 2, 1e20)
 
 
 class Basis:
@@ -58,15 +61,15 @@ class Basis:
     A *point* is the model in this basis, flattened: for each row of ``coef`` its coefficients, then its intercept if there is one.
     """
 
-    def __init__(self, objective: Objective, moments: np.ndarray) -> None:
+    def __init__(self, objective: Objective, moments: np.ndarray, squares: np.ndarray) -> None:
         self.objective = objective
-        means, squares, within = moments[:-1].astype(np.float64).reshape(3, -1)
+        (means, within), squares = moments[:-1].astype(np.float64).reshape(2, -1), squares.astype(np.float64)
         between = squares - means ** 2
         between[between < 1e-6 * squares + 1e-15 * squares.max()] = 0  # the rounding error of the aggregate
         centre = means if objective.intercept and not objective.intercept_scaling else np.zeros_like(means)
         variance = within ** 2 + between + (means - centre) ** 2
         variance[variance <= 1e-14 * means ** 2] = 0
-        variance[:-1] += objective.strengths(1 / float(moments[-1]))[1]
+        variance[:-1] += objective.strengths(float(np.exp(np.clip(moments[-1], 0, 40))))[1]
         scale = np.sqrt(np.where(variance > 0, variance, np.maximum(means ** 2, 1)))
         self.centre, self.scale = centre[:-1], scale[:-1]
         self.offset, self.unit = (centre[-1], scale[-1]) if objective.link == "identity" else (0.0, 1.0)

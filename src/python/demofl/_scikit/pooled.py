@@ -18,7 +18,8 @@ from .data import Examples, class_weights
 from .newton import Hessian, LimitedMemory, Quadratic
 from .objective import Basis, Loss, Objective, moments_of
 
-MOMENTS, TOTALS, VECTORS, CURVATURE = "solver.moments", "solver.totals", "solver.vectors", "solver.curvature"
+MOMENTS, SQUARES = "solver.moments", "solver.squares"
+TOTALS, VECTORS, CURVATURE = "solver.totals", "solver.vectors", "solver.curvature"
 MAX_HESSIAN_SIZE = 1000
 
 _PAIRS = 10
@@ -73,24 +74,24 @@ class PooledFit:
         self._has_hessian = self._size <= MAX_HESSIAN_SIZE
         curvature = self._size * (self._size + 1) // 2 if self._has_hessian else 2 * _PAIRS * self._size
         self.shapes: Dict[str, Shape] = {
-            MOMENTS: (3 * columns + 4,), TOTALS: (1 + len(_SCALARS) + len(self._classes) + _CENSUS,), VECTORS: (1 + 4 * self._size,),
-            CURVATURE: (1 + curvature,)}
+            MOMENTS: (2 * columns + 3,), SQUARES: (columns + 1,), TOTALS: (1 + len(_SCALARS) + len(self._classes) + _CENSUS,),
+            VECTORS: (1 + 4 * self._size,), CURVATURE: (1 + curvature,)}
 
     def train(self, parameters: Parameters, plan: Plan, order: np.ndarray) -> Parameters:
         """The next model, with this party's terms of the next state."""
         objective, features, targets = self._objective(), self._data.features[:, order], self._data.targets
-        if plan.index == 1 or not parameters[TOTALS].any():
+        if plan.index == 1:
             moments = moments_of(features, targets)
             zeros = np.zeros(self._size)
             state = _State(0, zeros, zeros, zeros, zeros, np.zeros(self.shapes[CURVATURE][0] - 1), zeros, zeros)
             coef, intercept = parameters["coef"], parameters["intercept"]
             if not coef.any():
-                coef, intercept = self._local_fit(Basis(objective, moments), features)
+                coef, intercept = self._local_fit(Basis(objective, *moments), features)
         else:
-            moments, before = parameters[MOMENTS], self._read(parameters)
+            moments, before = (parameters[MOMENTS], parameters[SQUARES]), self._read(parameters)
             if abs(before.fingerprint - self._fingerprint()) > 1e-6:
                 raise ValueError("the parties' estimators or classes differ; give each the same penalty, class weights and classes")
-            basis = Basis(objective, moments)
+            basis = Basis(objective, *moments)
             state = self._first_point(before, basis, parameters) if before.rounds == 1 else self._next_point(before, basis)
             state.point = state.point.astype(np.float32).astype(np.float64)
             loss = Loss(basis, features, targets, self._weights(before.shares))
@@ -103,8 +104,10 @@ class PooledFit:
             state.log_most = max(before.log_most, state.log_examples)
             coef, intercept = basis.model_of(state.point)
         state.shares, state.weight_decay, state.fingerprint = self._data.shares, plan.weight_decay, self._fingerprint()
-        state.census = (np.random.default_rng().random(_CENSUS) < 0.5 ** (1 + np.arange(_CENSUS) % 16)) / len(targets)
-        return {"coef": coef.reshape(parameters["coef"].shape), "intercept": intercept, MOMENTS: moments, **self._written(state)}
+        random = np.random.default_rng(plan.seed if plan.repeatable else None)
+        state.census = (random.random(_CENSUS) < 0.5 ** (1 + np.arange(_CENSUS) % 16)) / len(targets)
+        model = {"coef": coef.reshape(parameters["coef"].shape), "intercept": intercept}
+        return {**model, MOMENTS: moments[0], SQUARES: moments[1], **self._written(state)}
 
     def has_run(self, parameters: Parameters) -> bool:
         """Whether this solver wrote the tensors, and they were averaged exactly."""
@@ -116,24 +119,24 @@ class PooledFit:
         """That of the run which produced these tensors."""
         return float(parameters[TOTALS][1 + _SCALARS.index("weight_decay")])
 
-    def result(self, parameters: Parameters) -> Tuple[np.ndarray, Optional[str]]:
-        """The coefficients, without rounding errors in their zeros; and the reason why they are not the pooled fit, if any."""
-        coef = parameters["coef"]
-        state, basis = self._read(parameters), Basis(self._objective(), parameters[MOMENTS])
+    def result(self, parameters: Parameters) -> Tuple[Parameters, Optional[str]]:
+        """The model, without the rounding errors of its tensors; and the reason why it is not the pooled fit, if any."""
+        state, basis = self._read(parameters), Basis(self._objective(), parameters[MOMENTS], parameters[SQUARES])
         short = f"the fit has not converged to the pooled one in {state.rounds} rounds; resume the run with more rounds"
         if state.rounds == 1:
-            return coef, short
-        point = basis.point_of(coef, parameters["intercept"])
+            return parameters, short
+        point, target = state.point, state.point
         if state.lacks_parties:
-            target, is_close = state.point, state.has_converged > 0.5
-            short = "parties were missing in the last round, so the fit may lack their rows; resume the run with them and more rounds"
+            reason = "parties were missing in the last round, or had fewer rows than before, so " + (
+                "the model is the earlier fit; if rows were removed on purpose, begin a new run" if state.has_converged > 0.5
+                else "the fit may lack their rows; resume the run with them and more rounds")
         else:
             model = self._quadratic(state, basis, self._pairs(state))
             target = model.minimum()
             is_close = model(point) - model(target) <= _CONVERGED * state.zero_loss + 1e-14
-            is_close &= np.abs(_smallest(point, model, basis, is_close) - point).max() < 1e-2
-        is_zero = ((np.abs(target) < 1e-12) & (np.abs(point) < 1e-5)).reshape(-1, basis.width)[:, :len(basis.scale)]
-        return np.where(is_zero.reshape(coef.shape), 0, coef), None if is_close else short
+            reason = "" if is_close and np.abs(_smallest(point, model, basis, is_close) - point).max() < 1e-2 else short
+        coef, intercept = basis.model_of(np.where((np.abs(target) < 1e-7) & (np.abs(point) < 1e-5), 0, point))
+        return {"coef": coef.reshape(parameters["coef"].shape), "intercept": intercept}, reason or None
 
     def _first_point(self, state: _State, basis: Basis, parameters: Parameters) -> _State:
         """The mean of the local fits is tried against zero. It is shrunk, because Newton's method recovers badly from overconfidence."""
@@ -148,7 +151,8 @@ class PooledFit:
         rise = state.loss + penalty(state.point) - state.base_loss - penalty(state.base)
         if state.rounds == 2:  # a step handles the penalty exactly, so a first point needs only a low loss
             rise = state.loss - state.base_loss
-        if self._is_comparable(state) and rise > _ROUNDING * state.zero_loss:
+        # Without a step, a rise means that the data has changed.
+        if self._is_comparable(state) and rise > _ROUNDING * state.zero_loss and np.abs(step).max() > 1e-4:
             slope = min(0, state.base_gradient @ step + penalty(state.point) - penalty(state.base))
             length = 0 if state.rounds == 2 else np.clip(-slope / (2 * (rise - slope)), 0.1, 0.5)  # the minimum of a parabola
             return dataclasses.replace(state, point=state.base + length * step, has_converged=0)
@@ -205,10 +209,6 @@ class PooledFit:
     def _read(self, parameters: Parameters) -> _State:
         totals, vectors, curvature = (parameters[name][1:].astype(np.float64) for name in _PACE)
         scalars, shares, census = np.split(totals, [len(_SCALARS), len(totals) - _CENSUS])
-        if not self.has_run(parameters):
-            raise ValueError(
-                "the solver's tensors were not averaged exactly; write the start file with save_start(), remove job keys that change the "
-                "average, and upgrade the server and all nodes")
         point, gradient, base, base_gradient = vectors.reshape(4, -1)
         rounds = round(parameters[TOTALS][0] / _PACE[TOTALS])
         return _State(rounds, point, gradient, base, base_gradient, curvature, shares, census, *scalars)

@@ -37,7 +37,8 @@ class LocalState:
         self._owners = {state.owner(name) for name in [*self._names, *state.extra]}
         # A batch norm's count matters only to a cumulative average.
         self._telling = [
-            name for name in self._names if name in local or not name.endswith("num_batches_tracked") or state.owner(name).momentum is None]
+            name for name in self._names
+            if name in local or not name.endswith("num_batches_tracked") or getattr(state.owner(name), "momentum", None) is None]
         self._index: Optional[int] = None
         self._before = _Snapshot({}, {})
         self._aside: Optional[_Snapshot] = None

@@ -55,7 +55,7 @@ def quick():
     return [dict(zip([*FACTORS, "seed"], values)) for values in [
         ("multinomial", "elasticnet", "balanced", "shuffled", "skewed", "server-momentum", "none", "no", 1),
         ("sgd-classifier", "l1", "balanced", "shuffled", "skewed", "none", "none", "no", 2),
-        ("least-squares", "l2", "equal", "arrays", "alike", "fraction", "none", "no", 3)]]
+        ("least-squares", "l2", "equal", "arrays", "skewed", "none", "none", "no", 3)]]
 
 
 def estimator_of(draw):
@@ -94,7 +94,7 @@ def data_of(draw):
         parts[0] = parts[0][labels[parts[0]] != classes[-1]]
     if skewed and kind in CONVEX:  # scikit-learn's saga, the reference for L1, does not converge far from unit scale
         is_saga = kind != "least-squares" and draw["penalty"] in ("l1", "elasticnet")
-        rows = rows * [3, 0.5, 1, 2, 1] + [0, 1, 0, 2, 0] if is_saga else rows * [15, 300, 0.02, 5, 1] + [50, 1000, 0, 2000, 0]
+        rows = rows * [3, 0.5, 1, 2, 1] + [0, 1, 0, 2, 0] if is_saga else rows * [15, 3e5, 0.02, 5, 1] + [50, 1.7e9, 0, 2000, 0]
     return rows, labels, classes, parts
 
 
@@ -133,7 +133,7 @@ def check(draw):
             for party, part in enumerate(parts)]
         for trainer, own in zip(trainers, calls):
             trainer.calls = own
-        return trainers, demofl.run(trainers, **{**job, **more}, folder="run", progress=False)
+        return trainers, demofl.run(trainers, **{**job, **more}, folder="run", progress=False, options={"allow_plain": "layout" in job})
 
     is_pooled = is_convex and draw["option"] not in INEXACT
     job = {} if is_pooled else {"rounds": 3, "epochs": 2, "lr": LR, "batch": 16 if draw["estimator"] == "mlp" else 1}
@@ -191,7 +191,10 @@ def check_pooled(estimator, rows, labels, model, fitted):
     strict = {key: value for key, value in (("tol", 1e-10), ("max_iter", 20_000)) if key in estimator.get_params()}
     with warnings.catch_warnings():
         warnings.simplefilter("ignore")
-        pooled = clone(estimator).set_params(**strict).fit(rows - rows.mean(axis=0), labels)
+        # They also need like scales. A column of seconds is divided by 100; its penalty is negligible before and after.
+        unit = np.where(rows.std(axis=0) > 1e5, 100, 1)
+        pooled = clone(estimator).set_params(**strict).fit((rows - rows.mean(axis=0)) / unit, labels)
+    pooled.coef_ = pooled.coef_ / unit
     pooled.intercept_ = pooled.intercept_ - pooled.coef_ @ rows.mean(axis=0)
     np.testing.assert_allclose(model["coef"] * rows.std(axis=0), pooled.coef_ * rows.std(axis=0), atol=2e-4)
     np.testing.assert_array_equal(fitted.coef_ == 0, pooled.coef_ == 0)

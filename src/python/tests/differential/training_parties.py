@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import secrets
 import sys
 
 import torch
@@ -30,7 +31,8 @@ def trainer_of(draw, party, model):
     else:
         data = TensorDataset(*data_of(draw, party))
         if draw["trainer"] == "loader":  # every other one has its own generator
-            data = DataLoader(data, BATCH, shuffle=True, generator=torch.Generator() if party % 2 else None)
+            own_generator = torch.Generator().manual_seed(secrets.randbits(32))
+            data = DataLoader(data, BATCH, shuffle=True, generator=own_generator if party % 2 else None)
         trainer = PyTorchTrainer(
             model, data, loss_of(draw), holdout=TensorDataset(*data_of(draw, party, held_out=True)) if draw["evaluate"] else None,
             local=_local(draw), **({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {}))

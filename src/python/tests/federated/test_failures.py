@@ -31,7 +31,7 @@ def test_update_that_is_not_finite_ends_the_run_and_names_party_round_and_tensor
 
 def test_built_in_model_that_diverges_ends_the_run_too():
     with pytest.raises(demofl.Error, match=r"^node-00\d failed in round \d: its update or a figure is not finite"):
-        demofl.run(3, data="synthetic", model="mlp", lr=1e30, progress=False)
+        demofl.run(3, data="synthetic", model="mlp", lr=100, weight_decay=1, epochs=5, progress=False)
 
 
 def test_accepted_failures_have_one_warning_for_each_party_and_reason(capsys, caplog):

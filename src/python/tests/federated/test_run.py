@@ -123,3 +123,18 @@ def test_command_says_why_a_trainer_does_not_start(python, words, monkeypatch):
     with pytest.raises(demofl.Error, match=words) as caught:
         _program.ask("run", "--trainer=party.py")
     assert caught.value.exit_code == 2
+
+
+def test_resumed_run_waits_for_a_party_that_joins_late():
+    has_trained = threading.Event()
+
+    class Late(Stepper):
+        def describe(self, job):
+            has_trained.wait(5)  # ends early only if a round begins without this party
+
+    demofl.run([*map(Stepper, range(4))], rounds=1, folder="run", progress=False)
+    trainers = [*(Stepper(party, lambda plan: has_trained.set()) for party in range(3)), Late(3)]
+
+    result = demofl.run(trainers, rounds=2, folder="run", resume=True, parallel=True, progress=False)
+
+    assert result.model["w"] == pytest.approx([2 * (1 + 4 + 9 + 16) / 10] * 2, abs=1e-5)
