@@ -70,6 +70,8 @@ def run(
             _require_separate(host.trainers, parallel)
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
+            if host.trainers and hasattr(host.trainers[0], "job_defaults") and not _settings.is_path(job):
+                keys = {**host.trainers[0].job_defaults(), **keys}
             if "data" in keys:
                 keys["data"] = host.table(keys["data"])
             if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):

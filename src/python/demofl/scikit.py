@@ -110,6 +110,10 @@ class SklearnTrainer:
             state[_SHARES] += 1 / len(state[_SHARES])
         safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())])
 
+    def job_defaults(self) -> Dict[str, Any]:
+        """The estimator's own ``lr`` and ``batch``. :func:`demofl.run` uses them unless it is given these keys or a job file."""
+        return {} if self._is_convex else local.job_defaults(self._original)
+
     def load_result(self, parameters: Parameters) -> None:
         """Puts the federation's model into the attribute ``estimator``. :func:`demofl.run` ends with this call.
 

@@ -195,6 +195,26 @@ def test_weight_decay_sets_alpha_also_for_a_trainer_that_only_loads_the_result(t
     assert_pooled(sorted_parties(Lasso(5), *DIABETES)[0], model, Lasso(0.5), *DIABETES)
 
 
+@pytest.mark.parametrize("first, span", [(1, 600), (3e7, 1e6)])
+def test_a_narrow_timestamp_and_a_small_coefficient_are_fitted(first, span, tmp_path):
+    random = np.random.default_rng(0)
+    normal, time = random.normal(size=(600, 3)), np.sort(random.random(600))
+    features, target = np.column_stack([normal, 1.7e9 + span * time]), normal @ [first, 1, 2] + 4 * time
+    trainers = [SklearnTrainer(LinearRegression(), features[part], target[part]) for part in np.split(np.arange(600), 3)]
+
+    trainers[0].load_result(federate(trainers, tmp_path))
+
+    np.testing.assert_allclose(trainers[0].estimator.coef_[:3], [first, 1, 2], rtol=0.3 if first > 1 else 1e-4)
+    assert trainers[0].estimator.score(features, target) > 1 - 1e-6
+
+
+def test_a_column_that_is_no_number_is_named():
+    pandas = pytest.importorskip("pandas")
+    for faulty in (["x", "y"], [1, None]):
+        with pytest.raises(ValueError, match="column 'ward'"):
+            SklearnTrainer(Ridge(), pandas.DataFrame({"age": [1, 2], "ward": faulty}), [1, 2])
+
+
 def test_corrected_labels_move_a_fit_that_had_converged(tmp_path):
     corrected = SCALED_WINE[0], np.roll(WINE[1], 9)
     before, after = (sorted_parties(LogisticRegression(), *table) for table in (SCALED_WINE, corrected))

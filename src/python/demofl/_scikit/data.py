@@ -25,13 +25,15 @@ class Examples:
             self.features = np.asarray(features, dtype=np.float64)
             self.labels = np.asarray(labels, dtype=np.float64 if classes is None else None)
         except (TypeError, ValueError):
-            raise ValueError(f"{what} is not a dense table of numbers; encode its categories alike at every party") from None
+            place = self._naming([kind.kind not in "biuf" for kind in getattr(features, "dtypes", ())])
+            raise ValueError(f"{what} is not a dense table of numbers{place}; encode its categories alike at every party") from None
         if self.labels.shape[1:] == (1,):
             self.labels = self.labels[:, 0]
         if self.features.ndim != 2 or self.features.size == 0 or self.labels.shape != self.features.shape[:1]:
             raise ValueError(f"{what} has shapes {self.features.shape} and {self.labels.shape}; it needs (n, p) and (n,), with n > 0")
         if not np.isfinite(self.features).all() or (classes is None and not np.isfinite(self.labels).all()):
-            raise ValueError(f"{what} has missing or infinite values; drop those rows, or fill them in alike at every party")
+            place = self._naming(~np.isfinite(self.features).all(axis=0))
+            raise ValueError(f"{what} has missing or infinite values{place}; drop those rows, or fill them in alike at every party")
         if classes is not None and not np.isin(self.labels, classes).all():
             raise ValueError(f"{what} has labels that are not among the classes")
         self.targets = self.labels if classes is None else np.searchsorted(classes, self.labels)
@@ -39,6 +41,9 @@ class Examples:
 
     def __len__(self) -> int:
         return len(self.labels)
+
+    def _naming(self, is_faulty: Iterable[bool]) -> str:
+        return next((f" (column {name!r})" for name, faulty in zip(self.columns or (), is_faulty) if faulty), "")
 
 
 def column_tensors(columns: Optional[Sequence[str]]) -> Dict[str, Shape]:

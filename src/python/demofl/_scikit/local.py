@@ -6,6 +6,7 @@ import warnings
 from typing import Any, Dict, Optional
 
 import numpy as np
+from sklearn.base import is_classifier
 from sklearn.utils import check_random_state
 
 from ..trainer import Parameters, Plan
@@ -13,6 +14,7 @@ from .data import Examples
 from .estimators import MLP
 
 SEED_MASK = (1 << 32) - 1
+_DEFAULT_LR = 0.05
 _FIRST_STEP = {"class_weight": None, "batch_size": 1, "random_state": 0}
 
 
@@ -68,6 +70,13 @@ def model_of(estimator: Any) -> Parameters:
     return {f"{kind}.{layer}": values for kind, layers in kinds.items() for layer, values in enumerate(layers)}
 
 
+def job_defaults(estimator: Any) -> Dict[str, Any]:
+    """The job keys that stand for the estimator's own settings. An SGDClassifier has no constant rate of its own."""
+    if isinstance(estimator, MLP):
+        return {"lr": estimator.learning_rate_init, "batch": 200 if estimator.batch_size == "auto" else estimator.batch_size}
+    return {"batch": 1} if is_classifier(estimator) else {"batch": 1, "lr": estimator.eta0}
+
+
 def descend(estimator: Any, original: Any, data: Examples, plan: Plan) -> None:
     """Makes the plan's epochs with its hyperparameters, in place of those of the user's ``original``."""
     settings: Dict[str, Any] = {"learning_rate": "constant"}
@@ -81,6 +90,8 @@ def descend(estimator: Any, original: Any, data: Examples, plan: Plan) -> None:
         raise ValueError(
             f"an {type(estimator).__name__} steps after every example, and the job's batch is {plan.batch_size}; set batch to 1 in the job")
     _warn_of_replaced(original, settings)
+    if plan.learning_rate > (own := job_defaults(original).get("lr", plan.learning_rate)) and plan.learning_rate == _DEFAULT_LR:
+        warnings.warn(f"the job's lr is {_DEFAULT_LR}, its default, and the estimator's own rate {own}; if it learns badly, set lr to that")
     seed = plan.seed & SEED_MASK
     if isinstance(estimator, MLP):
         settings.update(batch_size=min(plan.batch_size, len(data)), warm_start=False, random_state=np.random.RandomState(seed))

@@ -68,7 +68,8 @@ class Basis:
         between[between < 1e-6 * squares + 1e-15 * squares.max()] = 0  # the rounding error of the aggregate
         centre = means if objective.intercept and not objective.intercept_scaling else np.zeros_like(means)
         variance = within ** 2 + between + (means - centre) ** 2
-        variance[variance <= 1e-14 * means ** 2] = 0
+        is_constant = variance <= 1e-24 * means ** 2
+        variance = np.where(is_constant, 0, np.maximum(variance, 1e-14 * means ** 2))  # the centre is rounded to float32
         variance[:-1] += objective.strengths(float(np.exp(np.clip(moments[-1], 0, 40))))[1]
         scale = np.sqrt(np.where(variance > 0, variance, np.maximum(means ** 2, 1)))
         self.centre, self.scale = centre[:-1], scale[:-1]

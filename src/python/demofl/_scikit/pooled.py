@@ -90,7 +90,9 @@ class PooledFit:
         else:
             moments, before = (parameters[MOMENTS], parameters[SQUARES]), self._read(parameters)
             if abs(before.fingerprint - self._fingerprint()) > 1e-6:
-                raise ValueError("the parties' estimators or classes differ; give each the same penalty, class weights and classes")
+                raise ValueError(
+                    "the parties' estimators or classes differ, from each other or from the earlier rounds; give each the same penalty, "
+                    "class weights and classes, and begin a new run to change them")
             basis = Basis(objective, *moments)
             state = self._first_point(before, basis, parameters) if before.rounds == 1 else self._next_point(before, basis)
             state.point = state.point.astype(np.float32).astype(np.float64)
@@ -135,7 +137,9 @@ class PooledFit:
             target = model.minimum()
             is_close = model(point) - model(target) <= _CONVERGED * state.zero_loss + 1e-14
             reason = "" if is_close and np.abs(_smallest(point, model, basis, is_close) - point).max() < 1e-2 else short
-        coef, intercept = basis.model_of(np.where((np.abs(target) < 1e-7) & (np.abs(point) < 1e-5), 0, point))
+        penalty = basis.penalty(state.examples)
+        is_zero = ((penalty.l1 > 0) | penalty.positive) & (np.abs(target) < 1e-7) & (np.abs(point) < 1e-5)
+        coef, intercept = basis.model_of(np.where(is_zero, 0, point))
         return {"coef": coef.reshape(parameters["coef"].shape), "intercept": intercept}, reason or None
 
     def _first_point(self, state: _State, basis: Basis, parameters: Parameters) -> _State:

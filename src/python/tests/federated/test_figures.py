@@ -27,3 +27,15 @@ def test_accuracy_is_the_weighted_mean_in_the_parties_unit(tmp_path, capsys):
     assert history["train_accuracy"][0] == pytest.approx(0.59 / 4, abs=1e-9)
     assert history["train_loss"].dropna().to_dict() == {0: 1, 1: 2}
     assert "3 parties evaluated" in printed and "validation accuracy 80.87 %" in printed and "before this round" in printed
+
+
+def test_an_estimator_trains_at_its_own_rate_and_batch_by_default(tmp_path):
+    pytest.importorskip("sklearn")
+    from sklearn import datasets, linear_model, preprocessing
+    from demofl.scikit import SklearnTrainer
+    rows = preprocessing.scale(datasets.load_breast_cancer().data)
+    trainers = [SklearnTrainer(linear_model.SGDRegressor(), rows[party::3, 1:], rows[party::3, 0]) for party in range(3)]
+
+    demofl.run(trainers, seed=1, folder=tmp_path / "run", progress=False)
+
+    assert trainers[0].estimator.score(rows[:, 1:], rows[:, 0]) > 0.95
