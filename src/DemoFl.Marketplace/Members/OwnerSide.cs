@@ -183,11 +183,10 @@ internal sealed class OwnerSide
     public PreparedRows RowsOf(KnownSale sale, AgreedSale agreed)
     {
         var table = TableOf(agreed);
-        var rows = table.RowsFor(_links.Folder.RowsOf(table.Id), sale.Request, sale.Columns);
+        string path = _links.Folder.RowsOf(table.Id);
         var consent = agreed.Consent.Read(MarketJson.Default.OwnerConsent, c => c.Owner);
-        return consent.Data.Span.SequenceEqual(DataHash.Of(table.Salt.Span, rows))
-            ? rows
-            : throw new InvalidDataException("The dataset's file has changed since its owner agreed.");
+        return Release3Rows.CommittedBy(consent.Data, table.Salt, sale.Columns, columns => table.RowsFor(path, sale.Request, columns))
+            ?? throw new InvalidDataException("The dataset's file has changed since its owner agreed.");
     }
 
     /// <summary>Reveals the secret for one set of consents only. A second draw would let the server choose the outcome.</summary>
