@@ -26,8 +26,10 @@ def read_column(table: Any, field: _Field) -> List[Any]:
     if name not in table:
         raise ValueError(f"The table has no column {name!r}, which the model needs. Add or rename it.")
     read = _date if "parts" in field else _category if field["type"] == "boolean" or "categories" in field else _number
+    # A truth value in a numeric column is 0 or 1, as in NumPy.
+    values = [int(value) if read is _number and isinstance(value, (bool, np.bool_)) else value for value in table[name]]
     # Only text can be in a local notation.
-    cells = [None if _is_null(value) else _text(_plain(value, field) if isinstance(value, str) else value) for value in table[name]]
+    cells = [None if _is_null(value) else _text(_plain(value, field) if isinstance(value, str) else value) for value in values]
     try:
         known = {cell: (None, None) if cell is None else read(cell, field) for cell in dict.fromkeys(cells)}
     except (TypeError, ValueError) as error:
