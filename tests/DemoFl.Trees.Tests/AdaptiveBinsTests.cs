@@ -49,6 +49,19 @@ public sealed class AdaptiveBinsTests : FolderTests
         Assert.Equal(warns, play.Warnings.Contains("too few bins for 'x'", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(151.19, 1e-4, true)]
+    [InlineData(1, 1e-9, true)]
+    [InlineData(151.19, 0.004, false)]
+    [InlineData(151.19, 0, false)]
+    [InlineData(1000, 1e-5, false)]
+    public async Task Bins_OfSmallValuesThatFloat32Merges_WarnTheOwner(double start, double width, bool warns)
+    {
+        using var owner = new OwnerWarnings(Folder.Path);
+        await Play(Unbounded, Few with { Rounds = 1 }, Lines(900, u => u < 0.01 ? 0 : start + (width * u), Band)).RunAsync();
+        Assert.Equal(warns, owner.Has("too few bins for 'x': its values lie too close together for float32"));
+    }
+
     [Fact]
     public async Task Bins_OfFewLargeValues_SeparateAllWithoutAnOrigin()
     {

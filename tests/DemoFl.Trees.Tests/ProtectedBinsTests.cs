@@ -72,6 +72,17 @@ public sealed class ProtectedBinsTests : FolderTests
     public async Task Private_WithBoundsTooWideToFindTheColumn_Warns() =>
         AssertWarning("too few bins for 'x'", (await PrivateAsync(TaskOf(Number(0, 1e13)), Lines(3000, u => 1e9 + u, Band))).Warnings);
 
+    [Theory]
+    [InlineData(1e-10, true)]
+    [InlineData(0, false)]
+    [InlineData(1e-3, false)]
+    public async Task Private_OfSmallValuesWithinOneCell_WarnsTheOwnerUnlessTheyAreEqual(double width, bool warns)
+    {
+        using var owner = new OwnerWarnings(Folder.Path);
+        AssertWarning("", (await PrivateAsync(TaskOf(Number(0, 1)), Lines(3000, u => width * u, Band))).Warnings);
+        Assert.Equal(warns, owner.Has("too few bins for 'x': most of its values lie within one bin"));
+    }
+
     [Fact]
     public async Task Private_OfAColumnWithMissingValues_SplitsByPresence()
     {

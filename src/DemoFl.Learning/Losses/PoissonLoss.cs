@@ -3,6 +3,16 @@ namespace DemoFl.Learning;
 /// <inheritdoc cref="LossKind.Poisson"/>
 internal sealed class PoissonLoss : NumericLoss
 {
+    /// <summary>The curvature is about the mean count, so SGD needs lr * mean below 2. The maximum is usually a few means.</summary>
+    private const double MostRateTimesMaximum = 5;
+
+    /// <summary>A warning if the schema allows counts that are too large for the learning rate; otherwise null.</summary>
+    public static string? Warning(TableTask task, double learningRate) =>
+        task.Objective.Loss == LossKind.Poisson && task.Target.Maximum * learningRate > MostRateTimesMaximum
+            ? FormattableString.Invariant($"'{task.Target.Name}' has counts up to {task.Target.Maximum}, so loss poisson can diverge ")
+                + FormattableString.Invariant($"at lr {learningRate}; set lr to about 0.1 divided by the mean count, or use model trees")
+            : null;
+
     public override bool Takes(float target) => target >= 0;
 
     // exp(o) - y o is the negative log-likelihood up to a constant, chosen here so that a perfect prediction has loss 0.

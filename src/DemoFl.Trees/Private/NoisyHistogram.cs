@@ -93,6 +93,10 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             : null;
     }
 
+    /// <summary>Whether a value is among those that stay crowded without <see cref="HasFewCells"/>, as equal values would.</summary>
+    public bool TakesForEqual(double value) =>
+        !HasFewCells && Innermost is { Crowded.Count: 1 or 2, IsDivisible: true } last && CellOf(value) is { } cell && last.IsCrowded(cell);
+
     /// <summary>Adds a round's counts.</summary>
     /// <param name="counts">The noisy counts.</param>
     /// <param name="deviation">The standard deviation of their noise.</param>

@@ -67,6 +67,7 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
     {
         if (_margins is null)
         {
+            table.Sample?.WarnOfCrowdedCells(progress.Histograms);
             _table = table = table with { Values = table.Values.Minus(progress.Origins) };
         }
 

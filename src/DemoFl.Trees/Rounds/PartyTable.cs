@@ -11,6 +11,9 @@ namespace DemoFl.Trees;
 /// <param name="Versions">Column fingerprints for the disclosure log; empty without one.</param>
 internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSortedDictionary<string, ColumnVersion> Versions)
 {
+    /// <summary>Some of the rows before rounding; null unless the table was read from a file.</summary>
+    public ValueSample? Sample { get; private init; }
+
     /// <summary>Reads the dataset, skipping rows that lack a target or fail the filter.</summary>
     /// <remarks>If it clamps, only a missing column is a mismatch.</remarks>
     /// <exception cref="NoAnswerException">The filter was not announced, or singles out fewer than minRows rows.</exception>
@@ -32,6 +35,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         var schema = task.Schema;
         var inputs = new TreeInputs(schema);
         var (values, targets, row) = (new FloatRows(inputs.Features.Length), new List<float>(), new double[inputs.Features.Length]);
+        var sample = new ValueSample(source.Path, inputs);
         int target = schema.Target!.Value;
         var fields = schema.Inputs.Add(target);
         var versions = salt is { } secret ? fields.ToDictionary(f => schema.Fields[f].Name, _ => new ColumnVersion(secret)) : [];
@@ -48,6 +52,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             if (number % source.Parts == source.Part && !double.IsNaN(rows[target]))
             {
                 inputs.WriteUnrounded(rows, row);
+                sample.Offer(values.Count, row);
                 values.Add(row);
                 targets.Add((float)rows[target]);
                 foreach (int field in versions.Count > 0 ? fields : [])
@@ -73,6 +78,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             throw new NoAnswerException(refusal);
         }
 
-        return new PartyTable(values, [.. targets], versions.ToImmutableSortedDictionary(StringComparer.Ordinal));
+        sample.WarnOfRounding();
+        return new PartyTable(values, [.. targets], versions.ToImmutableSortedDictionary(StringComparer.Ordinal)) { Sample = sample };
     }
 }

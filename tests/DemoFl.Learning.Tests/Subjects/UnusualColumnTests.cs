@@ -88,6 +88,58 @@ public sealed class UnusualColumnTests : FolderTests
         Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: the values of 'x' span", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(1e5, false)]
+    public void Read_UnderAnEpsilon_WarnsTheOwnerOfBoundsThatFloat32CannotResolve(double width, bool warns)
+    {
+        var (path, warnings) = (Table(i => $"{1e9 + (width * i / 90)}"), new ConcurrentBag<string>());
+        var fields = Parse(Plain).Fields;
+        var task = new TableTask(new TableSchema([fields[0] with { Minimum = 1e9, Maximum = 1e9 + width }, fields[1]], "y"));
+        TableRead.Warned += warnings.Add;
+        SchemaExamples.Read(path, task, null, new TableOptions(), forPrivacy: true);
+        TableRead.Warned -= warnings.Add;
+        Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: the bounds of 'x' lie", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(1e6, false, true)]
+    [InlineData(1e6, true, false)]
+    [InlineData(90, false, false)]
+    public void Impute_MedianOfAHeavyTail_Warns(double largest, bool hasIndicator, bool warns)
+    {
+        var fields = Parse(Plain).Fields;
+        var task = new TableTask(new TableSchema([fields[0] with { Fill = FillIn.Median, Indicator = hasIndicator }, fields[1]], "y"));
+        string lines = string.Concat(Enumerable.Range(0, 900).Select(i => $"{i % 90},{i}\n"));
+        string path = Folder.Write("tail.csv", $"x,y\n{largest},0\n{lines}");
+        var (imputation, layer) = (new TableImputation(task), new float[PreparationLayer.LengthFor(task.Inputs.All.Length)]);
+        Prepare(task, path, layer);
+        var rows = SchemaExamples.Read(path, task, null, new TableOptions()).Examples;
+        var warnings = imputation.Apply(imputation.Measure(rows, layer), layer);
+        Assert.Equal(warns, warnings.Exists(warning => warning.Contains("imputed for 'x' is coarse", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Poisson_CountsNear500_DivergeAtTheUsualRateAndFitAtTheAdvisedOne()
+    {
+        var fields = Parse(Plain).Fields;
+        var task = new TableTask(new TableSchema([fields[0], fields[1] with { Maximum = 700 }], "y"), LossKind.Poisson);
+        float[] inputs = [.. Enumerable.Range(0, 400).Select(i => (i - 200) / 120f)];
+        var model = DemoFl.Learning.Models.Build("softmax", task.Build("softmax").Input, task.Objective);
+        var trainer = new LocalTrainer(model, new Dataset(model.Input, inputs, Array.ConvertAll(inputs, x => 500 * MathF.Exp(x / 5))));
+        float[] Fit(float rate)
+        {
+            float[] parameters = model.Initialise(1);
+            trainer.Train(parameters, new TrainingSettings(Epochs: 10, BatchSize: 32, LearningRate: rate), 1, CancellationToken.None);
+            return parameters;
+        }
+
+        Assert.Contains("set lr to about 0.1 divided by the mean count", PoissonLoss.Warning(task, 0.05f), StringComparison.Ordinal);
+        Assert.Throws<TrainingDivergedException>(() => Fit(0.05f));
+        Assert.Null(PoissonLoss.Warning(task, 0.1f / 500));
+        Assert.Equal([0.2f, MathF.Log(500)], Fit(0.1f / 500), (float a, float b) => Math.Abs(a - b) < 0.01);
+    }
+
     private static TableSchema Parse(string json) => TableSchema.Parse(Encoding.UTF8.GetBytes(json));
 
     private static List<string> Warnings(TableTask task, string path) => Prepare(task, path, new float[PreparationLayer.LengthFor(1)]);

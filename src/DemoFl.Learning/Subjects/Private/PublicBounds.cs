@@ -88,7 +88,16 @@ public static class PublicBounds
     {
         foreach (var (feature, input) in InputsOf(task).Where(i => i.Item.IsScaled))
         {
-            Check(task.Schema.Fields[input.Field], row => rows.FeaturesOf(row)[feature]);
+            var field = task.Schema.Fields[input.Field];
+            Check(field, row => rows.FeaturesOf(row)[feature]);
+            if (IsBounded(field) && Rounding.ExceedsFloat(MidpointOf(field), HalfRangeOf(field)))
+            {
+                TableRead.Warn(
+                    path,
+                    $"the bounds of '{field.Name}' lie too close together for float32, so its values are rounded. Give it a \"center\" "
+                        + "and a \"scale\" in the schema."
+                );
+            }
         }
 
         if (task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber)

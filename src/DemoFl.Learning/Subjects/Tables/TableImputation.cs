@@ -15,7 +15,11 @@ internal sealed class TableImputation
     /// </summary>
     private const int Cells = 64;
 
+    /// <summary>The median's bin is crowded if it holds a quarter of the values, and this many, which noise does not explain.</summary>
+    private const int LeastCrowded = 40;
+
     private readonly int[] _medians;
+    private readonly SchemaField[] _medianFields;
     private readonly (int First, int Count)[] _categories;
 
     public TableImputation(TableTask task)
@@ -23,6 +27,7 @@ internal sealed class TableImputation
         var fields = task.Schema.Fields;
         var inputs = task.Inputs.All.Index().ToLookup(i => i.Item.Field, i => i.Index);
         _medians = [.. task.Schema.Inputs.Where(f => fields[f].Fill == FillIn.Median).Select(f => inputs[f].First())];
+        _medianFields = [.. _medians.Select(feature => fields[task.Inputs.All[feature].Field])];
         _categories =
         [
             .. task
@@ -68,16 +73,29 @@ internal sealed class TableImputation
         return [.. answer.Select(count => count + SmallestCount.Noise.Draw(noise))];
     }
 
-    /// <summary>Writes the imputation values into the model's preprocessing layer.</summary>
-    public void Apply(ReadOnlySpan<long> sum, Span<float> layer)
+    /// <summary>Writes the imputation values into the model's preprocessing layer, and returns warnings of coarse medians.</summary>
+    public List<string> Apply(ReadOnlySpan<long> sum, Span<float> layer)
     {
+        List<string> warnings = [];
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out _);
         for (int i = 0; i < _medians.Length; i++)
         {
             int feature = _medians[i],
-                cell = MedianCell(sum.Slice(i * (Cells + 2), Cells + 2));
+                cell = MedianCell(sum.Slice(i * (Cells + 2), Cells + 2), out bool isCrowded);
             fills[feature] =
                 scales[feature] == 0 ? centers[feature] : centers[feature] + ((((cell - 0.5f) * 2 / Cells) - 1) / scales[feature]);
+
+            // A bin narrower than 1 holds one integer. An indicator lets the model correct the imputed value.
+            var field = _medianFields[i];
+            bool isOneValue = scales[feature] == 0 || (field.Type == FieldType.Integer && scales[feature] * Cells > 2);
+            if (isCrowded && !isOneValue && !field.Indicator)
+            {
+                warnings.Add(
+                    $"the median that is imputed for '{field.Name}' is coarse: over a quarter of the values lie in its bin, 1/32 of a "
+                        + "standard deviation wide; unless they are equal, use the column's logarithm, or set \"indicator\": true in "
+                        + "the schema"
+                );
+            }
         }
 
         var counts = sum[(_medians.Length * (Cells + 2))..];
@@ -87,9 +105,11 @@ internal sealed class TableImputation
             fills[first + ArgMax(counts[..count])] = 1;
             counts = counts[count..];
         }
+
+        return warnings;
     }
 
-    private static int MedianCell(ReadOnlySpan<long> counts)
+    private static int MedianCell(ReadOnlySpan<long> counts, out bool isCrowded)
     {
         long all = 0,
             below = 0;
@@ -104,6 +124,7 @@ internal sealed class TableImputation
             below += counts[cell];
         }
 
+        isCrowded = counts[cell] >= Math.Max(LeastCrowded, all / 4);
         return Math.Clamp(cell, 1, Cells);
     }
 

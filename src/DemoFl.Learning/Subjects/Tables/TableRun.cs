@@ -88,11 +88,13 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
                 Beside = current.Beside,
                 History = history with { IsFinal = true, FinalEvaluations = history.FinalEvaluations + 1 },
             },
-            Filling => Prepared(current, order.Round, layer => _filling.Apply(words, layer)),
+            Filling => Prepared(current, order.Round, layer => unresolved = _filling.Apply(words, layer)),
             _ => Prepared(current, order.Round, layer =>
                 limits = _preparation.Apply(words, QueryLevels.Of(order), sum.Parties, layer, out unresolved)
             ),
         };
+        bool isFirst = current.CommittedRounds == 0;
+        unresolved.AddRange(isFirst && PoissonLoss.Warning(task, rules.Training.LearningRate) is { } warning ? [warning] : []);
         string reason = string.Join(". Also, ", limits.Concat(unresolved));
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
         {
