@@ -29,7 +29,9 @@ internal sealed record Curve(
     {
         bool held = report.Rounds.Any(r => r.Accuracy is not null || r.Loss is not null);
         string evaluatedOn = held ? "on held-out data" : "on the parties' training data";
-        var accuracy = PointsOf(report, r => held ? r.Accuracy : r.TrainingAccuracy is { } own ? Judgement.ShareOf(own) : null);
+        var accuracy = PointsOf(report, r => held ? r.Accuracy
+            : r.TrainingAccuracy is { } own ? Judgement.ShareOf(own)
+            : null);
         if (accuracy.Count > 0)
         {
             double worst = accuracy.Min(p => p.Value);
