@@ -86,7 +86,7 @@ internal static class TreeWarnings
     /// <summary>Columns with bins to spare, of which two edges are only one step of <see cref="FineOrder"/> apart.</summary>
     private static string? TooFine(TreeProgress progress)
     {
-        var columns = Enumerable.Range(0, progress.Features.Length).Where(IsTooFine);
+        var columns = Enumerable.Range(0, progress.Cuts.Length).Where(IsTooFine);
         string names = string.Join(", ", columns.Select(f => $"'{TextTable.Printable(progress.Features[f].Name)}'"));
         return names.Length > 0
             ? $"too few bins for {names}: the values differ only beyond 14 digits. Subtract a constant from them at every site"
