@@ -61,4 +61,4 @@ def test_step_that_fails_says_why():
 
     with Caller(Wrong()) as server, pytest.raises(grpc.RpcError) as failure:
         server.step([0] * 5, [0] * 5)
-    assert failure.value.details() == "VectorError: the trained tensors are not the model's: unknown [], missing ['b']"
+    assert failure.value.details() == "the trained tensors are not the model's: unknown [], missing ['b']"
