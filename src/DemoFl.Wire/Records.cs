@@ -179,7 +179,9 @@ public static class Records
     public static Judgement FromWire(V1.Judged value) =>
         new(
             value.Loss,
-            double.IsNaN(value.Accuracy) ? value.Accuracy : Field.Between(value.Accuracy, "judged.accuracy", 0, 1) * (value.Percent ? 100 : 1))
+            double.IsNaN(value.Accuracy)
+                ? value.Accuracy
+                : Field.Between(value.Accuracy, "judged.accuracy", 0, 1) * (value.Percent ? 100 : 1))
         {
             Score = value.HasScore ? value.Score : null, IsValidation = value.Validation,
         };

@@ -61,7 +61,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
 
     private static CliException FailureOf(string party, string why, int exitCode) => new($"The trainer of {party} failed: {why}", exitCode);
 
-    /// <summary>A failure may refer to the script's output, so the end of its standard error is shown, unless the failure quotes it.</summary>
+    /// <summary>Shows the end of the script's standard error, to which a failure may refer, unless the failure quotes it.</summary>
     private void ShowErrors(ChildProcess process, string failure)
     {
         foreach (string line in process.Errors.Split(Environment.NewLine).Where(line => !failure.Contains(line, StringComparison.Ordinal)))

@@ -94,7 +94,8 @@ public sealed class ExternalTrainerTests : FolderTests
     [Fact]
     public async Task TrainAsync_TrainerThatHangs_IsGivenUpInTime()
     {
-        await using var fake = await new FakeTrainer((_, _, _, context) => Task.Delay(Timeout.Infinite, context.CancellationToken)).StartAsync();
+        await using var fake = await new FakeTrainer((_, _, _, context) => Task.Delay(Timeout.Infinite, context.CancellationToken))
+            .StartAsync();
         using var trainer = await JoinedAsync(fake);
         var spec = Some.Spec() with { UploadDeadline = TimeSpan.FromSeconds(0.5) };
 
