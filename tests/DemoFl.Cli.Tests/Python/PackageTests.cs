@@ -13,7 +13,14 @@ public sealed class PackageTests
     public Task Sklearn_ItsOwnTests_Pass() => PassAsync("test_scikit.py");
 
     [PythonFact("pytest", "grpc", "google.protobuf", "pandas")]
-    public Task Federation_ItsOwnTests_Pass() => PassAsync("federated");
+    public async Task Federation_ItsOwnTests_Pass()
+    {
+        // Each file starts many federations, and has its own time limit.
+        foreach (string file in Directory.GetFiles(Path.Combine(Interpreter.Package, "tests", "federated"), "test_*.py"))
+        {
+            await PassAsync(file);
+        }
+    }
 
     private static string[] Files(string pattern) =>
         [.. new DirectoryInfo(Path.Combine(Interpreter.Package, "tests")).GetFiles(pattern).Select(file => file.Name)];

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning.Tests.Subjects.Statistics;
@@ -55,7 +57,11 @@ public sealed class QuantileTests : FolderTests
         var play = new StatisticsPlay(Folder, new TableSchema([new("x", FieldType.Number), new("note", FieldType.Text)]));
         foreach (var owner in values.Index().GroupBy(row => row.Index % 3))
         {
-            play.Join($"owner{owner.Key}", owner.Select(row => new[] { row.Item, double.NaN }));
+            string path = play.Join($"owner{owner.Key}", owner.Select(row => new[] { row.Item, double.NaN }));
+
+            // The bins follow from noisy counts, and the noise from the key of the owner's log.
+            using var log = File.Create(OwnerTableSource.BookOf(path, parts: 1, part: 0));
+            (DisclosureLogFile.Create() with { Key = SHA256.HashData([(byte)owner.Key]) }).Write(log);
         }
 
         return (await play.AskAsync()).Fields[0];
