@@ -3,6 +3,9 @@ namespace DemoFl.Tables;
 /// <summary>Drafts the properties without which a linear model or neural network would learn nothing from a column.</summary>
 internal static class FeatureDraft
 {
+    /// <summary>The distance from a fixed centre, in scales, beyond which the constants do not suit a site's typical value.</summary>
+    private const int FarScales = 5;
+
     public static SchemaField AddTo(SchemaField field, ColumnTally column)
     {
         bool hasBlanks = column.Missing >= FieldDraft.LeastRows;
@@ -31,10 +34,28 @@ internal static class FeatureDraft
             return field;
         }
 
+        return Scaled(field, mean, deviation) with
+        {
+            Indicator = hasBlanks,
+        };
+    }
+
+    /// <summary>Widens a fixed scale that another owner's numbers exceed by far, or removes it if float32 can resolve them.</summary>
+    /// <returns>Null if the scale suits them.</returns>
+    public static SchemaField? Widened(SchemaField field, (double Center, double Scale) given, IReadOnlyList<double> numbers)
+    {
+        // The median, because a few errors must not flatten all other values.
+        double distance = numbers.Select(n => Math.Abs(n - given.Center)).Order().ElementAtOrDefault(numbers.Count / 2);
+        return numbers.Count < FieldDraft.LeastRows || distance <= FarScales * given.Scale ? null
+            : Rounding.ExceedsFloat(given.Center, distance) ? Scaled(field, given.Center, distance)
+            : field with { Source = field.Source with { Center = null, Scale = null } };
+    }
+
+    private static SchemaField Scaled(SchemaField field, double mean, double deviation)
+    {
         double scale = Bounds.Down(deviation);
         return field with
         {
-            Indicator = hasBlanks,
             Source = field.Source with { Center = SchemaText.Element(Math.Round(mean / scale) * scale), Scale = SchemaText.Element(scale) },
         };
     }

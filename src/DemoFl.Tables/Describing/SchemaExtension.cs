@@ -32,6 +32,15 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
                 : WithNumbers(field, [.. misfits[field.Name]], survey, index, changes);
         }
 
+        foreach (var (index, field) in schema.ForModels().Fields.Index())
+        {
+            if (field.FixedScale is { } given && FeatureDraft.Widened(fields[index], given, survey.NumbersOf(index)) is { } wider)
+            {
+                fields[index] = wider;
+                changes.Add($"'{field.Name}' spreads more widely than its \"scale\" said");
+            }
+        }
+
         foreach (var ((index, marker), count) in survey.Markers)
         {
             fields[index] = WithCategories(fields[index], [new Misfit(MisfitKind.NoLevel, fields[index], marker, 0, count)], changes);

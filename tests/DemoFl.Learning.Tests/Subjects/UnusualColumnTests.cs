@@ -54,6 +54,32 @@ public sealed class UnusualColumnTests : FolderTests
     }
 
     [Theory]
+    [InlineData(0.25, 5.0)]
+    [InlineData(10, 200.0)]
+    [InlineData(1e5, null)]
+    public void Extend_ByASiteThatSpreadsMore_WidensOrRemovesTheScale(double step, double? scale)
+    {
+        var schema = Parse(TableDescription.Of(Table(i => $"{1e9 + (i / 4.0)}"), "y").ToFileJson());
+
+        var extended = Parse(SchemaExtension.Of(Table(i => $"{1e9 + (i * step)}"), schema).Schema.ToFileJson());
+
+        Assert.Equal(scale, extended.ForModels().Fields[0].FixedScale?.Scale);
+    }
+
+    [Theory]
+    [InlineData(0.25, false)]
+    [InlineData(10, true)]
+    public void Read_UnderAnEpsilon_WarnsTheOwnerOfValuesFarBeyondTheScale(double step, bool warns)
+    {
+        var task = new TableTask(Parse(TableDescription.Of(Table(i => $"{1e9 + (i / 4.0)}"), "y").ToFileJson()).ForModels());
+        var (path, warnings) = (Table(i => $"{1e9 + (i * step)}"), new ConcurrentBag<string>());
+        TableRead.Warned += warnings.Add;
+        SchemaExamples.Read(path, task, null, new TableOptions(), forPrivacy: true);
+        TableRead.Warned -= warnings.Add;
+        Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: values of 'x' lie over", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData("\"scale\": \"ordinal\"", "scale")]
     [InlineData("\"center\": 5", "center")]
     [InlineData("\"center\": 100, \"scale\": 15", "center scale")]

@@ -8,6 +8,8 @@ namespace DemoFl.Learning;
 /// </summary>
 public static class PublicBounds
 {
+    private const int MaxScaled = 100;
+
     /// <summary>Returns the reason why the schema is unsuitable, as a clause for a message, or null.</summary>
     public static string? Objection(TableTask task)
     {
@@ -83,7 +85,7 @@ public static class PublicBounds
         return new Dataset(rows.Input, rows.Classes, features, labels);
     }
 
-    /// <summary>Tells the table's owner, and nobody else, of columns that scaling by their bounds leaves nearly constant.</summary>
+    /// <summary>Tells the table's owner, and nobody else, of columns that their public constants leave nearly constant or huge.</summary>
     internal static void WarnOfLooseBounds(string path, TableTask task, Dataset rows)
     {
         foreach (var (feature, input) in InputsOf(task).Where(i => i.Item.IsScaled))
@@ -100,15 +102,35 @@ public static class PublicBounds
             }
         }
 
+        foreach (var (feature, input) in task.Inputs.All.Index().Where(i => task.Schema.Fields[i.Item.Field].FixedScale is not null))
+        {
+            if (Array.Exists(Values(row => rows.FeaturesOf(row)[feature]), value => Math.Abs(value) > MaxScaled))
+            {
+                TableRead.Warn(
+                    path,
+                    $"values of '{input.Name}' lie over {MaxScaled} times its \"scale\" from its \"center\", and this job does not "
+                        + "standardise them, so they can ruin the model. Raise its \"scale\" in the schema."
+                );
+            }
+        }
+
         if (task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber)
         {
             Check(task.Target, rows.TargetOf);
         }
 
+        float[] Values(Func<int, float> valueOf) =>
+            [
+                .. Enumerable
+                    .Range(0, rows.Count)
+                    .Where(row => rows.FeaturesOf(row)[0] != Dataset.Blank)
+                    .Select(valueOf)
+                    .Where(float.IsFinite),
+            ];
+
         void Check(SchemaField field, Func<int, float> valueOf)
         {
-            var present = Enumerable.Range(0, rows.Count).Where(row => rows.FeaturesOf(row)[0] != Dataset.Blank);
-            float[] values = [.. present.Select(valueOf).Where(float.IsFinite)];
+            float[] values = Values(valueOf);
             if (values.Length > 0 && values.Max() - values.Min() is > 0 and var width && 100 * width < field.Maximum - field.Minimum)
             {
                 TableRead.Warn(
