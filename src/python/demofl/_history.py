@@ -53,7 +53,7 @@ class Watcher:
     def event(self, event: Event) -> None:
         kind = event.get("event")
         text = f"block {event['block']} by {event['writer']}" if kind == "block" else event.get("text")
-        if text and kind == "warning":
+        if text and kind in ("warning", "preparationLimited"):
             self.message(text)
         elif self._progress and text and kind != "waitingForNodes":
             print(text, flush=True)

@@ -111,7 +111,7 @@ class SklearnTrainer:
         safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())])
 
     def job_defaults(self) -> Dict[str, Any]:
-        """The estimator's own ``lr`` and ``batch``. :func:`demofl.run` uses them unless it is given these keys or a job file."""
+        """The estimator's own ``lr``, ``batch`` and ``momentum``. :func:`demofl.run` uses them unless given these keys or a job file."""
         return {} if self._is_convex else local.job_defaults(self._original)
 
     def load_result(self, parameters: Parameters) -> None:

@@ -278,3 +278,9 @@ def test_a_network_learns_a_numeric_target_and_names_a_setting_that_the_job_repl
     with pytest.warns(UserWarning, match="learning_rate_init=0.2, but trains with 0.02"):
         trainer.load_result(federate([trainer], tmp_path, batch_size=16, learning_rate=0.02))
     assert trainer.estimator.score(features, features[:, 0] - features[:, 1]) > 0.95
+
+
+@pytest.mark.parametrize("solver, more", [("sgd", {"momentum": 0.7}), ("adam", {})])
+def test_job_defaults_are_the_perceptrons_own(solver, more):
+    estimator = MLPClassifier((2,), solver=solver, learning_rate_init=0.02, batch_size=8, momentum=0.7)
+    assert SklearnTrainer(estimator, np.eye(2), [0, 1], [0, 1]).job_defaults() == {"lr": 0.02, "batch": 8, **more}

@@ -126,10 +126,12 @@ public sealed class ExternalTrainerTests : FolderTests
     public async Task TrainAsync_RoundThatCloses_CancelsTheCall()
     {
         var working = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var told = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using var fake = await new FakeTrainer(async (_, _, _, context) =>
         {
+            context.CancellationToken.Register(told.SetResult);
             working.SetResult();
-            await Task.Delay(Timeout.Infinite, context.CancellationToken);
+            await told.Task;
         }).StartAsync();
         using var trainer = await JoinedAsync(fake);
         using var closed = new CancellationTokenSource();
@@ -139,6 +141,7 @@ public sealed class ExternalTrainerTests : FolderTests
         await closed.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => training);
+        await told.Task.WaitAsync(TimeSpan.FromMinutes(1));
     }
 
     [Fact]

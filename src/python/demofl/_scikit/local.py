@@ -73,7 +73,8 @@ def model_of(estimator: Any) -> Parameters:
 def job_defaults(estimator: Any) -> Dict[str, Any]:
     """The job keys that stand for the estimator's own settings. An SGDClassifier has no constant rate of its own."""
     if isinstance(estimator, MLP):
-        return {"lr": estimator.learning_rate_init, "batch": 200 if estimator.batch_size == "auto" else estimator.batch_size}
+        momentum = {"momentum": estimator.momentum} if estimator.solver == "sgd" else {}
+        return {"lr": estimator.learning_rate_init, "batch": 200 if estimator.batch_size == "auto" else estimator.batch_size, **momentum}
     return {"batch": 1} if is_classifier(estimator) else {"batch": 1, "lr": estimator.eta0}
 
 

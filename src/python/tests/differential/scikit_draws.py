@@ -223,7 +223,7 @@ def check_loop(draw, estimator, rows, labels, classes, parts, calls, final):
 
     settings = {"eta0": LR}
     if draw["estimator"] == "mlp":
-        settings = {"learning_rate_init": LR, "batch_size": 16, "momentum": 0.5 if option == "momentum" else 0.0}
+        settings = {"learning_rate_init": LR, "batch_size": 16, "momentum": 0.5 if option == "momentum" else 0.9}
     if draw["weights"] == "balanced":  # the first round counts the classes
         settings["class_weight"] = None
     first, second, losses, weights = 0, 1e-6, [], None

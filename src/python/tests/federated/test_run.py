@@ -135,6 +135,8 @@ def test_resumed_run_waits_for_a_party_that_joins_late():
     demofl.run([*map(Stepper, range(4))], rounds=1, folder="run", progress=False)
     trainers = [*(Stepper(party, lambda plan: has_trained.set()) for party in range(3)), Late(3)]
 
-    result = demofl.run(trainers, rounds=2, folder="run", resume=True, parallel=True, progress=False)
+    events = []
+    result = demofl.run(trainers, rounds=2, folder="run", resume=True, parallel=True, progress=False, on_event=events.append)
 
+    assert {event["needed"] for event in events if event["event"] == "waitingForNodes"} == {4}
     assert result.model["w"] == pytest.approx([2 * (1 + 4 + 9 + 16) / 10] * 2, abs=1e-5)
