@@ -264,7 +264,7 @@ public sealed class CoordinatorLoop(
             case CoordinatorEffect.Finish m:
                 foreach (var row in _dropped.Rows)
                 {
-                    Report(new CoordinatorEvent.Warning(row.Describe()));
+                    Report(new CoordinatorEvent.Warning(row.Describe()) { IsSummary = true });
                 }
 
                 _outcome = (m.Succeeded, m.Reason);

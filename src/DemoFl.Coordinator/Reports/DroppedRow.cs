@@ -26,6 +26,7 @@ internal sealed record DroppedRow(
         {
             OutCause.Declined => OfRefusal(dropped.Reason),
             OutCause.Late => ("tooSlow", DropReasons.TooSlow),
+            OutCause.Unkeyed => ("tooSlow", "its keys with the leaders were not ready; if it stays connected, raise key-deadline"),
             OutCause.Unheld => ("disconnected", "its update arrived, but its masks did not reach every leader"),
             _ => ("disconnected", "it was disconnected"),
         };

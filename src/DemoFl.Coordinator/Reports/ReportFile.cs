@@ -46,7 +46,12 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
 
         if (happened is CoordinatorEvent.Evaluated evaluated)
         {
-            Add(EvaluationRow.Of(evaluated));
+            Share(new RunReport { Evaluations = [EvaluationRow.Of(evaluated)] });
+        }
+
+        if (NoticeOf(happened) is { } notice)
+        {
+            Share(new RunReport { Notices = [$"{notice}."] });
         }
 
         if (EventJson.Of(happened) is not var (kind, line))
@@ -115,7 +120,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         lock (_gate)
         {
             var known = Known();
-            _report = known with
+            _report = known.WithNotices(news.Notices) with
             {
                 ElectionSeconds = news.ElectionSeconds,
                 KeySeconds = news.KeySeconds,
@@ -220,17 +225,20 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         Array.ForEach(news, part => Tell?.Invoke(part));
     }
 
-    private void Add(EvaluationRow row)
+    private static string? NoticeOf(CoordinatorEvent happened) =>
+        happened switch
+        {
+            CoordinatorEvent.Warning { IsSummary: false } warning => warning.Reason,
+            CoordinatorEvent.PreparationLimited limited => limited.Reason,
+            CoordinatorEvent.SgdFallback fallback => fallback.Reason,
+            _ => null,
+        };
+
+    private void Share(RunReport news)
     {
-        RunReport news;
         lock (_gate)
         {
-            news = new RunReport
-            {
-                ElectionSeconds = Known().ElectionSeconds,
-                KeySeconds = Known().KeySeconds,
-                Evaluations = [row],
-            };
+            news = news with { ElectionSeconds = Known().ElectionSeconds, KeySeconds = Known().KeySeconds };
             Take(news);
         }
 

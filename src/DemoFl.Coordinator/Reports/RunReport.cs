@@ -12,6 +12,8 @@ public sealed record RunReport
     /// <summary>The reason of a run that has not ended.</summary>
     public const string UnderWay = "under way";
 
+    private const int MaxNotices = 100;
+
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     /// <summary>The job's settings, by their keys.</summary>
@@ -61,10 +63,18 @@ public sealed record RunReport
     [JsonPropertyName("dropped")]
     internal IReadOnlyList<DroppedRow> Dropped { get; init; } = [];
 
-    /// <summary>A sentence for each row of <see cref="Dropped"/>.</summary>
+    /// <summary>The run's warnings about its data and its nodes, as sentences.</summary>
+    [JsonInclude]
+    [JsonPropertyName("notices")]
+    internal IReadOnlyList<string> Notices { get; init; } = [];
+
+    /// <summary>The <see cref="Notices"/>, and a sentence for each row of <see cref="Dropped"/>.</summary>
     [JsonInclude]
     [JsonPropertyName("warnings")]
-    internal IEnumerable<string> Warnings => Dropped.Select(row => $"{row.Describe()}.");
+    internal IEnumerable<string> Warnings => Notices.Concat(Dropped.Select(row => $"{row.Describe()}."));
+
+    /// <summary>The report with further notices, each once.</summary>
+    internal RunReport WithNotices(IEnumerable<string> more) => this with { Notices = [.. Notices.Union(more).Take(MaxNotices)] };
 
     /// <summary>Reads a report of this or an earlier release; null where there is no such file.</summary>
     /// <exception cref="InvalidDataException">The file is not a run report.</exception>
@@ -100,6 +110,7 @@ public sealed record RunReport
             Reason = report.Reason ?? "",
             Rounds = [.. (report.Rounds ?? []).OfType<ReportedRound>()],
             Evaluations = [.. (report.Evaluations ?? []).OfType<EvaluationRow>()],
+            Notices = [.. (report.Notices ?? []).OfType<string>()],
             Dropped =
             [
                 .. (report.Dropped ?? []).Where(row => row is { Name: not null, Cause: not null, Reason: not null, Rounds.Count: > 0 }),

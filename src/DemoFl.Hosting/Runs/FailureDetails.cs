@@ -5,18 +5,34 @@ namespace DemoFl.Hosting.Runs;
 
 /// <summary>
 /// Shows the details of a party's first failure in a local run. The server gets only a category, and the nodes' logs, which have the
-/// rest, are not shown there. Neither is the server's log, to which a call that fails at the server refers. Thread-safe.
+/// rest, are not shown there. Neither are the nodes' warnings about their tables, nor the server's log, to which a call that fails at the
+/// server refers. Thread-safe.
 /// </summary>
 /// <param name="say">Receives an event's kind and fields.</param>
 internal sealed class FailureDetails(Action<string, JsonObject> say)
 {
-    private const int PartiesShown = 5;
+    private const int PartiesShown = 5,
+        WarningsShown = 20;
+    private const string WarningPrefix = "Warning: ";
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, string> _details = [];
     private readonly HashSet<string> _failed = [];
     private readonly HashSet<string> _shown = [];
+    private readonly List<string> _warnings = [];
     private int _serverFailures;
+
+    /// <summary>The nodes' warnings about their tables.</summary>
+    public string[] Warnings
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _warnings];
+            }
+        }
+    }
 
     /// <summary>Takes a line of a node's standard error.</summary>
     public void OnLog(string line)
@@ -24,6 +40,10 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
         if (LineFormatter.EntryOf(line) is (var id and (Log.WorkFailedId or Log.CountsAsZeroId), var detail))
         {
             Note(detail.Split(':')[0], detail, hasFailed: id == Log.CountsAsZeroId);
+        }
+        else if (line.StartsWith(WarningPrefix, StringComparison.Ordinal))
+        {
+            Warn(line[WarningPrefix.Length..]);
         }
     }
 
@@ -43,6 +63,18 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
     /// <summary>Takes the server's event <c>dropped</c>. A refusal needs no details, because the server has its whole text.</summary>
     public void OnDropped(JsonObject line) =>
         Note($"{line["name"]}", detail: null, hasFailed: $"{line["cause"]}" is "failed" or "notFinite");
+
+    private void Warn(string warning)
+    {
+        lock (_gate)
+        {
+            if (_warnings.Count < WarningsShown && !_warnings.Contains(warning))
+            {
+                _warnings.Add(warning);
+                say("warning", new JsonObject { ["reason"] = warning.TrimEnd('.') });
+            }
+        }
+    }
 
     /// <summary>The node's line and the server's event arrive in either order.</summary>
     private void Note(string name, string? detail, bool hasFailed)

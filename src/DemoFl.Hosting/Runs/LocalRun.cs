@@ -65,7 +65,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         }
 
         // The server has written it. What ended the run, this process may know better.
-        var written = RunReport.Read(report) ?? new RunReport { Job = job.Texts };
+        var written = (RunReport.Read(report) ?? new RunReport { Job = job.Texts }).WithNotices(Failures.Warnings);
         return new RunResult(exitCode, written with { Succeeded = exitCode == ExitCode.Success, Reason = _reason, Checkpoint = _checkpoint }, options.Folder);
     }
 

@@ -1,10 +1,11 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Reports the parties that a round ended without. Keeps their names, which the membership forgets when they leave.</summary>
-internal sealed class Attendance(Membership members)
+internal sealed class Attendance(Membership members, bool needsKeys)
 {
     private readonly Dictionary<NodeId, string> _names = [];
     private NodeId[] _disconnected = [];
+    private Member[] _unkeyed = [];
 
     public void Open(RoundOrder spec)
     {
@@ -12,6 +13,7 @@ internal sealed class Attendance(Membership members)
         [
             .. _names.Keys.Where(party => members.Find(party) is null).Except(spec.Participants).OrderBy(party => party.Value),
         ];
+        _unkeyed = needsKeys && members.KeyedCount < members.Count ? [.. members.Everyone.Where(m => !members.IsKeyed(m.Node))] : [];
         foreach (var member in spec.Participants.Select(members.Find).OfType<Member>())
         {
             _names[member.Node] = member.Name;
@@ -31,6 +33,13 @@ internal sealed class Attendance(Membership members)
         foreach (var party in _disconnected)
         {
             Report(party, OutCause.Left, "left");
+        }
+
+        // A newcomer that has agreed on its keys in the meantime has merely joined late.
+        foreach (var member in _unkeyed.Where(m => _names.ContainsKey(m.Node) || !members.IsKeyed(m.Node)))
+        {
+            _names[member.Node] = member.Name;
+            Report(member.Node, OutCause.Unkeyed, "it had no keys with the leaders");
         }
 
         void Report(NodeId party, OutCause cause, string why) =>

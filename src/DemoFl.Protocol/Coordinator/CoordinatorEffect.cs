@@ -167,7 +167,11 @@ public abstract record CoordinatorEvent
     public sealed record PreparationLimited(string Reason) : CoordinatorEvent;
 
     /// <summary>The run continues, but its result may be worse than expected. The reason has no final full stop.</summary>
-    public sealed record Warning(string Reason) : CoordinatorEvent;
+    public sealed record Warning(string Reason) : CoordinatorEvent
+    {
+        /// <summary>Whether it sums up earlier events, such as a party's dropped rounds.</summary>
+        public bool IsSummary { get; init; }
+    }
 
     /// <summary>A leader is gone, and why.</summary>
     public sealed record LeaderLost(

@@ -88,4 +88,7 @@ public enum OutCause
 
     /// <summary>Its vector is complete, but not every leader held its masks.</summary>
     Unheld,
+
+    /// <summary>It was connected, but had not agreed on keys with the leaders when the round opened.</summary>
+    Unkeyed,
 }

@@ -12,7 +12,7 @@ internal static class LogWords
         {
             CoordinatorEvent.Aborted { IsOverflow: true } or CoordinatorEvent.Calibrated or CoordinatorEvent.Evaluated => "note",
             CoordinatorEvent.Refused { IsRepeat: true } => null,
-            CoordinatorEvent.Dropped { IsRepeat: false, Cause: OutCause.Late or OutCause.Unheld } => "warning",
+            CoordinatorEvent.Dropped { IsRepeat: false, Cause: OutCause.Late or OutCause.Unheld or OutCause.Unkeyed } => "warning",
             CoordinatorEvent.PreparationLimited or CoordinatorEvent.Warning => "warning",
             CoordinatorEvent.Clipped or CoordinatorEvent.LegacyNodes or CoordinatorEvent.SgdFallback => "warning",
             CoordinatorEvent.Aborted or CoordinatorEvent.LeaderLost => "bad",

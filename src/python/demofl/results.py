@@ -100,7 +100,7 @@ class Result:
 
     @property
     def warnings(self) -> List[str]:
-        """A line for each party that was dropped, with its rounds and the reason; then a query's own warnings."""
+        """The run's warnings about its data, a line for each dropped party with its rounds and the reason, and a query's warnings."""
         return [*self.report.get("warnings", []), *self.json.get("warnings", [])]
 
     @property

@@ -31,6 +31,22 @@ public class AttendanceTests
         Assert.Equal([(3, OutCause.Left)], DroppedIn(_coordinator.CommitOpenRound()));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Party_HasNoKeysWhenTheRoundOpens_IsNamedUnlessItIsMerelyNew(bool agreesOnKeys)
+    {
+        _coordinator.ToUploading();
+        _coordinator.Arrive(4);
+        Assert.Empty(DroppedIn(_coordinator.CommitOpenRound()));
+        if (agreesOnKeys)
+        {
+            _coordinator.Keyed(4);
+        }
+
+        Assert.Equal(agreesOnKeys ? [] : [(4, OutCause.Unkeyed)], DroppedIn(_coordinator.CommitOpenRound()));
+    }
+
     private static IEnumerable<(int, OutCause)> DroppedIn(List<CoordinatorEffect> effects) =>
         effects
             .OfType<CoordinatorEffect.Report>()

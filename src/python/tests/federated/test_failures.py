@@ -72,3 +72,15 @@ def test_command_names_party_round_and_tensor():
 
     with pytest.raises(demofl.Error, match=r"^The trainer of node-003 failed: training in round \d: tensor 'w' is not finite"):
         _program.ask("run", "--trainer=party.py")
+
+
+def test_warnings_about_the_tables_reach_the_result_without_progress(capsys):
+    x = np.random.default_rng(0).random(900)
+    table = pd.DataFrame({"far": 1e9 + x, "fine": 1 + 1e-9 * x, "y": x})
+    fields = [{"name": name, "type": "number"} for name in table]
+    result = demofl.run(
+        [table[i::3] for i in range(3)], schema={"fields": fields, "target": "y"}, model="trees", rounds=1, max_depth=1, progress=False)
+
+    printed = capsys.readouterr().err
+    for warning in ("float32 cannot hold the thresholds", "too few bins for 'fine'"):
+        assert warning in printed and any(warning in line for line in demofl.Result(result.folder).warnings)
