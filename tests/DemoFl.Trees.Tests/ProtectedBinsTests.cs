@@ -41,6 +41,16 @@ public sealed class ProtectedBinsTests : FolderTests
     public async Task Coopetitive_OfAColumnWithinOneFloat_Warns() =>
         AssertWarning("too few bins for 'x'", (await JointAsync(TaskOf(Number(0, 2e9)), Lines(300, u => 1e9 + u, Band))).Warnings);
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1000, false)]
+    public async Task Coopetitive_OfModerateValuesWithinOneFloat_WarnsTheOwnerUnlessBoundsGiveAnOrigin(double low, bool warns)
+    {
+        using var owner = new OwnerWarnings(Folder.Path);
+        await JointAsync(TaskOf(Number(low, 1000.00001)), Lines(300, u => 1000 + (1e-5 * u), Band));
+        Assert.Equal(warns, owner.Has("too few bins for 'x': its values lie too close together"));
+    }
+
     [Fact]
     public async Task Coopetitive_OfATargetWithFarBounds_Warns() =>
         AssertWarning("no tree has a split", (await JointAsync(TaskOf(Number(0, 1), -1e9, 1e9), Lines(300, u => u, Band))).Warnings);

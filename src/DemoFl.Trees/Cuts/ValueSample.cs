@@ -33,13 +33,15 @@ internal sealed class ValueSample(string path, TreeInputs inputs)
         }
     }
 
-    /// <summary>Warns of columns that float32 merges, and that are too small to get an origin.</summary>
-    public void WarnOfRounding()
+    /// <summary>Warns of columns that float32 merges.</summary>
+    /// <param name="origins">The final origins; null while a column may still get one, unless its values are too small for that.</param>
+    public void WarnOfRounding(IReadOnlyList<double>? origins = null)
     {
         for (int feature = 0; feature < inputs.Features.Length; feature++)
         {
-            var values = DistinctOf(feature, value => Math.Abs(value) < FineOrder.LeastExtended);
-            if (values.Count >= LeastDistinct && values.Count >= ValuesPerFloat * values.DistinctBy(value => (float)value).Count())
+            var values = DistinctOf(feature, value => origins is not null || Math.Abs(value) < FineOrder.LeastExtended);
+            double origin = origins?.ElementAtOrDefault(feature) ?? 0;
+            if (values.Count >= Math.Max(LeastDistinct, ValuesPerFloat * values.DistinctBy(value => (float)(value - origin)).Count()))
             {
                 Warn(feature, "its values lie too close together for float32. Subtract a constant from it at every site.");
             }

@@ -52,6 +52,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     {
         if (progress.Trees is not { } trees)
         {
+            table.Sample?.WarnOfRounding(progress.Binning.Origins);
             return progress.Binning.Answer(table);
         }
 

@@ -101,17 +101,18 @@ public sealed class UnusualColumnTests : FolderTests
         );
 
     [Theory]
-    [InlineData(500, true)]
-    [InlineData(151, false)]
-    public void Read_UnderAnEpsilon_WarnsTheOwnerOfLooseBounds(double maximum, bool warns)
+    [InlineData(500, 150, true)]
+    [InlineData(500, 500, true)]
+    [InlineData(151, 150, false)]
+    public void Read_UnderAnEpsilon_WarnsTheOwnerOfLooseBounds(double maximum, double first, bool warns)
     {
-        var (path, warnings) = (Table(i => $"{150 + (i / 100.0)}"), new ConcurrentBag<string>());
+        var (path, warnings) = (Table(i => $"{(i == 0 ? first : 150 + (i / 100.0))}"), new ConcurrentBag<string>());
         var fields = Parse(Plain).Fields;
         var task = new TableTask(new TableSchema([fields[0] with { Minimum = 150, Maximum = maximum }, fields[1]], "y"));
         TableRead.Warned += warnings.Add;
         SchemaExamples.Read(path, task, null, new TableOptions(), forPrivacy: true);
         TableRead.Warned -= warnings.Add;
-        Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: the values of 'x' span", StringComparison.Ordinal)));
+        Assert.Equal(warns, warnings.Any(warning => warning.StartsWith($"{path}: most values of 'x' span", StringComparison.Ordinal)));
     }
 
     [Theory]

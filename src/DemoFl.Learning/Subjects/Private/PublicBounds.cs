@@ -130,13 +130,15 @@ public static class PublicBounds
 
         void Check(SchemaField field, Func<int, float> valueOf)
         {
-            float[] values = Values(valueOf);
-            if (values.Length > 0 && values.Max() - values.Min() is > 0 and var width && 100 * width < field.Maximum - field.Minimum)
+            // The middle 90 % of the distinct values, because a heavy tail fills its bounds with a few.
+            float[] values = [.. Values(valueOf).Distinct().Order()];
+            int tail = values.Length / 20;
+            if (values.Length > 1 && 100 * (values[^(tail + 1)] - values[tail]) < field.Maximum - field.Minimum)
             {
                 TableRead.Warn(
                     path,
-                    $"the values of '{field.Name}' span under 1 % of its bounds, by which this job scales them, so the model can hardly "
-                        + "learn from them. Narrow its minimum and maximum in the schema."
+                    $"most values of '{field.Name}' span under 1 % of its bounds, by which this job scales them, so the model can hardly "
+                        + "learn from them. Narrow its minimum and maximum in the schema, or use its logarithm."
                 );
             }
         }
