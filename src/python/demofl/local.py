@@ -70,6 +70,9 @@ def run(
             _require_separate(host.trainers, parallel)
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
+            for trainer in host.trainers:
+                if hasattr(trainer, "_take_keys"):
+                    trainer._take_keys(keys)
             if host.trainers and hasattr(host.trainers[0], "job_defaults") and not _settings.is_path(job):
                 keys = {**host.trainers[0].job_defaults(), **keys}
             if "data" in keys:

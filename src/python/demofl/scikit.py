@@ -27,7 +27,8 @@ class SklearnTrainer:
     ``SGDClassifier``, ``SGDRegressor``, ``MLPClassifier`` and ``MLPRegressor`` make ``epochs`` passes at the job's ``lr``, and are
     averaged. The first two step after every example, so the job's ``batch`` must be 1.
 
-    The estimator's penalty and class weights apply. A ``weight-decay`` above 0 in the job replaces its ``alpha``.
+    The estimator's penalty and class weights apply. A ``weight-decay`` in the job replaces its ``alpha``; 0 does so only
+    as an argument of :func:`demofl.run`, because elsewhere it stands for the default.
 
     classes
         For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.
@@ -48,7 +49,7 @@ class SklearnTrainer:
         self._start = local.start_of(self._original, self._width, self._classes)
         self._is_convex = isinstance(estimator, estimators.CONVEX)
         self._is_balanced = not self._is_convex and getattr(estimator, "class_weight", None) == "balanced"
-        self._is_exact = True
+        self._is_exact, self._names_decay = True, False
         self._state: Dict[str, Shape] = self._pooled().shapes if self._is_convex else {}
         if self._is_balanced:
             self._state = {_SHARES: self._data.shares.shape}
@@ -129,6 +130,10 @@ class SklearnTrainer:
         if self._data.has_feature_names:
             self.estimator.feature_names_in_ = np.array(self._data.columns, dtype=object)
 
+    def _take_keys(self, keys: Iterable[str]) -> None:
+        """Gets the job keys that the caller of :func:`demofl.run` has named. A plan cannot tell those from defaults."""
+        self._names_decay = "weight-decay" in keys
+
     def _pooled(self) -> PooledFit:
         return PooledFit(self.estimator, self._data, self._classes)
 
@@ -158,7 +163,7 @@ class SklearnTrainer:
 
     def _set_alpha(self, weight_decay: float) -> None:
         if hasattr(self._original, "alpha"):
-            self.estimator.set_params(alpha=weight_decay or self._original.alpha)
+            self.estimator.set_params(alpha=weight_decay if weight_decay or self._names_decay else self._original.alpha)
         elif weight_decay:
             warnings.warn(f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
 

@@ -21,7 +21,7 @@ OPTIONS = {
     "none": {}, "weight-decay": {"weight_decay": 0.03}, "server-momentum": {"server_optimizer": "momentum"},
     "server-adam": {"server_optimizer": "adam"}, "fraction": {"fraction": 0.75}, "compress": {"compress": 16},
     "rule": {"rule": "median", "layout": "plain"}, "epsilon": {"epsilon": 8, "unit": "owner"}, "proximal": {"proximal": 0.1},
-    "momentum": {"momentum": 0.5}}
+    "momentum": {"momentum": 0.5}, "no-decay": {"weight_decay": 0}}
 FACTORS = {
     "estimator": ["logistic", "multinomial", "least-squares", "sgd-classifier", "sgd-regressor", "mlp"],
     "penalty": ["none", "l2", "l1", "elasticnet"],
@@ -43,6 +43,7 @@ def allowed(draw):
     return not (
         (estimator in (*REGRESSORS, "mlp") and draw.get("weights", "equal") != "equal")
         or (estimator == "mlp" and draw.get("penalty") in ("l1", "elasticnet"))
+        or (option == "no-decay" and estimator in CONVEX)  # scikit-learn's Lasso does not converge without a penalty
         or (option in ("rule", "epsilon") and draw.get("evaluation") == "every-round")
         or (option == "epsilon" and draw.get("resume") == "yes"))  # the noise is planned for the job's rounds
 
@@ -156,6 +157,8 @@ def check(draw):
         return "warned"
     if draw["option"] == "weight-decay" and hasattr(estimator, "alpha"):
         estimator = clone(estimator).set_params(alpha=0.03, **({"penalty": "l2"} if getattr(estimator, "penalty", "") is None else {}))
+    if draw["option"] == "no-decay":
+        estimator = clone(estimator).set_params(alpha=0.0)
     used = np.concatenate(parts)
     if is_convex:
         reference = check_pooled(estimator, rows[used], labels[used], result.model, trainers[0].estimator)

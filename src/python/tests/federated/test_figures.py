@@ -39,3 +39,15 @@ def test_an_estimator_trains_at_its_own_rate_and_batch_by_default(tmp_path):
     demofl.run(trainers, seed=1, folder=tmp_path / "run", progress=False)
 
     assert trainers[0].estimator.score(rows[:, 1:], rows[:, 0]) > 0.95
+
+
+def test_a_named_weight_decay_of_zero_replaces_alpha(tmp_path):
+    pytest.importorskip("sklearn")
+    from sklearn import linear_model
+    from demofl.scikit import SklearnTrainer
+    rows = np.random.default_rng(0).normal(size=(90, 2))
+    trainers = [SklearnTrainer(linear_model.Ridge(100), rows[party::3], rows[party::3] @ [2, -1]) for party in range(3)]
+
+    demofl.run(trainers, weight_decay=0, folder=tmp_path / "run", progress=False)
+
+    assert trainers[0].estimator.coef_ == pytest.approx([2, -1], abs=1e-4)
