@@ -12,6 +12,9 @@ public sealed partial class TableReader
     /// <summary>Whether an unnamed first column with values is omitted from <see cref="Columns"/>.</summary>
     internal bool HasRowIndex { get; }
 
+    /// <summary>Whether a row with an empty cell in every column is read. An empty line or an empty row of a sheet is only layout.</summary>
+    internal bool KeepsBlankRows { get; set; }
+
     /// <summary>The current row, including unnamed columns.</summary>
     internal Row Current => _row;
 

@@ -20,6 +20,7 @@ public sealed partial class TableReader : IDisposable
 
     private readonly IRowSource _source;
     private readonly Queue<Row> _first = [];
+    private readonly Queue<(int Line, int Cells)> _firstBlank = [];
     private readonly Row _next = new();
     private readonly Heading _heading;
     private readonly TableColumns _columns;
@@ -204,22 +205,39 @@ public sealed partial class TableReader : IDisposable
 
     private bool Advance()
     {
+        _row = _next;
+        while (_firstBlank.TryPeek(out var blank) && !(_first.TryPeek(out var next) && next.Line < blank.Line))
+        {
+            _firstBlank.Dequeue();
+            if (blank.Line > HeadingLine && IsKept(blank.Cells))
+            {
+                _next.Begin(blank.Line);
+                for (int cell = 0; cell < blank.Cells; cell++)
+                {
+                    _next.Add(""u8);
+                }
+
+                return true;
+            }
+        }
+
         if (_first.TryDequeue(out var row))
         {
             _row = row;
             return true;
         }
 
-        _row = _next;
         while (_source.Read(_next))
         {
-            if (!_next.IsBlankFrom(0))
+            if (!_next.IsBlankFrom(0) || IsKept(_next.Count))
             {
                 return true;
             }
         }
 
         return false;
+
+        bool IsKept(int cells) => KeepsBlankRows && cells >= _heading.Width && _source is not SheetRows;
     }
 
     private void LookAhead()
@@ -232,6 +250,10 @@ public sealed partial class TableReader : IDisposable
                 _first.Enqueue(row);
                 cells += row.Count;
                 row = new Row();
+            }
+            else if (_firstBlank.Count < FirstLookCells)
+            {
+                _firstBlank.Enqueue((row.Line, row.Count));
             }
         }
     }

@@ -32,7 +32,7 @@ internal sealed class ModelRoutes(Member member, Uploads uploads)
             );
         }
 
-        rows.Warns = false;
+        (rows.Warns, rows.KeepsBlankRows) = (false, true);
         var text = new StringBuilder($"line,{FormulaGuard.Cell($"predicted {model.Task.Target.Name}")}\r\n");
         var (count, labelled, squares) = (0, 0, 0.0);
         foreach (var answer in model.Answer(rows, stop))

@@ -21,6 +21,11 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
     {
         while (table.Read())
         {
+            if (table.Current.IsBlankFrom(0))
+            {
+                return true;
+            }
+
             bool isTotal = !keepsTotals && _totals.IsCurrent();
             if (_units is not null && _unitsLine is null)
             {

@@ -72,6 +72,12 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
 
+    /// <summary>Whether rows without any value are read too, so that predictions line up with the caller's rows.</summary>
+    internal bool KeepsBlankRows
+    {
+        set => _table.KeepsBlankRows = value;
+    }
+
     /// <summary>The current row's 1-based line or sheet row.</summary>
     public int Line => _table.Line;
 

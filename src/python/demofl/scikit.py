@@ -164,6 +164,8 @@ class SklearnTrainer:
     def _set_alpha(self, weight_decay: float) -> None:
         if hasattr(self._original, "alpha"):
             self.estimator.set_params(alpha=weight_decay if weight_decay or self._names_decay else self._original.alpha)
+            if getattr(self.estimator, "learning_rate", None) == "optimal":
+                self.estimator.set_params(learning_rate="constant", eta0=1.0)  # that schedule divides by alpha; the job's lr replaces it
         elif weight_decay:
             warnings.warn(f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
 

@@ -43,6 +43,24 @@ public sealed class TableModelTests : FolderTests
         );
     }
 
+    /// <summary>A data frame's row without values is a line of separators. Skipping it would shift all later predictions.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(1200)]
+    public async Task Predict_RowsWithoutAnyValue_AnswersThemInTheirPlaces(int before)
+    {
+        string rows = string.Concat(Enumerable.Repeat("p,1,B\n", before));
+        string table = Folder.Write("new.csv", $",,\nid,dose,ward\n,,\n{rows},,\n\np,1,B\n,,\n\n");
+        await ModelCommand.Create().FactsAsync("predict", Save(TaskOf(Schema)), "--data", table, "--all", "--out", Folder["p.csv"]);
+
+        var cells = (await File.ReadAllLinesAsync(Folder["p.csv"])).Skip(1).Select(line => line.Split(',')).ToArray();
+        Assert.Equal(before + 4, cells.Length);
+        Assert.Equal(
+            [("0", "3", "0.62245935"), ($"{before + 1}", $"{before + 4}", "0.62245935"), ($"{before + 3}", $"{before + 7}", "0.62245935")],
+            cells.Where(row => row[4] == "").Select(row => (row[0], row[3], row[^1]))
+        );
+    }
+
     /// <summary>
     /// The model uses the names and scaling of its training table, regardless of the new table's column order or other rows.
     /// </summary>

@@ -18,6 +18,7 @@ internal static class TablePredictions
             return false;
         }
 
+        rows.KeepsBlankRows = true;
         using (rows)
         {
             int count = 0;
@@ -42,6 +43,7 @@ internal static class TablePredictions
             return false;
         }
 
+        rows.KeepsBlankRows = true;
         using (rows)
         {
             var (count, labelled, correct) = (0, 0, 0);

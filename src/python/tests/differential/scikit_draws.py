@@ -148,7 +148,9 @@ def check(draw):
                 caught.clear()
             trainers, result = run(resume=draw["resume"] == "yes")
     except demofl.Error as error:
-        assert refusal_of(draw) and refusal_of(draw) in str(error) and not any(calls), error
+        # If only the party that lacks a class objects, the others may have been asked by then.
+        objecting = calls[:1] if "examples of every class" in str(error) else calls
+        assert refusal_of(draw) and refusal_of(draw) in str(error) and not any(objecting), error
         return "refused"
     assert not refusal_of(draw), "the draw was not refused"
     assert not any("not converged" in str(warning.message) for warning in caught)

@@ -111,7 +111,7 @@ def _score(outcome, run, predictions, reference):
     for name, score, mean, allowed in outcome.scores:
         if mean - score <= allowed:
             continue
-        if outcome.model in ("coopetitive", "private") and checks.is_explained(run, run.table.inputs):
+        if outcome.model in ("coopetitive", "private") and checks.is_explained(run, [*run.table.inputs, run.table.target]):
             outcome.is_warned = True
         else:
             outcome.faults.append(f"{name} is {score:.3f} on fresh rows, and the reference's {mean:.3f} ± {allowed:.3f}")
