@@ -93,6 +93,34 @@ public sealed class ProtectedBinsTests : FolderTests
         Assert.Equal(warns, owner.Has("too few bins for 'x': most of its values lie within one bin"));
     }
 
+    /// <summary>The counts are in tenths of the noise's standard deviation.</summary>
+    [Fact]
+    public void Histogram_OfNoiseWithOneChancePeak_SpreadsItsQuantiles()
+    {
+        long[] counts =
+        [
+            .. Enumerable
+                .Range(0, 32)
+                .Select(cell =>
+                    cell == 26 ? 30L
+                    : cell % 2 == 0 ? 12
+                    : -2
+                ),
+        ];
+        var histogram = new NoisyHistogram(0, 1, IsInteger: false).With(counts, 10, TableMethod.Adaptive, isLast: true);
+        Assert.Equal((true, true, false), (histogram.Quantile(0.2) < 10, histogram.Quantile(0.9) > 26, histogram.HasFewCells));
+    }
+
+    [Theory]
+    [InlineData(150, 0.0)]
+    [InlineData(80, 7.0)]
+    public void Histogram_OfOneCellAmongNoiseThatAddsUp_DividesItOrWarns(long peak, double cell)
+    {
+        long[] counts = [.. Enumerable.Range(0, 32).Select(cell => cell == 7 ? peak : 2)];
+        var histogram = new NoisyHistogram(0, 1, IsInteger: false).With(counts, 10, TableMethod.Adaptive, isLast: false);
+        Assert.Equal((cell, cell > 0), (histogram.CellOf(7.01)!.Value, histogram.HasFewCells));
+    }
+
     [Fact]
     public async Task Private_OfAColumnWithMissingValues_SplitsByPresence()
     {

@@ -48,12 +48,20 @@ internal sealed class ValueSample(string path, TreeInputs inputs)
         }
     }
 
-    /// <summary>Warns of columns whose values differ within the cell that private trees take for one value.</summary>
+    /// <summary>Warns of columns whose values differ within two cells of private trees, unless the server has noticed that.</summary>
     public void WarnOfCrowdedCells(IEnumerable<KeyValuePair<int, NoisyHistogram>> histograms)
     {
-        foreach (var (feature, histogram) in histograms.Where(column => column.Key != PrivateColumns.Target))
+        foreach (
+            var (feature, histogram) in histograms.Where(column => column is { Key: not PrivateColumns.Target, Value.HasFewCells: false })
+        )
         {
-            if (DistinctOf(feature, histogram.TakesForEqual).Count >= LeastDistinct)
+            double[] values = [.. _rows.Select(row => row[feature]).Where(value => !double.IsNaN(value))];
+            var cells = values.ToLookup(histogram.CellOf);
+            var fullest = Enumerable
+                .Range(0, NoisyHistogram.Cells)
+                .Select(i => cells[i].Concat(cells[i + 1]).ToArray())
+                .MaxBy(c => c.Length)!;
+            if (fullest.Length >= NoisyHistogram.CrowdedShare * values.Length && fullest.Distinct().Count() >= LeastDistinct)
             {
                 Warn(feature, "most of its values lie within one bin. Set its minimum and maximum in the schema close to its values.");
             }

@@ -1,3 +1,5 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Trees;
 
 /// <summary>
@@ -15,12 +17,14 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
     /// <summary>A count within this many standard deviations of zero is taken for noise.</summary>
     public const double Significance = 2.5;
 
-    /// <summary>Adjacent cells are crowded if they hold this share of all counts, and this many standard deviations of the noise.</summary>
-    private const double CrowdedShare = 0.85,
-        CrowdedDeviations = 10;
+    /// <summary>Adjacent cells are crowded if they hold this share of the column.</summary>
+    public const double CrowdedShare = 0.85;
 
-    /// <summary>Values of ordinary magnitude that stay crowded through this many rounds are taken to be equal.</summary>
-    private const int RoundsOfEqual = 4,
+    /// <summary>Crowded cells are divided once their counts reach this many standard deviations of the noise.</summary>
+    private const double CrowdedDeviations = 10;
+
+    /// <summary>Values of ordinary magnitude that stay crowded in this many nested histograms are taken to be equal.</summary>
+    private const int DepthOfEqual = 4,
         OrdinaryMagnitude = 65_536;
 
     /// <summary>The numbers of adjacent cells that can be crowded.</summary>
@@ -40,14 +44,14 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
 
     private bool IsInner { get; init; }
 
-    private int AllRounds => Rounds + (Inner?.AllRounds ?? 0);
+    private int Depth => 1 + (Inner?.Depth ?? 0);
 
     private NoisyHistogram Innermost => Inner?.Innermost ?? this;
 
     /// <summary>Whether most values remain in one or two cells, in which they may differ.</summary>
     public bool HasFewCells =>
         Innermost is { Crowded.Count: 1 or 2, IsDivisible: true } last
-        && (AllRounds < RoundsOfEqual || Math.Abs(last.Minimum) >= OrdinaryMagnitude);
+        && (Depth < DepthOfEqual || Math.Abs(last.Minimum) >= OrdinaryMagnitude);
 
     /// <summary>The value to subtract so that float32 resolves the column; usually 0.</summary>
     public double Origin =>
@@ -93,33 +97,26 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             : null;
     }
 
-    /// <summary>Whether a value is among those that stay crowded without <see cref="HasFewCells"/>, as equal values would.</summary>
-    public bool TakesForEqual(double value) =>
-        !HasFewCells && Innermost is { Crowded.Count: 1 or 2, IsDivisible: true } last && CellOf(value) is { } cell && last.IsCrowded(cell);
-
     /// <summary>Adds a round's counts.</summary>
     /// <param name="counts">The noisy counts.</param>
     /// <param name="deviation">The standard deviation of their noise.</param>
-    /// <param name="refines">Whether the next round counts crowded cells in an inner histogram.</param>
-    public NoisyHistogram With(long[] counts, double deviation, bool refines)
+    /// <param name="method">The run's method.</param>
+    /// <param name="isLast">Whether no further round counts this column.</param>
+    public NoisyHistogram With(long[] counts, double deviation, TableMethod method, bool isLast)
     {
         if (Inner is not null)
         {
-            return this with { Inner = Inner.With(counts, deviation, refines) };
+            return this with { Inner = Inner.With(counts, deviation, method, isLast) };
         }
 
         var (sums, noise) = (Counts.Select((count, cell) => count + counts[cell]).ToArray(), deviation * Math.Sqrt(Rounds + 1));
         double[] kept = Array.ConvertAll(sums, count => Math.Max(0, count - (Significance * noise)));
-        if (IsInner && 2 * kept.Sum() < sums.Sum())
-        {
-            // The rows are known to be here, but spread so thinly that most cells look like noise.
-            kept = Array.ConvertAll(sums, count => Math.Max(0, count));
-        }
-
-        var (all, least) = (kept.Sum(), Math.Max(CrowdedShare * sums.Sum(), CrowdedDeviations * noise));
+        kept = method == TableMethod.Adaptive ? WithThinRows(kept, sums, noise) : kept;
+        double all = kept.Sum();
         var crowded = Spans
-            .Select(span => (First: Enumerable.Range(0, Cells - span + 1).MaxBy(first => sums[first..(first + span)].Sum()), Count: span))
-            .FirstOrDefault(cells => sums[cells.First..(cells.First + cells.Count)].Sum() >= least);
+            .Select(span => (First: Enumerable.Range(0, Cells - span + 1).MaxBy(first => kept[first..(first + span)].Sum()), Count: span))
+            .FirstOrDefault(cells => kept[cells.First..(cells.First + cells.Count)].Sum() > CrowdedShare * all);
+        bool isClear = sums.Skip(crowded.First).Take(crowded.Count).Sum() >= CrowdedDeviations * noise;
         return this with
         {
             Counts = sums,
@@ -127,7 +124,7 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             Shares = Array.ConvertAll(kept, count => all > 0 ? count / all : 1.0 / Cells),
             Crowded = crowded,
             Inner =
-                refines && crowded.Count > 0 && IsDivisible
+                method == TableMethod.Adaptive && !isLast && isClear && IsDivisible
                     ? new(Minimum + (crowded.First * Width), Width * crowded.Count / Cells, IsInteger) { IsInner = true }
                     : null,
         };
@@ -144,6 +141,18 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
         return Inner is not null && IsCrowded(cell)
             ? Inner.Quantile((share - Shares[..Crowded.First].Sum()) / Shares.Skip(Crowded.First).Take(Crowded.Count).Sum())
             : Minimum + ((cell < Cells ? cell + (rest / Shares[cell]) : Cells) * Width);
+    }
+
+    /// <summary>
+    /// Adds the rows that are spread too thinly to be significant in any cell: as many as those cells show together, and enough that
+    /// a cell which is barely significant, perhaps by chance, does not get the whole column.
+    /// </summary>
+    private static double[] WithThinRows(double[] kept, double[] sums, double noise)
+    {
+        double[] thin = [.. sums.Where((_, cell) => kept[cell] == 0)];
+        double rows = Math.Max(thin.Sum() - (Significance * noise * Math.Sqrt(thin.Length)), (2 * Significance * noise) - kept.Sum());
+        double[] weights = Array.ConvertAll(sums, count => Math.Clamp(1 + (count / noise), 0.1, 1 + Significance));
+        return [.. kept.Zip(weights, (count, weight) => count + (Math.Max(0, rows) * weight / weights.Sum()))];
     }
 
     private bool IsCrowded(int cell) => cell >= Crowded.First && cell < Crowded.First + Crowded.Count;

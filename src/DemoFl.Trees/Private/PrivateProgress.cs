@@ -113,12 +113,11 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
 
         if (!IsGrowing)
         {
-            bool refines = Method == TableMethod.Adaptive && !next.IsGrowing;
             foreach (var ((feature, _), counts) in Columns.Histograms.Zip(sum.Chunk(PrivateColumns.CellsOf(Method))))
             {
                 next = next with
                 {
-                    Histograms = next.Histograms.SetItem(feature, Histograms[feature].With(counts, Deviation, refines)),
+                    Histograms = next.Histograms.SetItem(feature, Histograms[feature].With(counts, Deviation, Method, next.IsGrowing)),
                     Missing = next.Missing.SetItem(feature, Missing.GetValueOrDefault(feature) + counts[NoisyHistogram.Cells..].Sum()),
                 };
             }
