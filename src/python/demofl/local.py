@@ -73,6 +73,7 @@ def run(
             for trainer in host.trainers:
                 if hasattr(trainer, "_take_keys"):
                     trainer._take_keys(keys)
+                    afterwards.callback(trainer._take_keys, ())
             if host.trainers and hasattr(host.trainers[0], "job_defaults") and not _settings.is_path(job):
                 keys = {**host.trainers[0].job_defaults(), **keys}
             if "data" in keys:

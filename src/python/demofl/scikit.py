@@ -78,7 +78,8 @@ class SklearnTrainer:
             raise ValueError(f"scikit-learn's {name} has no FedProx term; remove proximal from the job")
         if plan.momentum and getattr(self.estimator, "solver", None) != "sgd":
             raise ValueError(f"this {name} has no momentum; remove momentum from the job")
-        self._set_alpha(plan.weight_decay)
+        decay = plan.weight_decay if plan.weight_decay or self._names_decay else None
+        self._set_alpha(decay)
         order = self._load(parameters)
         figures, is_of_result = self._measure(self._holdout or self._data), False
         if TOTALS in parameters and self._is_exact and plan.index > 1 and not self._pooled().has_run(parameters):
@@ -86,7 +87,7 @@ class SklearnTrainer:
             averaged.check(self.estimator, self._data, "the solver's tensors were not averaged exactly", "remove job keys such as compress")
             self._is_exact = False
         if TOTALS in parameters and self._is_exact:
-            trained = {**parameters, **self._pooled().train(parameters, plan, order)}
+            trained = {**parameters, **self._pooled().train(parameters, plan, order, decay)}
             self._load(trained)
             # After the first round, all parties return the same model.
             if is_of_result := self._holdout is None and plan.index > 1:
@@ -161,9 +162,9 @@ class SklearnTrainer:
                 f"class_weight='balanced' needs exact class counts of all parties, which the job's '{inexact[0]}' rules out; give the "
                 "weights as a dict")
 
-    def _set_alpha(self, weight_decay: float) -> None:
+    def _set_alpha(self, weight_decay: Optional[float]) -> None:
         if hasattr(self._original, "alpha"):
-            self.estimator.set_params(alpha=weight_decay if weight_decay or self._names_decay else self._original.alpha)
+            self.estimator.set_params(alpha=self._original.alpha if weight_decay is None else weight_decay)
             if getattr(self.estimator, "learning_rate", None) == "optimal":
                 self.estimator.set_params(learning_rate="constant", eta0=1.0)  # that schedule divides by alpha; the job's lr replaces it
         elif weight_decay:

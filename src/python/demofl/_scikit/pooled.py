@@ -77,8 +77,8 @@ class PooledFit:
             MOMENTS: (2 * columns + 3,), SQUARES: (columns + 1,), TOTALS: (1 + len(_SCALARS) + len(self._classes) + _CENSUS,),
             VECTORS: (1 + 4 * self._size,), CURVATURE: (1 + curvature,)}
 
-    def train(self, parameters: Parameters, plan: Plan, order: np.ndarray) -> Parameters:
-        """The next model, with this party's terms of the next state."""
+    def train(self, parameters: Parameters, plan: Plan, order: np.ndarray, weight_decay: Optional[float]) -> Parameters:
+        """The next model, with this party's terms of the next state. ``weight_decay`` has replaced the estimator's alpha, or is None."""
         objective, features, targets = self._objective(), self._data.features[:, order], self._data.targets
         if plan.index == 1:
             moments = moments_of(features, targets)
@@ -105,7 +105,8 @@ class PooledFit:
             state.log_examples = math.log(before.examples)
             state.log_most = max(before.log_most, state.log_examples)
             coef, intercept = basis.model_of(state.point)
-        state.shares, state.weight_decay, state.fingerprint = self._data.shares, plan.weight_decay, self._fingerprint()
+        state.shares, state.fingerprint = self._data.shares, self._fingerprint()
+        state.weight_decay = -1 if weight_decay is None else weight_decay
         random = np.random.default_rng(plan.seed if plan.repeatable else None)
         state.census = (random.random(_CENSUS) < 0.5 ** (1 + np.arange(_CENSUS) % 16)) / len(targets)
         model = {"coef": coef.reshape(parameters["coef"].shape), "intercept": intercept}
@@ -117,9 +118,10 @@ class PooledFit:
         census = parameters[TOTALS][-_CENSUS:]
         return bool(np.abs(counts - max(1, round(counts[0]))).max() <= 0.02 and census.min() >= -1e-11 and census.max() > 1e-11)
 
-    def weight_decay(self, parameters: Parameters) -> float:
-        """That of the run which produced these tensors."""
-        return float(parameters[TOTALS][1 + _SCALARS.index("weight_decay")])
+    def weight_decay(self, parameters: Parameters) -> Optional[float]:
+        """That of the run which produced these tensors; None if it kept the estimator's alpha."""
+        stored = float(parameters[TOTALS][1 + _SCALARS.index("weight_decay")])
+        return None if stored < -0.5 else max(0.0, stored)
 
     def result(self, parameters: Parameters) -> Tuple[Parameters, Optional[str]]:
         """The model, without the rounding errors of its tensors; and the reason why it is not the pooled fit, if any."""

@@ -48,6 +48,10 @@ def test_a_named_weight_decay_of_zero_replaces_alpha(tmp_path):
     rows = np.random.default_rng(0).normal(size=(90, 2))
     trainers = [SklearnTrainer(linear_model.Ridge(100), rows[party::3], rows[party::3] @ [2, -1]) for party in range(3)]
 
-    demofl.run(trainers, weight_decay=0, folder=tmp_path / "run", progress=False)
+    result = demofl.run(trainers, weight_decay=0, folder=tmp_path / "run", progress=False)
+    fresh = SklearnTrainer(linear_model.Ridge(100), rows, rows @ [2, -1])
+    fresh.load_result(result.model)
 
-    assert trainers[0].estimator.coef_ == pytest.approx([2, -1], abs=1e-4)
+    assert [*trainers[0].estimator.coef_, *fresh.estimator.coef_] == pytest.approx([2, -1, 2, -1], abs=1e-4)
+    trainers[0].train(result.model, demofl.Plan("a", 1, 1, 1, 0.1, momentum=0, weight_decay=0, proximal=0, seed=1, index=1))
+    assert trainers[0].estimator.alpha == 100
