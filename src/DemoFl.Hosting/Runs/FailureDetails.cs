@@ -34,8 +34,8 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
         }
     }
 
-    /// <summary>Takes a line of a node's standard error.</summary>
-    public void OnLog(string line)
+    /// <summary>Takes a line of a node's standard error. A warning is shown after <paramref name="owner"/>.</summary>
+    public void OnLog(string line, string owner = "")
     {
         if (LineFormatter.EntryOf(line) is (var id and (Log.WorkFailedId or Log.CountsAsZeroId), var detail))
         {
@@ -43,7 +43,7 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
         }
         else if (line.StartsWith(WarningPrefix, StringComparison.Ordinal))
         {
-            Warn(line[WarningPrefix.Length..]);
+            Warn(owner + line[WarningPrefix.Length..]);
         }
     }
 

@@ -188,7 +188,9 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             }
 
             var arguments = _identities.NodeArguments(process, address, options.Log).Concat(["--min-leaders", $"{options.MinLeaders}", "--min-k", $"{options.MinKMin}", .. _repeatable]);
-            _nodes.Add(ChildProcess.Start(_identities.NameOf(process), options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine, Failures.OnLog));
+            string name = _identities.NameOf(process), owner = options.Parties.Count > 0 ? $"{name}: " : "";
+            _nodes.Add(ChildProcess.Start(
+                name, options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine, line => Failures.OnLog(line, owner)));
         }
     }
 
