@@ -24,8 +24,17 @@ public sealed record Job(
     /// <summary>The value of the job key <c>task</c>.</summary>
     internal string TaskName { get; init; } = "training";
 
-    /// <summary>Whether the job is a question of a few rounds, whose result is tables.</summary>
-    internal bool IsQuery { get; init; }
+    /// <summary>Whether the result is a model. Otherwise it is tables.</summary>
+    internal bool HasModel { get; init; } = true;
+
+    /// <summary>Whether the job is so short that a service runs it between two rounds of another.</summary>
+    internal bool RunsBetweenRounds { get; init; }
+
+    /// <summary>Whether the state between rounds is a vector of weights. Otherwise it is bytes that only the task reads.</summary>
+    internal bool HasWeights => Subject is null;
+
+    /// <summary>Whether a party that joins late still counts. Other jobs would leave its rows out for good.</summary>
+    internal bool TakesLatecomers => HasWeights && Rules.Groups == 0;
 
     /// <summary>The job's number in a service's queue; 0 elsewhere.</summary>
     internal uint Number { get; init; }

@@ -49,11 +49,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
             Rules = job.Rules with
             {
                 Run = Run, Election = ElectionMode.Voted, MinimumNodes = settings.Peers.Members.Length,
-
-                // Only plain training takes in latecomers; other tasks would leave their rows out for good.
-                GatheringPatience = job is { Subject: null, Rules.Groups: 0 } || settings.BeginsWithMajority
-                    ? settings.GatheringPatience
-                    : null,
+                GatheringPatience = job.TakesLatecomers || settings.BeginsWithMajority ? settings.GatheringPatience : null,
             },
         };
         (_journal, var progress) = OpenJournal();
@@ -172,7 +168,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         Server = server, Name = _self.Name, Key = Settings.Key, Trust = trust, Trainer = Settings.Trainer, Policy = Settings.Policy, Owner = Settings.Owner,
         Record = Settings.Record, Incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))),
         Peers = [.. Settings.Peers.Members.Where(m => m != _self).Select(m => m.Id)], OpenCourier = () => new DirectCourier(_self.Id, Others, _post.Open()),
-        KnownModel = _job.Subject is null ? Models.ValuesOf : null,
+        KnownModel = _job.HasWeights ? Models.ValuesOf : null,
         Subjects = Settings.Subjects, AllowedByName = Settings.AllowedByName, Books = Settings.Books, SealedModels = Settings.SealedModels,
     };
 

@@ -35,7 +35,7 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
         {
             _stored = round.Round;
             Decide();
-            if (job is { Subject: null, Rules.Groups: 0 })
+            if (job is { HasWeights: true, Rules.Groups: 0 })
             {
                 FollowSchedule(round.Result, committedRounds);
             }

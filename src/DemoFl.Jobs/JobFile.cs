@@ -9,7 +9,6 @@ namespace DemoFl.Jobs;
 public static class JobFile
 {
     private static readonly SettingsFile Form = new("job file", "run", JobSettings.All.Select(s => s.Key));
-    private static readonly SettingPlace ByDefault = new("default");
 
     /// <summary>Reads and validates a job file, with <c>key=value</c> overrides.</summary>
     /// <param name="path">The file, or null for the defaults.</param>
@@ -60,10 +59,7 @@ public static class JobFile
         List<SettingError> errors
     )
     {
-        var texts = JobSettings.All.ToDictionary(
-            s => s.Key,
-            s => (Text: defaults?.GetValueOrDefault(s.Key) ?? s.Default, Where: ByDefault)
-        );
+        var texts = new Dictionary<string, (string Text, SettingPlace Where)>();
         foreach (var entry in entries)
         {
             Take(entry, texts, errors);
@@ -74,99 +70,47 @@ public static class JobFile
             TakeOverride(entry, texts, errors);
         }
 
-        Follow(texts, TaskRegistry.Key, task => task == TreesModel.Name, s => s.Key == "model" ? TreesModel.Name : null);
-        Follow(texts, TaskRegistry.Key, task => TaskRegistry.Find(task) is QueryTask, s => s.InQuery);
-        Follow(texts, JobSettings.Mode, mode => mode == JobSettings.Sofl, s => s.InSofl);
-        Follow(texts, "model", model => model == TreesModel.Name, s => s.InTrees);
-        Follow(texts, PrivateJob.Key, PrivateJob.IsSet, s =>
-            s.Key == "model" && texts["model"].Text == TreesModel.Name
-                ? null
-                : PrivateTrainerJob.DefaultOf(s, texts["model"].Text, texts["unit"].Text)
-        );
-        Follow(texts, "layout", layout => layout == LedgerLayout.Name, s => s.InLedger);
-        Follow(texts, "layout", layout => layout == TreesModel.Coopetitive, s => s.InCoopetitive);
-        Follow(texts, SolverKey.Key, solver => solver == SolverKey.Lbfgs, s => s.InLbfgs);
-        int sites = QueueKeys.SitesIn(texts[QueueKeys.Sites].Text).Length;
-        Follow(texts, QueueKeys.Sites, _ => sites > 0, s => s.Key == "parties" ? $"{sites}" : null);
-        var values = new JobValues();
-        var canonical = new SortedDictionary<string, string>(StringComparer.Ordinal);
+        var values = new JobValues(texts.Keys.ToHashSet());
         foreach (var setting in JobSettings.All)
         {
-            var (text, where) = texts[setting.Key];
-            if (setting.Apply(text, values) is { } valid)
-            {
-                canonical[setting.Key] = valid;
-            }
-            else
+            var (text, where) = texts.GetValueOrDefault(
+                setting.Key,
+                (defaults?.GetValueOrDefault(setting.Key) ?? setting.Default, new SettingPlace("default"))
+            );
+            if (!values.TrySet(setting, text))
             {
                 errors.Add(new SettingError(where, $"{setting.Key} is '{text}'; allowed: {setting.Range}."));
             }
         }
 
-        bool IsSet(string key) => texts[key].Where != ByDefault;
-        if (!IsSet(AveragingKey.Key) && AveragingKey.ClippedBy(values, IsSet) is not null)
+        // The sequence is lazy, so each variant and group sees the defaults of those before it.
+        var presets = JobSettings
+            .Variants.Where(variant => variant.Holds(values.Texts))
+            .SelectMany(variant => variant.Defaults.Select(preset => (preset.Key, Text: preset.Value)))
+            .Concat(JobSettings.Groups.SelectMany(group => group.Derive(values)));
+        foreach (var (key, text) in presets.Where(preset => !values.IsGiven(preset.Key)))
         {
-            (canonical[AveragingKey.Key], values.IsExact) = (AveragingKey.Clipped, false);
-        }
-
-        if (values is { Task: QueryTask { NeedsEveryParty: true }, Parties: > 0 } && !IsSet("k-min"))
-        {
-            (canonical["k-min"], values.KMin) = ($"{values.Parties}", values.Parties);
-        }
-
-        if (SolverKey.DefaultsToLbfgs(values, IsSet))
-        {
-            (canonical[SolverKey.Key], values.IsLbfgs) = (SolverKey.Lbfgs, true);
-            (canonical["rounds"], values.Rounds) = ($"{SolverKey.LbfgsRounds}", SolverKey.LbfgsRounds);
+            values.TrySet(JobSettings.Named(key), text);
         }
 
         // Only individually valid values are checked for conflicts.
-        values.Texts = canonical;
-        values.Given = canonical.Where(t => IsSet(t.Key)).ToDictionary();
-        var contradictions = JobContradictions
-            .All.Where(c => Array.TrueForAll(c.Keys, canonical.ContainsKey))
-            .Select(c => c.Objection(values))
-            .OfType<string>();
+        var contradictions = JobSettings.Rules.Where(c => c.Keys.All(values.Texts.ContainsKey)).Select(c => c.Objection(values));
         SettingError[] all =
         [
             .. errors.OrderBy(e => e.Place?.Line ?? int.MaxValue),
-            .. contradictions.Select(c => new SettingError(null, c)),
+            .. contradictions.OfType<string>().Select(c => new SettingError(null, c)),
         ];
-        values.Identity = string.Join(
-            " ",
-            JobSettings
-                .All.Where(s => s.Shapes && s.IsInIdentity && !values.IsInFirstState(s.Key))
-                .Where(s => !(s.CameLater && canonical.GetValueOrDefault(s.Key) == s.Default))
-                .Select(s => $"{s.Key}={canonical.GetValueOrDefault(s.Key)}")
-        );
         return all.Length == 0 ? values : throw new SettingsException(all);
-    }
-
-    /// <summary>Applies the defaults that depend on another key's value. Explicit settings are kept.</summary>
-    private static void Follow(
-        Dictionary<string, (string Text, SettingPlace Where)> texts,
-        string key,
-        Func<string, bool> holds,
-        Func<JobSetting, string?> preset
-    )
-    {
-        foreach (var setting in JobSettings.All.Where(s => holds(texts[key].Text) && texts[s.Key].Where == ByDefault))
-        {
-            texts[setting.Key] = (preset(setting) ?? texts[setting.Key].Text, ByDefault);
-        }
     }
 
     private static void Take(SettingEntry entry, Dictionary<string, (string Text, SettingPlace Where)> texts, List<SettingError> errors)
     {
-        if (entry is { Key: ConfigKey.Key, Map: { } map })
+        var setting = JobSettings.Named(entry.Key);
+        if (entry.Map is { } map && setting.OfMap is { } convert)
         {
-            texts[entry.Key] = (ConfigKey.ToJson(map) ?? "a map that is too large or too deeply nested", entry.Place);
+            texts[entry.Key] = (convert(map), entry.Place);
         }
-        else if (entry is { Key: EvaluationKeys.Metrics, Texts: { } names })
-        {
-            texts[entry.Key] = (string.Join(',', names.DefaultIfEmpty("none")), entry.Place);
-        }
-        else if (entry.Texts is { } items && JobSettings.All.First(s => s.Key == entry.Key).Separator is { } separator)
+        else if (entry.Texts is { } items && setting.Separator is { } separator)
         {
             texts[entry.Key] = (string.Join(separator, items.DefaultIfEmpty(QueryKey.None)), entry.Place);
         }
@@ -189,7 +133,7 @@ public static class JobFile
         {
             errors.Add(new SettingError(where, "write key=value."));
         }
-        else if (!texts.ContainsKey(name))
+        else if (JobSettings.All.All(setting => setting.Key != name))
         {
             errors.Add(Form.Keys.Unknown(where, name));
         }

@@ -21,6 +21,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>What the rounds are about, where that is not training: then they ask for <see cref="Dimension"/> values at most. Null where it is.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>Whether the rounds carry a vector of weights, which the node's trainer updates.</summary>
+    internal bool HasWeights => Subject is null;
+
     /// <summary>What is learned from tables, and which columns they have; null where the server does not say.</summary>
     public TableTask? Table { get; init; }
 

@@ -51,8 +51,9 @@ internal sealed class NodeLoop : IDisposable
         {
             Tensors = session.Job.Tensors, Validator = options.Trainer as IValidator, IsRepeatable = options.IsRepeatable,
         };
+        var others = (options.Trainer as IAnswersSubjects)?.Subjects.UnionBy(options.Subjects, handler => handler.Key) ?? options.Subjects;
         _subjects = new TaskHandlers(
-            session.Job, training, options.Subjects, (options.Trainer as IAnswersSubjects)?.Subjects, new RollCall(_watch));
+            session.Job, training, new Dictionary<string, IPartySubject>(others) { [RollCall.Subject] = new RollCall(_watch) });
         var settings = new NodeSettings(session.Run, self, options.Incarnation, options.CanLead, options.Policy, earlier.Memory)
         {
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),

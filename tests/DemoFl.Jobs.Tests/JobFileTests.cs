@@ -175,10 +175,10 @@ public sealed class JobFileTests : FolderTests
     {
         string[] goesWith =
             key == "model-for" ? [.. Trees, "layout=coopetitive"]
-            : TreesModel.Settings.Any(s => s.Key == key) ? Trees
-            : LedgerLayout.Settings.Any(s => s.Key == key) ? ["layout=ledger"]
+            : TreeKeys.Group.Settings.Any(s => s.Key == key) ? Trees
+            : LedgerLayout.Group.Settings.Any(s => s.Key == key) ? ["layout=ledger"]
             : key == "sample-rate" ? ["epsilon=1", "model=external", "start=m.safetensors", "evaluate=false"]
-            : PrivateJob.Settings.Any(s => s.Key == key) ? ["epsilon=1"]
+            : PrivateJob.Group.Settings.Any(s => s.Key == key) ? ["epsilon=1"]
             : key == "rule" ? ["layout=plain"]
             : [];
         foreach (string value in good)

@@ -119,11 +119,11 @@ public sealed class JobReferenceTests
     public void Guide_EveryKeyAndRule_HasItsLine()
     {
         string guide = JobReference.Markdown;
-        Assert.All(JobSettings.All, s => Assert.Single(Regex.Matches(guide, $@"(?m)^\| `{s.Key}` \| `{Regex.Escape(s.Default)}` ({string.Concat(s.OtherDefaults.Select(d => $@"\({d.Label}: `{d.Default}`\) "))})\|.*(fixed|may change) \|$")));
-        Assert.All(JobContradictions.All, c => Assert.Contains($": {c.Rule}.\n", guide, StringComparison.Ordinal));
+        Assert.All(JobSettings.All, s => Assert.Single(Regex.Matches(guide, $@"(?m)^\| `{s.Key}` \| `{Regex.Escape(s.Default)}` ({string.Concat(s.OtherDefaults().Select(d => $@"\({d.Variant.Label}: `{d.Default}`\) "))})\|.*(fixed|may change) \|$")));
+        Assert.All(JobSettings.Rules, c => Assert.Contains($": {c.Rule}.\n", guide, StringComparison.Ordinal));
     }
 
-    private static bool Accepts(string key, string text) => JobSettings.All.Single(s => s.Key == key).Apply(text, new JobValues()) is not null;
+    private static bool Accepts(string key, string text) => JobSettings.All.Single(s => s.Key == key).Read(text) is not null;
 
     private static string Text<T>(T number)
         where T : IFormattable => number.ToString(null, CultureInfo.InvariantCulture);

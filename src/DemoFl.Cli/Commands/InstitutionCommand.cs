@@ -112,7 +112,7 @@ internal static class InstitutionCommand
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         IInstitutionObserver observer = events is not null
             ? new InstitutionEventLines(events)
-            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.Subject is null);
+            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.HasWeights);
         using var export = new OtlpExport("demofl-institution", name);
         await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(Metrics), events);
         await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(Level)));
@@ -145,7 +145,7 @@ internal static class InstitutionCommand
         try
         {
             var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!, new Dictionary<string, string> { ["parties"] = $"{peers.Members.Length}" });
-            return values.IsLedger ? values : null;
+            return values.Task.HasServer ? null : values;
         }
         catch (SettingsException)
         {

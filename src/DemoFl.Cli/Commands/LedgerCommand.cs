@@ -21,7 +21,7 @@ internal static class LedgerCommand
     /// <summary>Prints a ledger job's warnings to standard error.</summary>
     public static void Warn(JobValues job, ParseResult parsed)
     {
-        foreach (string warning in new LedgerKeys(job).Warnings())
+        foreach (string warning in job.Task.Warnings(job))
         {
             parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}");
         }

@@ -64,7 +64,7 @@ internal static class NodePolicyCommand
         var facts = new JsonObject { ["policy"] = new JsonObject(settings.Select(s => KeyValuePair.Create(s.Setting.Key, (JsonNode?)s.Value))) };
         var values = job is null && overrides.Length == 0 ? null : JobFile.Read(job, overrides);
         var refusals = values is null ? null : policy.Refuses(JobFileFacts.Of(values) with { Dataset = dataset }).ToArray();
-        string? reveals = values is null ? null : JobFileFacts.DeclarationOf(values).Consent(values.Layout);
+        string? reveals = values?.Task.DeclarationOf(values).Consent(values.Layout);
         string[] unknown = [.. settings.Select(s => s.Setting.Key).Where(k => BeyondJobs.Contains(k))];
         if (refusals is not null)
         {

@@ -2,10 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Commands.Plan;
-using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Sharing;
-using DemoFl.Trees;
 
 namespace DemoFl.Cli.Commands;
 
@@ -55,7 +53,7 @@ internal static class PlanCommand
         var (path, set, up) = (parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!, parsed.GetValue(Up)!.Value);
         var down = parsed.GetValue(Down) ?? up;
         var values = JobFile.Read(path, set);
-        if (values.IsPrivate || values.Model == TreeRun.Subject)
+        if (values.Task.HasFixedWidth(values))
         {
             throw new CliException(
                 "Jobs with differential privacy or trees always use 64 bits per value and cannot be compressed. Plan a job that sends updates."

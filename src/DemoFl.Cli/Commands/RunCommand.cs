@@ -130,11 +130,11 @@ internal static class RunCommand
         }
 
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        if (job.IsLedger)
+        if (!job.Task.HasServer)
         {
             string? report = parsed.GetValue(Report)?.FullName;
             RunCheck.Require(job, options, report);
-            if (job is { RoundEpsilon: 0, IsPrivate: false } && !json)
+            if (job.Task.CostOf(job) is null && !json)
             {
                 Warn("NO NOISE: every party sees every gradient. Set epsilon to add noise.");
             }
@@ -194,12 +194,12 @@ internal static class RunCommand
         }
 
         bool succeeded = result.ExitCode == ExitCode.Success;
-        if (task is QueryTask && succeeded)
+        if (!task.HasModel && succeeded)
         {
             Console.Write(File.ReadAllText(Path.Combine(result.Folder, RunResults.Text)));
         }
 
-        Console.WriteLine($"{result.Report.Reason}. {RunEnd.Location(task, succeeded, result.Report.Checkpoint)}");
+        Console.WriteLine($"{result.Report.Reason}. {task.Location(succeeded, result.Report.Checkpoint)}");
         if (result.Report.Best is { } best)
         {
             Console.WriteLine($"Best model, of round {result.Report.BestRound}: {best}");

@@ -37,7 +37,7 @@ internal static class CommitRecords
     public static SubjectState StateOf(RunProgress progress, Job job)
     {
         var content = progress.Model!.Blob;
-        return job.Subject is null
+        return job.HasWeights
             ? new TrainingState(content, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
             {
                 Beside = progress.LastCommit?.Beside.Memory ?? default,

@@ -20,7 +20,7 @@ public sealed class RunContents
 
     public RunContents(string path, Job job)
     {
-        (_path, _job, _extension) = (path, job, job.Subject is null ? CheckpointSeries.Tensors : CheckpointSeries.States);
+        (_path, _job, _extension) = (path, job, StateFiles.ExtensionOf(job));
         (_states, _moments) = (
             new CheckpointSeries(PathOf(RunFiles.Checkpoints), _extension),
             new CheckpointSeries(PathOf(RunFiles.Moments))
@@ -46,15 +46,7 @@ public sealed class RunContents
     public string Save(ulong round, ModelSnapshot state)
     {
         string name = CheckpointSeries.NameOf(round, _extension);
-        if (_job.Subject is null)
-        {
-            CheckpointFile.Write(_states.PathOf(name), _job.Parameters, () => state.Parameters, Metadata(round));
-        }
-        else
-        {
-            DurableFile.Write(_states.PathOf(name), state.Blob.WriteTo);
-        }
-
+        StateFiles.Write(_job, _states.PathOf(name), state, round);
         return name;
     }
 
@@ -63,7 +55,7 @@ public sealed class RunContents
     {
         string name = CheckpointSeries.NameOf(round, _extension);
         _moments.Prepare();
-        CheckpointFile.Write(_moments.PathOf(name), moments.Layout, () => moments.Values, Metadata(round));
+        CheckpointFile.Write(_moments.PathOf(name), moments.Layout, () => moments.Values, StateFiles.MetadataOf(_job, round));
         return name;
     }
 
@@ -78,7 +70,7 @@ public sealed class RunContents
     /// <summary>Loads a round's resulting state, committed or not; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
     public ModelSnapshot? FindState(ulong round) =>
-        PathOfState(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? ReadState(path) : null;
+        PathOfState(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? StateFiles.Read(_job, path) : null;
 
     /// <summary>Loads a round's server optimiser state; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
@@ -126,12 +118,10 @@ public sealed class RunContents
 
     private string PathOf(string name) => Path.Combine(_path, name);
 
-    private Dictionary<string, string> Metadata(ulong round) => new(_job.Facts) { ["round"] = $"{round}" };
-
     private ModelSnapshot LoadState(RunProgress progress, ModelSnapshot start)
     {
         string? path = progress.Checkpoint is { } name ? _states.PathOf(name) : null;
-        var state = path is null ? start : ReadState(path);
+        var state = path is null ? start : StateFiles.Read(_job, path);
         return state.Hash == progress.ModelHash
             ? state
             : throw new InvalidDataException(
@@ -158,19 +148,6 @@ public sealed class RunContents
 
     private Moments? Begin() => Moments.Begin(_job.Rules.Training.Server, _job.Parameters);
 
-    private ModelSnapshot ReadState(string path) =>
-        _job.Subject is null ? new ModelSnapshot(Read(path, _job.Parameters, "the job's model"))
-        : File.Exists(path) ? new ModelSnapshot(new SubjectState(File.ReadAllBytes(path)))
-        : throw new InvalidDataException($"{path} is missing.");
-
     private static Moments ReadMoments(string path, ParameterLayout layout) =>
-        new(layout, Read(path, layout, "the job's server optimiser"));
-
-    private static Blob Read(string path, ParameterLayout expected, string whose)
-    {
-        var (layout, values, _) = CheckpointFile.Load(path);
-        return layout.SameAs(expected, out string difference)
-            ? values
-            : throw new InvalidDataException($"{path} does not fit {whose}: {difference}.");
-    }
+        new(layout, StateFiles.ReadTensors(path, layout, "the job's server optimiser"));
 }

@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
@@ -12,38 +11,30 @@ namespace DemoFl.Hosting;
 /// <summary>Jobs as job files have them, and their events as <c>--json</c> prints them.</summary>
 internal sealed class JobDesk : IJobDesk
 {
-    public Relay.Job Make(IReadOnlyDictionary<string, string> settings) => Read(settings, JobFactory.Make);
+    public Relay.Job Make(IReadOnlyDictionary<string, string> settings) => Refusing(settings, () => JobFactory.Make(ValuesOf(settings)));
 
-    public Relay.Job Make(IReadOnlyDictionary<string, string> settings, string folder) =>
-        Read(settings, values => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder);
+    public Relay.Job Make(IReadOnlyDictionary<string, string> settings, string folder) => ((IJobDesk)this).Read(settings).Make(folder);
 
-    IReadOnlyDictionary<string, string> IJobDesk.Complete(IReadOnlyDictionary<string, string> settings) =>
-        Read(settings, values => values.Texts);
+    ParsedJob IJobDesk.Read(IReadOnlyDictionary<string, string> settings)
+    {
+        var values = Refusing(settings, () => ValuesOf(settings));
+        return new ParsedJob(
+            values.Texts,
+            () => Refusing(settings, () => values.Task.ServerResources(values).ToArray()),
+            folder => Refusing(settings, () => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder)
+        );
+    }
 
     string IJobDesk.PathOf(string setting) => Tables.HomePath.Expand(setting);
 
-    IReadOnlyList<(string Key, string? Path)> IJobDesk.ServerResources(IReadOnlyDictionary<string, string> settings) =>
-        Read(settings, values => ServerResources(values).ToArray());
+    private static JobValues ValuesOf(IReadOnlyDictionary<string, string> settings) =>
+        JobFile.Read(path: null, [.. settings.Select(s => $"{s.Key}={s.Value}")]);
 
-    private static IEnumerable<(string, string?)> ServerResources(JobValues values)
-    {
-        // Only a built-in model is evaluated on the server.
-        if (values is { Task: TrainingTask, Model: not Protocol.TrainingPlan.ExternalModel } && values.Data.Split(':')[0] != "generated")
-        {
-            yield return ("data", Datasets.PlaceOf(values.Data));
-        }
-
-        if (values.Strategy is not null)
-        {
-            yield return ("strategy", null);
-        }
-    }
-
-    private static T Read<T>(IReadOnlyDictionary<string, string> settings, Func<JobValues, T> make, string? folder = null)
+    private static T Refusing<T>(IReadOnlyDictionary<string, string> settings, Func<T> make, string? folder = null)
     {
         try
         {
-            return make(JobFile.Read(path: null, [.. settings.Select(s => $"{s.Key}={s.Value}")]));
+            return make();
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -65,7 +56,7 @@ internal sealed class JobDesk : IJobDesk
     public IRunObserver Observe(TextWriter events) => new EventLines(events);
 
     public void Conclude(TextWriter events, JobOutcome outcome) =>
-        new RunEnd(TaskRegistry.Of(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
+        new RunEnd(Release2Submission.TaskOf(outcome.Settings), outcome.Succeeded, outcome.Reason, outcome.Checkpoint).Conclude(
             new EventLines(events)
         );
 }

@@ -17,7 +17,7 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
         if (events is null)
         {
             Console.Write(answer?.ToText());
-            (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Location(Task, Succeeded, file)}");
+            (Succeeded || IsInterrupted ? Console.Out : Console.Error).WriteLine($"{Reason}. {Task.Location(Succeeded, file)}");
             if (Best is { } model)
             {
                 Console.WriteLine($"Best model, of round {model.Round}: {model.Path}");
@@ -47,11 +47,4 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
             : IsInterrupted ? ExitCode.Interrupted
             : ExitCode.Failed;
     }
-
-    /// <summary>Tells people where the model or the result is.</summary>
-    public static string Location(JobTask task, bool succeeded, string? checkpoint) =>
-        checkpoint is not null && Trees.TreesFile.IsSealed(checkpoint) ? "Model: with each party, in models/ under --state or --keys"
-        : task is not QueryTask ? $"Model: {checkpoint ?? "none committed"}"
-        : succeeded && checkpoint is not null ? $"Result: {Path.GetFullPath(Path.Combine(checkpoint, "..", "..", RunResults.Json))}"
-        : "Result: none committed";
 }

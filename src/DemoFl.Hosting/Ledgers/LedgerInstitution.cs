@@ -81,7 +81,7 @@ internal sealed record LedgerInstitution
                     ["address"] = member.Address.ToString(),
                     ["pages"] = member.Pages?.ToString(),
                 }.ToJsonString()
-                : $"Listening on {member.Address}. {JobFileFacts.DeclarationOf(Job).Sentence(Layout.Plain)}"
+                : $"Listening on {member.Address}. {Job.Task.DeclarationOf(Job).Sentence(Layout.Plain)}"
         );
         var interrupted = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(member.Completion, interrupted) == interrupted)

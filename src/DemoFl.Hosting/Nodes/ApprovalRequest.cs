@@ -53,8 +53,7 @@ internal sealed record ApprovalRequest(
             texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
         }
 
-        var values = new JobValues { Texts = texts };
-        var hidden = JobSettings.All.Where(s => s.IsDefaultIn(values)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
+        var hidden = JobSettings.All.Where(s => s.IsDefaultIn(texts)).Select(s => s.Key).Except(AlwaysShown).Concat(ShownElsewhere);
         return new ApprovalRequest(
             offer.Digest.ToString()[..IdLength],
             offer.Run.ToString(),

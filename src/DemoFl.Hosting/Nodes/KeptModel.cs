@@ -13,12 +13,12 @@ internal static class KeptModel
     public static string? Write(string models, JobOffer offer, Blob checkpoint)
     {
         string folder = Directory.CreateDirectory(Path.Combine(models, offer.Run.ToString())).FullName;
-        string path = Path.Combine(folder, offer.Terms.Subject is null ? "model.safetensors" : "checkpoint.state");
+        string path = Path.Combine(folder, offer.Terms.HasWeights ? "model.safetensors" : "checkpoint.state");
         DurableFile.Write(path, checkpoint.WriteTo);
         DurableFile.Write(Path.Combine(folder, "job.json"), file =>
             JsonSerializer.Serialize(file, ApprovalRequest.Of(offer), ApprovalJson.Default.ApprovalRequest)
         );
-        if (offer.Terms.Subject is null)
+        if (offer.Terms.HasWeights)
         {
             return path;
         }

@@ -19,18 +19,12 @@ internal sealed class JobBundle
         {
             Name = name,
             Request = $"{Guid.NewGuid():N}",
-            Settings = { values.Given.ToDictionary() },
+            Settings = { Release2Submission.SettingsOf(values) },
         };
         foreach (var (input, path) in _files)
         {
             _ = input == JobInput.Schema ? values.ReadSchema(path) : (object?)StartModel.Of(values);
             Submission.Inputs.Add(new JobFileInfo(JobFolder.Describe("", path)) { Name = input.Name });
-        }
-
-        // Earlier releases infer these tasks from the model, and reject the key.
-        if (values.Task is TrainingTask or TreesTask && Submission.Settings.Remove(TaskRegistry.Key))
-        {
-            Submission.Settings["model"] = values.Model;
         }
     }
 

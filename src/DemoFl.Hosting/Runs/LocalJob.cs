@@ -34,7 +34,7 @@ internal static class LocalJob
         }
 
         double share = Math.Clamp((double)job.Parties / (NodesOfACore * cores), 1, Longest);
-        if (share == 1 || job.IsLedger)
+        if (share == 1 || !job.Task.HasServer)
         {
             return job;
         }

@@ -68,8 +68,9 @@ internal static class LocalParties
     private static Dictionary<string, string> Defaults(LocalParty[] parties, Dictionary<string, string> given, string folder)
     {
         var defaults = new Dictionary<string, string>();
-        bool isTraining = given.GetValueOrDefault(TaskRegistry.Key, "training") == "training";
-        bool hasTrainer = isTraining && parties.Any(party => party.Trainer is not null);
+        bool takesAnyData =
+            TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
+        bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);
         bool isExternal = hasTrainer && given.GetValueOrDefault("model", TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
         if (hasTrainer)
         {
@@ -87,7 +88,7 @@ internal static class LocalParties
             defaults["model"] = TrainingPlan.ExternalModel;
             defaults["start"] = parties[0].IsScript || File.Exists(StartIn(folder)) ? StartIn(folder) : StartModel.Random;
         }
-        else if (isTraining && !given.ContainsKey("schema") && Array.Find(parties, party => party.Trainer is null) is { } first)
+        else if (takesAnyData && !given.ContainsKey("schema") && Array.Find(parties, party => party.Trainer is null) is { } first)
         {
             // Without a schema, the server takes the model's input shape from a dataset.
             defaults["data"] = first.Data;
@@ -102,7 +103,8 @@ internal static class LocalParties
         : parties.CountBy(party => party.Name).FirstOrDefault(n => n.Value > 1).Key is { } twice
             ? $"Two parties are named {twice}. Give each its own name."
         : job.Parties != parties.Length ? $"parties is {job.Parties}, but {parties.Length} are given. Leave the key parties out."
-        : job.IsLedger ? "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`."
+        : !job.Task.HasServer
+            ? "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`."
         : given.GetValueOrDefault("partition", "iid") != "iid" ? "partition is set, but each party has its own data. Leave partition out."
         : null;
 }

@@ -12,7 +12,7 @@ internal sealed record PartiesPlan(JobValues Job, IReadOnlyList<LocalParty> Part
 {
     public long FolderBytes => Parties.Count * Values * sizeof(long);
 
-    public long Memory => ((1 + Parties.Count) * TreesPlan.RuntimeBytes) + (3 * FolderBytes);
+    public long Memory => ((1 + Parties.Count) * IRunPlan.RuntimeBytes) + (3 * FolderBytes);
 
     public JsonObject ToJson() =>
         new()
@@ -27,7 +27,7 @@ internal sealed record PartiesPlan(JobValues Job, IReadOnlyList<LocalParty> Part
 
     public void Write(TextWriter output)
     {
-        output.WriteLine(IRunPlan.Line("task", $"{Job.Task.Name}{(Job.Task is TrainingTask ? $", model {Job.Model}" : "")}"));
+        output.WriteLine(IRunPlan.Line("task", $"{Job.Task.Describe(Job)}"));
         foreach (var party in Parties)
         {
             output.WriteLine(IRunPlan.Line("party", $"{party.Name}: {TextTable.Printable(party.Data)}"));

@@ -19,7 +19,7 @@ internal static class RepeatableRun
         {
             Directory.CreateDirectory(options.Folder);
             File.Delete(marker);
-            if (job.Given.ContainsKey("seed") && !job.IsPrivate)
+            if (job.IsGiven("seed") && job.Level() != Privacy.ProtectionLevel.Dp)
             {
                 DurableFile.WriteShared(marker, file => file.Write("This run's seed fixes its shuffles and samples of parties.\n"u8));
             }

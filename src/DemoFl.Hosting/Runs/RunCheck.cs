@@ -1,11 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Ledgers;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
 using DemoFl.Learning;
-using DemoFl.Protocol;
-using DemoFl.Trees;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -86,12 +83,12 @@ internal sealed class RunCheck
     {
         CheckPolicy(job, options);
         string[] data = [.. options.Parties.Select(party => party.Data).DefaultIfEmpty(job.Data)];
-        if (job.Model == TrainingPlan.ExternalModel && !data.All(DataSettings.IsTrainer))
+        if (job.Task.NeedsTrainers(job) && !data.All(DataSettings.IsTrainer))
         {
             AddWrong("model is external, so every party needs a trainer. Add --trainer FILE.py:NAME, or use 'demofl node --trainer'.");
         }
 
-        if (job.Task is not TrainingTask && Array.Find(data, d => DataSettings.IsTrainer(d) || !Datasets.IsTable(d)) is { } other)
+        if (job.Task.NeedsTables && Array.Find(data, d => DataSettings.IsTrainer(d) || !Datasets.IsTable(d)) is { } other)
         {
             AddWrong($"task is {job.Task.Name}, and data is {other}, which is no table. Set data to the path of a table.");
         }
@@ -140,54 +137,19 @@ internal sealed class RunCheck
 
     private IRunPlan? PlanOf(JobValues job, RunOptions options)
     {
-        if (job.Model == TrainingPlan.ExternalModel || (job.Task is not TrainingTask && !Datasets.IsTable(job.Data)))
+        if (job.Task.NeedsTrainers(job) || (job.Task.NeedsTables && !Datasets.IsTable(job.Data)))
         {
             return null;
         }
 
         try
         {
-            if (job.IsLedger)
-            {
-                job = StoredJob.ForLedger(options.Folder, job);
-                _warnings.AddRange(new LedgerKeys(job).Warnings());
-                return LedgerPlan.Of(job, options.Folder);
-            }
-
-            job = options.Resume ? job.WithInputsIn(options.Folder) : job;
-            if (options.Resume && job.HasSchema)
-            {
-                job = StoredJob.Match(options.Folder, job, JobFactory.Make).Values;
-            }
-
-            if (job.Task is QueryTask)
-            {
-                Datasets.Check(job.Data, DatasetLimits.None);
-                return new QueryPlan(job, JobFactory.Make(job), options.Folder);
-            }
-
-            if (job.Model == TreeRun.Subject)
-            {
-                // Its table must have the schema's columns; nothing of it is read yet.
-                var made = JobFactory.Make(job);
-                var task = job.ReadTask();
-                Datasets.TableOf(job.Data, DatasetLimits.None).Open(task.Schema, task.Schema.Inputs).Dispose();
-                return new TreesPlan(job, task, options.Folder, made);
-            }
-
-            if (job.IsPrivate)
-            {
-                // Whether the schema says enough, and leaders can draw so much noise.
-                JobFactory.Make(job);
-            }
-
-            var (data, model) = JobFactory.Load(job);
-
-            // A single party keeps everything, whatever the scheme.
-            int[] examples = job.Parties == 1
-                ? [data.Train.Count]
-                : [.. Partitioner.Split(data.Train, job.Partition, job.Parties, job.Seed).Select(part => part.Length)];
-            return new RunPlan(job, data, model, examples, options.Folder) { OlderCheckpoints = options.OlderCheckpoints };
+            job = !job.Task.HasServer ? StoredJob.ForLedger(options.Folder, job)
+                : !options.Resume ? job
+                : job.HasSchema ? StoredJob.Match(options.Folder, job.WithInputsIn(options.Folder), JobFactory.Make).Values
+                : job.WithInputsIn(options.Folder);
+            _warnings.AddRange(job.Task.Warnings(job));
+            return job.Task.Plan(job, options.Folder, options.OlderCheckpoints);
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -199,7 +161,7 @@ internal sealed class RunCheck
     /// <summary>The floors that the run's own nodes will hold the server to.</summary>
     private void CheckPolicy(JobValues job, RunOptions options)
     {
-        if (job.IsLedger)
+        if (!job.Task.HasServer)
         {
             return;
         }

@@ -1,32 +1,139 @@
 using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
 
-/// <summary>A kind of computation: its job keys, both sides of its rounds, and its result. Stateless.</summary>
+/// <summary>
+/// A kind of computation: its job keys and rules, both sides of its rounds, its declaration and its result. Hosts ask it for properties,
+/// and never which task it is. Stateless.
+/// </summary>
 internal abstract class JobTask
 {
     /// <summary>The value of the job key <c>task</c>.</summary>
     public abstract string Name { get; }
 
     /// <summary>The keys that this task introduces. Other tasks accept them only at their defaults, unless they share them.</summary>
-    public abstract IReadOnlyList<JobSetting> Settings { get; }
+    public abstract IReadOnlyList<KeyGroup> Groups { get; }
+
+    /// <summary>The names of those keys.</summary>
+    public IEnumerable<string> Keys => Groups.SelectMany(group => group.Settings).Select(setting => setting.Key);
 
     /// <summary>Keys of other tasks that apply to this one, too.</summary>
-    public virtual IReadOnlyList<string> SharedKeys => [];
+    public virtual IReadOnlyList<string> SharedKeys => [CohortKeys.Where];
+
+    /// <summary>Shared keys that enter the canonical text only through the hash of the first state.</summary>
+    public virtual IReadOnlyList<string> KeysInState => [];
+
+    /// <summary>Further values of the key <c>layout</c>, each with the aggregation mode that it uses.</summary>
+    public virtual IEnumerable<(string Name, Layout Value)> Layouts => [];
 
     /// <summary>The party's side of each kind of round.</summary>
     public abstract IEnumerable<PartyHandler> Handlers { get; }
 
+    /// <summary>Whether a coordinator runs its rounds. Otherwise the parties agree among themselves.</summary>
+    public virtual bool HasServer => true;
+
+    /// <summary>Whether the result is a model. Otherwise it is tables.</summary>
+    public virtual bool HasModel => true;
+
+    /// <summary>Whether it is so short that a service runs it between two rounds of another job.</summary>
+    public virtual bool RunsBetweenRounds => false;
+
+    /// <summary>Whether every party needs a table. Otherwise images or a trainer will do.</summary>
+    public virtual bool NeedsTables => true;
+
+    /// <summary>Whether later rounds build on sums over the same parties. If so, <c>k-min</c> defaults to <c>parties</c>.</summary>
+    public virtual bool NeedsEveryParty => false;
+
+    /// <summary>The tasks whose keys this one refuses without an explanation of their own.</summary>
+    protected virtual IEnumerable<JobTask> Strangers => TaskRegistry.Queries;
+
+    /// <summary>Whether it runs a job that has its name. The last such task in the registry does.</summary>
+    public virtual bool Runs(JobValues values) => true;
+
+    /// <summary>Whether only the parties' own trainers know the model.</summary>
+    public virtual bool NeedsTrainers(JobValues values) => false;
+
+    /// <summary>Whether its vectors have 64 bits per value, whatever the keys <c>ring</c> and <c>compress</c> say.</summary>
+    public virtual bool HasFixedWidth(JobValues values) => values.IsPrivate;
+
     /// <summary>The name that owners must allow for this job; null if nodes take part by default.</summary>
     public virtual string? ConsentFor(JobValues values) => Name;
+
+    /// <summary>The declaration of the job's main rounds: that of its level, or else the one that new jobs use outside the levels.</summary>
+    public virtual Declaration DeclarationOf(JobValues values)
+    {
+        var all = Declarations.OfTask(ConsentFor(values)!).ToArray();
+        return Array.Find(all, d => d.Level == values.Level()) ?? Array.Find(all, d => d.Protection == Protection.ByName) ?? all[0];
+    }
+
+    /// <summary>The privacy cost of the whole job; null without noise.</summary>
+    public virtual PrivacySpending? CostOf(JobValues values) =>
+        values.IsPrivate ? PrivacySpending.Gaussian(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(1)) : null;
+
+    /// <summary>The error for a level that contradicts the job, or that its task lacks; otherwise null.</summary>
+    public virtual string? LevelObjection(JobValues values) =>
+        values.NamedLevel() is not { } level ? null
+        : Lacks(level, values) is var (task, remedy) ? $"task {task} has no level {level.Name()}. {remedy}"
+        : level == ProtectionLevel.Dp ? (values.IsPrivate ? null : "level is dp, and epsilon is not set. Set it, for example to 1.")
+        : values.IsPrivate ? $"epsilon is set, which means level dp, and level is {level.Name()}. Leave one of them out."
+        : null;
+
+    /// <summary>The error for a key of another task, or null.</summary>
+    public virtual string? KeyObjection(JobValues values) =>
+        values.FirstChanged(
+            Strangers.SelectMany(task => task.Keys).Concat(CohortKeys.Settings.Select(s => s.Key)).Except(Keys).Except(SharedKeys)
+        )
+            is { } key
+            ? $"{key} is set, but does not apply to task {Name}. Leave it out, or set another task."
+            : null;
+
+    /// <summary>The error for keys of this task that contradict each other, or null. Keys with invalid values are absent.</summary>
+    public virtual string? Objection(JobValues values) => null;
+
+    /// <summary>Valid settings that are unlikely to do what the user expects.</summary>
+    public virtual IEnumerable<string> Warnings(JobValues values) => [];
+
+    /// <summary>The keys, apart from inputs, that make the server open a path or an address; each with its path, if it has one.</summary>
+    public virtual IEnumerable<(string Key, string? Path)> ServerResources(JobValues values) => [];
 
     /// <summary>Builds the coordinator's side.</summary>
     /// <exception cref="FormatException">The settings do not fit the files that they name.</exception>
     public abstract Job Create(JobValues values);
 
+    /// <summary>Checks the job against its data, and estimates a run on one machine.</summary>
+    /// <param name="values">The job.</param>
+    /// <param name="folder">The run folder.</param>
+    /// <param name="olderCheckpoints">The checkpoints that are kept besides the newest; null for all.</param>
+    public abstract IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints);
+
+    /// <summary>The task in a few words.</summary>
+    public virtual string Describe(JobValues values) => Name;
+
     /// <summary>Writes model files into the run folder, also for a run that stopped early, and returns the main one.</summary>
     public virtual string Export(string checkpoint, string folder) => checkpoint;
+
+    /// <summary>Reads the tables from the last checkpoint of a run that succeeded; null if the result is a model.</summary>
+    public virtual TaskResult? Result(string checkpoint) => null;
+
+    /// <summary>Tells people where the model or the result is.</summary>
+    public virtual string Location(bool succeeded, string? checkpoint) => $"Model: {checkpoint ?? "none committed"}";
+
+    /// <summary>The name of the job's task and the levels to choose instead; null if the task has this level.</summary>
+    protected (string Task, string Remedy)? Lacks(ProtectionLevel level, JobValues values)
+    {
+        string task = ConsentFor(values) ?? Name;
+        string[] offered =
+        [
+            .. Declarations.OfTask(task).Select(d => d.Level?.Name()).OfType<string>().Distinct().Order(StringComparer.Ordinal),
+        ];
+        return offered.Contains(level.Name())
+            ? null
+            : (task, offered is [] ? "Leave level out." : $"Set level to {string.Join(" or ", offered)}.");
+    }
 }
 
 /// <summary>The party's side of one kind of round.</summary>

@@ -10,22 +10,68 @@ internal abstract class QueryTask : JobTask
     /// <summary>Few attempts: a retry helps after a lost leader, but not after an owner's refusal.</summary>
     protected const int Attempts = 3;
 
+    private static readonly JobVariant Query = new(
+        "query",
+        "a query task",
+        texts => TaskRegistry.Find(texts.GetValueOrDefault(TaskRegistry.Key)) is QueryTask,
+        "evaluate=false parties=3"
+    );
+
     /// <summary>The task's page in the manual.</summary>
     public virtual string Guide => "guides/statistics.md";
 
-    public override IReadOnlyList<string> SharedKeys => ["schema", "min-rows"];
+    /// <summary>The keys that this task introduces.</summary>
+    public abstract IReadOnlyList<JobSetting> Settings { get; }
 
     /// <summary>Keys that a job must set.</summary>
     public virtual IReadOnlyList<string> RequiredKeys => ["schema"];
 
-    /// <summary>Whether later rounds build on sums over the same parties. If so, <c>k-min</c> defaults to <c>parties</c>.</summary>
-    public virtual bool NeedsEveryParty => true;
+    public override IReadOnlyList<KeyGroup> Groups =>
+        [
+            new($"Task {Name}", Guide, Settings)
+            {
+                Variants = [Query],
+                Note = SharedKeys is [] ? null : $"It {(Settings is [] ? "" : "also ")}takes `{string.Join("`, `", SharedKeys)}`.",
+            },
+        ];
 
-    /// <summary>The error for keys that contradict each other, or null. Keys with invalid values are absent.</summary>
-    public virtual string? Objection(JobValues values) => null;
+    public override IReadOnlyList<string> SharedKeys => KeysInState;
 
-    /// <summary>Reads the result from the last checkpoint of a run that succeeded.</summary>
-    public abstract TaskResult Result(string checkpoint);
+    public override IReadOnlyList<string> KeysInState => ["schema", "min-rows"];
+
+    public override bool HasModel => false;
+
+    public override bool RunsBetweenRounds => true;
+
+    public override bool NeedsEveryParty => true;
+
+    protected override IEnumerable<JobTask> Strangers => TaskRegistry.All.Where(task => task.HasServer);
+
+    public override string? LevelObjection(JobValues values) =>
+        values.Level() == ProtectionLevel.Dp && Lacks(ProtectionLevel.Dp, values) is var (task, remedy)
+            ? $"task {task} has no level dp and takes no epsilon. {remedy} With an epsilon, task statistics describes the data, and "
+                + "task training with model linear fits a linear or logistic model."
+            : base.LevelObjection(values);
+
+    public override string? KeyObjection(JobValues values) =>
+        base.KeyObjection(values) is { } foreign ? foreign
+        : values.IsLedger ? $"layout is ledger, which only trains, and task is {Name}. Leave layout out."
+        : RequiredKeys.FirstOrDefault(key => values.Texts.GetValueOrDefault(key) == QueryKey.None) is { } missing
+            ? $"task is {Name}, and {missing} is not set. Set it."
+        : null;
+
+    public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)
+    {
+        Datasets.Check(values.Data, DatasetLimits.None);
+        return new QueryPlan(values, JobFactory.Make(values), folder);
+    }
+
+    public abstract override TaskResult Result(string checkpoint);
+
+    public override string Location(bool succeeded, string? checkpoint) =>
+        succeeded && checkpoint is not null
+            ? $"Result: {Path.GetFullPath(Path.Combine(checkpoint, "..", "..", RunResults.Json))}"
+            : "Result: none committed";
 
     /// <summary>One handler for each of the task's declarations, made for its level.</summary>
     protected IEnumerable<PartyHandler> HandlersByLevel(Func<ProtectionLevel?, PartyDataset, IPartySubject> create) =>

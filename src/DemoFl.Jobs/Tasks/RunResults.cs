@@ -32,7 +32,7 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
             (written with { Checkpoint = model }).Write(report);
         }
 
-        var answer = succeeded ? (task as QueryTask)?.Result(checkpoint) : null;
+        var answer = succeeded ? task.Result(checkpoint) : null;
         foreach (var (name, content) in answer is null ? [] : FilesOf(task, answer))
         {
             DurableFile.Write(Path.Combine(folder, name), stream => stream.Write(Encoding.UTF8.GetBytes(content)));

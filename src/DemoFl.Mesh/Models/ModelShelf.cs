@@ -1,6 +1,5 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
-using DemoFl.Storage;
 using DemoFl.Wire;
 
 namespace DemoFl.Mesh.Models;
@@ -52,11 +51,11 @@ public sealed class ModelShelf
     }
 
     /// <summary>Likewise, their values.</summary>
-    public ReadOnlyMemory<float>? ValuesOf(Hash256 hash) =>
-        Find(hash) is { } known ? known.Blob.Values : default(ReadOnlyMemory<float>?); // A bare null is converted to no values at all.
+    public ReadOnlyMemory<float>? ValuesOf(Hash256 hash) => Find(hash) is { } known ? known.Blob.Values : default(ReadOnlyMemory<float>?); // A bare null is converted to no values at all.
 
     /// <summary>Whether what came of a round is safe here.</summary>
-    public bool Has(RoundResult result) => Find(result.Model) is not null && (result.Moments is not { } moments || Find(moments) is not null);
+    public bool Has(RoundResult result) =>
+        Find(result.Model) is not null && (result.Moments is not { } moments || Find(moments) is not null);
 
     /// <summary>Whether the round's own files are saved. A round that leaves the model unchanged repeats an earlier hash.</summary>
     internal bool HasSaved(Agreement.RoundCommitted round)
@@ -72,23 +71,14 @@ public sealed class ModelShelf
     public void Save(Round round, ModelSnapshot model, ModelSnapshot? moments)
     {
         using var writing = _writing.EnterScope();
-        var metadata = new Dictionary<string, string>(_job.Facts) { ["round"] = $"{round}" };
         string name = CheckpointSeries.NameOf(round.Value);
         if (moments is not null)
         {
             _moments.Prepare();
-            CheckpointFile.Write(_moments.PathOf(name), MomentsLayout, () => moments.Parameters, metadata);
+            CheckpointFile.Write(_moments.PathOf(name), MomentsLayout, () => moments.Parameters, StateFiles.MetadataOf(_job, round.Value));
         }
 
-        if (_job.Subject is null)
-        {
-            CheckpointFile.Write(PathOf(round), _job.Parameters, () => model.Parameters, metadata);
-        }
-        else
-        {
-            DurableFile.Write(PathOf(round), model.Blob.WriteTo);
-        }
-
+        StateFiles.Write(_job, PathOf(round), model, round.Value);
         Keep(round, model, moments);
     }
 
@@ -127,8 +117,8 @@ public sealed class ModelShelf
     {
         string name = CheckpointSeries.NameOf(round.Round.Value);
         string path = PathOf(round.Round);
-        var model = _job.Subject is null ? Read(path, round.Result.Model) : ReadState(path, round.Result.Model);
-        var moments = round.Result.Moments is { } hash ? Read(_moments.PathOf(name), hash) : null;
+        var model = Read(() => StateFiles.Read(_job, path), round.Result.Model);
+        var moments = round.Result.Moments is { } hash ? Read(() => new(CheckpointFile.Load(_moments.PathOf(name)).Values), hash) : null;
         if (model is null || (moments is null && round.Result.Moments is not null))
         {
             return;
@@ -153,23 +143,19 @@ public sealed class ModelShelf
     public int LengthOf(bool moments) => moments ? MomentsLayout.Length : _job.Parameters.Length;
 
     /// <summary>The size limit for a fetched model, task state or optimiser state.</summary>
-    internal long MaxBytesOf(bool moments) => _job.Subject is null ? (long)LengthOf(moments) * sizeof(float) : WireLimits.MaxContentBytes;
+    internal long MaxBytesOf(bool moments) => _job.HasWeights ? (long)LengthOf(moments) * sizeof(float) : WireLimits.MaxContentBytes;
 
-    private string Extension => _job.Subject is null ? CheckpointSeries.Tensors : CheckpointSeries.States;
+    private string Extension => StateFiles.ExtensionOf(_job);
 
     private string PathOf(Round round) => _checkpoints.PathOf(CheckpointSeries.NameOf(round.Value, Extension));
 
-    private static ModelSnapshot? ReadState(string path, Hash256 expected) =>
-        File.Exists(path) && new SubjectState(File.ReadAllBytes(path)) is var state && state.Hash == expected ? new(state) : null;
-
     private ParameterLayout MomentsLayout => Moments.OptimizerOf(_job.Rules.Training.Server)!.StateLayout(_job.Parameters);
 
-    private static ModelSnapshot? Read(string path, Hash256 expected)
+    private static ModelSnapshot? Read(Func<ModelSnapshot> read, Hash256 expected)
     {
         try
         {
-            var values = CheckpointFile.Load(path).Values;
-            return values.Hash == expected ? new ModelSnapshot(values) : null;
+            return read() is var state && state.Hash == expected ? state : null;
         }
         catch (InvalidDataException)
         {

@@ -19,17 +19,17 @@ internal static class AnnouncedJob
             ? $"the round's task is {order.Terms.Subject}, without the job's differential privacy noise"
         : Declarations.Of(order).Task != Declarations.Of(job.Subject, job.Noise).Task || (Declarations.Of(order).IsTraining && !Trains(job, order))
             ? $"the round's task is {order.Terms.Subject}, but this node joined a job for {job.Subject ?? "training"}"
-        : job.Subject is null ? null
+        : job.HasWeights ? null
         : order.Length > job.Dimension ? $"the round asks for {order.Length} values, but the job that this node joined allows {job.Dimension} at most"
         : null;
 
     /// <summary>Whether a training job can have this auxiliary round. Its handler checks the length.</summary>
-    private static bool Trains(JobTerms job, SubjectOrder order) => job.Subject is null
+    private static bool Trains(JobTerms job, SubjectOrder order) => job.HasWeights
         && (order.Terms.Subject == RollCall.Subject ? order.Length == RollCall.Length : job.Noise is not null || job.Table is { IsAgreed: true });
 
     private static string? Objection(JobTerms job, RoundSpec order) =>
         job.Noise is not null ? "the round trains without noise, but this node joined a job with differential privacy"
-        : job.Subject is not null ? $"the round's task is training, but this node joined a job for {job.Subject}"
+        : !job.HasWeights ? $"the round's task is training, but this node joined a job for {job.Subject}"
         : order.Training.Dimension != job.Dimension
             ? $"the round has {order.Training.Dimension} parameters, but the job that this node joined has {job.Dimension}"
         : order.Training.Table != (job.Table is { IsAgreed: true } table ? table.Hash : null) ? "the round's columns differ from those of the job that this node joined"

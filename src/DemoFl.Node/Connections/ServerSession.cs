@@ -99,17 +99,17 @@ internal sealed class ServerSession : IDisposable
             }
 
             options.Jobs?.RequireConsent(options);
-            if (job.Subject is null && options.Trainer is TableTrainer table && !table.HasRead(job))
+            if (job.HasWeights && options.Trainer is TableTrainer table && !table.HasRead(job))
             {
                 throw new UnreadTableException(table, job) { Run = run };
             }
 
-            if (job.Subject is null && await options.Trainer.ObjectionAsync(job, either.Token) is { } objection)
+            if (job.HasWeights && await options.Trainer.ObjectionAsync(job, either.Token) is { } objection)
             {
                 throw Holdup.Unfit.ToException(options.Name, objection);
             }
 
-            bool isPreview = (accepted.Preview && options.Jobs?.Previews(run) == true) || (looks && job.Subject is null);
+            bool isPreview = (accepted.Preview && options.Jobs?.Previews(run) == true) || (looks && job.HasWeights);
             options.Jobs?.Accept();
             if (isPreview)
             {

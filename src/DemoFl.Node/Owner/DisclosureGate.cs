@@ -54,7 +54,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals])
             ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
             ?? Downgrade(declared)
-            ?? (job is { Subject: null, Filter: not null } && !ReadsTables ? CannotFilter : null)
+            ?? (job is { HasWeights: true, Filter: not null } && !ReadsTables ? CannotFilter : null)
             ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
     }
 

@@ -45,8 +45,8 @@ public sealed record JobFacts
     /// <summary>What a server announces at the join.</summary>
     public static JobFacts Of(JobTerms job) => Of(Declarations.Of(job.Subject, job.Noise), job.Layout) with
     {
-        Model = job.Subject is null ? WithoutScaling(job.Model) : null, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
-        Standardizes = job.Subject is null && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
+        Model = job.HasWeights ? WithoutScaling(job.Model) : null, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
+        Standardizes = job.HasWeights && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
     };
 
     /// <summary>The facts that follow from a declaration.</summary>

@@ -120,7 +120,7 @@ public sealed record OwnerPolicy
             yield return new PolicyRefusal("min-upload-deadline", $"the upload deadline is {Seconds(job.UploadDeadline)}, accepted are {Seconds(MinUploadDeadline)} or more");
         }
 
-        if (DataShare < 1 && job.Subject is "trees" or "joint-trees" or "sealed-trees")
+        if (DataShare < 1 && Declarations.OfTask(job.Subject ?? "").Any(declared => declared.ReadsEveryRow))
         {
             yield return new PolicyRefusal("data-share", "trees train on every row; give the node a table of only the rows that may be used");
         }

@@ -6,24 +6,11 @@ namespace DemoFl.Node.Rounds;
 /// <summary>Selects this node's handler for each round by task name.</summary>
 /// <param name="job">The job that the node joined.</param>
 /// <param name="training">The training handler.</param>
-/// <param name="others">Other tasks that the owner allows, by name.</param>
-/// <param name="preparing">Auxiliary tasks of tabular training, by name.</param>
-/// <param name="rollCall">Handler of the roll call before grouped training.</param>
-internal sealed class TaskHandlers(
-    JobTerms job,
-    IPartySubject training,
-    IReadOnlyDictionary<string, IPartySubject> others,
-    IReadOnlyDictionary<string, IPartySubject>? preparing = null,
-    RollCall? rollCall = null
-)
+/// <param name="others">The handlers of all other rounds, by name.</param>
+internal sealed class TaskHandlers(JobTerms job, IPartySubject training, IReadOnlyDictionary<string, IPartySubject> others)
 {
     /// <summary>The round's handler; null if this party does not answer the task. It may still lead such rounds.</summary>
-    public IPartySubject? Of(RoundOrder order) =>
-        order is SubjectOrder other
-            ? other.Terms.Subject == RollCall.Subject
-                ? rollCall
-                : preparing?.GetValueOrDefault(other.Terms.Subject) ?? others.GetValueOrDefault(other.Terms.Subject)
-            : training;
+    public IPartySubject? Of(RoundOrder order) => order is SubjectOrder other ? others.GetValueOrDefault(other.Terms.Subject) : training;
 
     /// <summary>The leader's handler for three-party computation; null if the round's sums are revealed.</summary>
     public IJointSubject? JointOf(RoundOrder order) => Of(order) as IJointSubject;

@@ -45,6 +45,9 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// <summary>Whether the round measures columns, which the policy key <c>standardize</c> can forbid.</summary>
     public bool Standardizes { get; init; }
 
+    /// <summary>Whether the task cannot keep to the share of rows that an owner's policy offers.</summary>
+    public bool ReadsEveryRow { get; init; }
+
     /// <summary>The layout's name and the collusion that breaks it, for a task without secure aggregation; otherwise null.</summary>
     public (string Name, string Collusion)? OwnLayout { get; init; }
 

@@ -20,6 +20,7 @@ internal static class TreeDeclarations
     [
         new("trees", "trees", Protection.ByName)
         {
+            ReadsEveryRow = true,
             Title = "Boosted trees",
             Server =
                 "fine histograms of numeric columns, down to single values where min-rows rows lie close together; the target's class "
@@ -38,6 +39,7 @@ internal static class TreeDeclarations
         },
         new(Private, "trees", Protection.Dp)
         {
+            ReadsEveryRow = true,
             Title = "Boosted trees with an epsilon",
             Server = "noisy histograms and counts of missing values, and noisy gradient and Hessian sums of randomly chosen leaves",
             Result = "a differentially private model",
@@ -45,6 +47,7 @@ internal static class TreeDeclarations
         },
         new(Verified, "joint-trees", Protection.ByName)
         {
+            ReadsEveryRow = true,
             Title = "Coopetitive trees",
             Server = $"{JointView}, but no sums",
             Leader = JointLeader,
@@ -55,6 +58,7 @@ internal static class TreeDeclarations
         },
         new(Sealed, Sealed, Protection.ByName)
         {
+            ReadsEveryRow = true,
             Title = "Coopetitive trees for the parties alone",
             Server = "the number of bins, of refined columns and of tree nodes per level, and roughly of rows, but no sums and no model",
             Parties = JointView,
@@ -66,6 +70,7 @@ internal static class TreeDeclarations
         },
         new("joint-trees", "joint-trees", Protection.Release2)
         {
+            ReadsEveryRow = true,
             Title = "Coopetitive trees",
             Server = "bin edges, splits and leaf values, but no sums",
             Result = "splits and leaf values",

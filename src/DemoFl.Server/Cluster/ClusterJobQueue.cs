@@ -79,7 +79,7 @@ internal sealed class ClusterJobQueue : IClusterWork
             }
 
             // The inputs arrive with the log entry, and the coordinator has validated them.
-            var missing = _desk.ServerResources(job.Settings).Where(r => r.Path is not null && !Path.Exists(r.Path));
+            var missing = _desk.Read(job.Settings).ServerResources().Where(r => r.Path is not null && !Path.Exists(r.Path));
             return missing.Select(r => $"{r.Key}: there is no {r.Path}. Copy it to every server.").FirstOrDefault();
         }
         catch (JobRefusedException e)

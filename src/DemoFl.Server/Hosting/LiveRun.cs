@@ -158,7 +158,7 @@ internal sealed class LiveRun : IDisposable
     }
 
     private static string? NeedsOf(Job job) =>
-        job.Subject is { } subject ? $"asks for a {subject.Name}"
+        !job.HasWeights ? $"asks for a {job.About.Name}"
         : job.Rules.Noise is not null ? "adds noise to its sums"
         : job.Table is { IsAgreed: true } ? "matches the columns of tables by their names"
         : job.Rules.Encoding.IsRotated ? "compresses its updates"

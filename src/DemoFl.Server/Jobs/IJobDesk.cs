@@ -11,16 +11,12 @@ public interface IJobDesk
     /// <exception cref="JobRefusedException">The settings do not make a job here.</exception>
     Job Make(IReadOnlyDictionary<string, string> settings, string folder) => Make(settings);
 
-    /// <summary>Adds the defaults of all other keys, so that a later release reads the same job. Opens no file.</summary>
+    /// <summary>Reads a job's settings, and opens no file.</summary>
     /// <exception cref="JobRefusedException">The settings are invalid.</exception>
-    internal IReadOnlyDictionary<string, string> Complete(IReadOnlyDictionary<string, string> settings) => settings;
+    internal ParsedJob Read(IReadOnlyDictionary<string, string> settings) => new(settings, () => [], folder => Make(settings, folder));
 
     /// <summary>The path on this machine of a file that the settings name.</summary>
     internal string PathOf(string setting) => setting;
-
-    /// <summary>The keys, apart from inputs, that make the server open a path or an address; each with its path, if it has one.</summary>
-    /// <exception cref="JobRefusedException">The settings are invalid.</exception>
-    internal IReadOnlyList<(string Key, string? Path)> ServerResources(IReadOnlyDictionary<string, string> settings) => [];
 
     /// <summary>Whether a key has its default value.</summary>
     internal bool IsDefault(string key, string value) => false;
@@ -35,3 +31,10 @@ public interface IJobDesk
     /// <summary>Likewise the end of a run.</summary>
     void Conclude(TextWriter events, JobOutcome outcome);
 }
+
+/// <summary>A job's valid settings.</summary>
+/// <param name="Settings">With the defaults of all other keys, so that a later release reads the same job.</param>
+/// <param name="ServerResources">The keys, apart from inputs, that make the server open a path or an address; each with its path, if any.</param>
+/// <param name="Make">Makes the job for a run folder.</param>
+internal sealed record ParsedJob(
+    IReadOnlyDictionary<string, string> Settings, Func<IReadOnlyList<(string Key, string? Path)>> ServerResources, Func<string, Job> Make);

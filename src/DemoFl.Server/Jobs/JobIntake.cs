@@ -12,17 +12,19 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
     private const int MaxNameLength = 100;
 
     private readonly ScratchFolder _scratch = store.NewScratch();
+    private ParsedJob? _parsed;
 
     /// <summary>Reads a submission and its files, and completes its settings.</summary>
     /// <exception cref="JobRefusedException">The upload is malformed.</exception>
     public async Task<JobSubmission> ReceiveAsync(IAsyncStreamReader<JobUpload> parts, CancellationToken cancellation)
     {
         var sent = (await NextAsync())?.Submission ?? throw new JobRefusedException("An upload must begin with the job's settings.");
+        _parsed = desk.Read(sent.Settings);
         var job = new JobSubmission
         {
             Name = sent.Name,
             Request = sent.Request,
-            Settings = { desk.Complete(sent.Settings).ToDictionary() },
+            Settings = { _parsed.Settings.ToDictionary() },
         };
         var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
         foreach (var input in sent.Inputs)
@@ -68,8 +70,9 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             throw new JobRefusedException($"A job's name has 1 to {MaxNameLength} characters, all of them printable.");
         }
 
-        TakeServerFiles(request.Settings);
-        var job = desk.Make(request.Settings, _scratch.Path);
+        _parsed ??= desk.Read(request.Settings);
+        TakeServerFiles(_parsed);
+        var job = _parsed.Make(_scratch.Path);
         var entry = new JobEntry
         {
             Name = request.Name,
@@ -78,7 +81,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             Inputs = { JobFolder.InputsIn(_scratch.Path).Select(name => JobFolder.Describe(_scratch.Path, name)) },
             Author = caller.Name,
             Purpose = job.Purpose,
-            IsQuery = job.IsQuery,
+            RunsBetweenRounds = job.RunsBetweenRounds,
             Parties = (uint)job.Rules.MinimumNodes,
         };
         var checkedJob = new JobSubmission
@@ -95,14 +98,14 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
     public void Dispose() => _scratch.Dispose();
 
     /// <summary>Copies the inputs that were not uploaded. Checks the role first, so that no error reveals the server's files.</summary>
-    private void TakeServerFiles(IReadOnlyDictionary<string, string> settings)
+    private void TakeServerFiles(ParsedJob job)
     {
-        foreach (var (key, _) in desk.ServerResources(settings))
+        foreach (var (key, _) in job.ServerResources())
         {
             RequireAdministrator($"{key} refers to the server's machine, which needs the administrator role. Leave {key} out.");
         }
 
-        foreach (var (input, path) in JobInput.NamedBy(settings).Where(n => n.Input.CopyIn(_scratch.Path) is null))
+        foreach (var (input, path) in JobInput.NamedBy(job.Settings).Where(n => n.Input.CopyIn(_scratch.Path) is null))
         {
             RequireAdministrator($"{input.Key}: {path} was not uploaded. Name a file on your machine.");
             input.Keep(desk.PathOf(path), _scratch.Path);

@@ -35,14 +35,14 @@ internal sealed class JobSchedule(TimeProvider clock)
         // A run that was interrupted goes first, since it may have a round to close.
         var ready = Ready(jobs, sites);
         var next = Array.Find(jobs, j => j.State == JobState.Running) ?? ready.FirstOrDefault() ?? jobs[0];
-        _burstBegan = ready.All(j => j.IsQuery) ? null : _burstBegan ?? (next.IsQuery ? Now : null);
+        _burstBegan = ready.All(j => j.RunsBetweenRounds) ? null : _burstBegan ?? (next.RunsBetweenRounds ? Now : null);
         return next;
     }
 
     /// <summary>The job that the running one should yield to, or null.</summary>
     public JobEntry? Challenger(JobEntry running, TurnState turn, JobEntry[] waiting, SiteCensus sites)
     {
-        if (!running.IsQuery && (turn.HasAdvanced || turn.IsBlocked))
+        if (!running.RunsBetweenRounds && (turn.HasAdvanced || turn.IsBlocked))
         {
             _burstBegan = null;
         }
@@ -50,11 +50,11 @@ internal sealed class JobSchedule(TimeProvider clock)
         var ready = Ready(waiting, sites);
         if (!turn.IsBlocked)
         {
-            return running.IsQuery || IsBurstOver ? null : Array.Find(ready, j => j.IsQuery);
+            return running.RunsBetweenRounds || IsBurstOver ? null : Array.Find(ready, j => j.RunsBetweenRounds);
         }
 
         // While there are too few nodes for any job, the oldest waits for them, so that it runs first.
-        return Array.Find(ready, j => j.IsQuery || Fits(j, sites) || turn.Stalled >= Grace)
+        return Array.Find(ready, j => j.RunsBetweenRounds || Fits(j, sites) || turn.Stalled >= Grace)
             ?? (Fits(running, sites) ? null : Array.Find(waiting, j => j.Number < running.Number));
     }
 
@@ -78,7 +78,7 @@ internal sealed class JobSchedule(TimeProvider clock)
                     || Now >= last.Deadline
                     || (Fits(job, sites) && (Now >= last.Retry || sites.Version != last.Version))
                 )
-                .OrderBy(job => job.IsQuery == IsBurstOver),
+                .OrderBy(job => job.RunsBetweenRounds == IsBurstOver),
         ];
 
     private sealed record Setback(int Misses, DateTimeOffset Retry, long Version, DateTimeOffset? Deadline);

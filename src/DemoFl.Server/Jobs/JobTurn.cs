@@ -70,7 +70,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         // Training that has committed rounds is worth keeping, however long its parties are away.
         var deadline =
-            job.GatherDeadline > TimeSpan.Zero && (job.IsQuery || status.RoundsCommitted == 0)
+            job.GatherDeadline > TimeSpan.Zero && (job.RunsBetweenRounds || status.RoundsCommitted == 0)
                 ? DateTimeOffset.FromUnixTimeMilliseconds(entry.StartedUnixMs) + job.GatherDeadline
                 : (DateTimeOffset?)null;
         var state = new TurnState(_hasAdvanced, clock.GetElapsedTime(_lastProgress), IsBlocked: false, deadline);

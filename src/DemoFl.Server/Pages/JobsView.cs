@@ -78,7 +78,7 @@ internal sealed class JobsView
         )
         {
             Task = job.Settings.GetValueOrDefault("task"),
-            Query = job.IsQuery,
+            Query = !job.HasModel,
             Progress = StatusFigures.FromWire(job.State == JobState.Running ? _progress?.Invoke(job.Number) : job.Progress),
         };
     }

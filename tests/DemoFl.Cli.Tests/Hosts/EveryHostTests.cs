@@ -14,7 +14,10 @@ public sealed class EveryHostTests : IDisposable
 
     [Fact]
     public void SampleJobs_CoverEveryTask() =>
-        Assert.Equal(TaskRegistry.All.Select(task => task.Name).Order(), SampleJobs.All.Select(job => job.Task).Distinct().Order());
+        Assert.Equal(
+            TaskRegistry.All.Select(task => task.Name).Distinct().Order(),
+            SampleJobs.All.Select(job => job.Task).Distinct().Order()
+        );
 
     [LinuxFact]
     [SupportedOSPlatform("linux")]

@@ -35,7 +35,7 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
     public async Task<JobEntry> WaitAsync(JobEntry job)
     {
         await Error.WriteLineAsync($"Job {job.Number} is submitted. Waiting for it; Ctrl-C does not stop the job.");
-        if (!json && !job.IsQuery)
+        if (!json && job.HasModel)
         {
             return await LogAsync(job.Number);
         }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Privacy;
@@ -47,12 +46,12 @@ internal static class PrivacyPlan
     private static int Run(ParseResult parsed, CancellationToken cancellation)
     {
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
-        if (values.IsLedger)
+        if (!values.Task.HasServer)
         {
             throw new CliException("layout is ledger, where each party adds its own noise. See its epsilons with demofl run --dry-run.");
         }
 
-        if (!values.IsPrivate)
+        if (values.Epsilon == 0)
         {
             throw new CliException("The job has no epsilon, and so no noise. Set it, such as --set epsilon=1.");
         }

@@ -1,0 +1,155 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text.Json.Nodes;
+using YamlDotNet.RepresentationModel;
+
+namespace DemoFl.Jobs;
+
+/// <summary>One key of a job file.</summary>
+/// <param name="Key">As written in the file and after <c>--set</c>.</param>
+/// <param name="Default">As text.</param>
+/// <param name="Range">What is allowed, for people.</param>
+/// <param name="Meaning">What it does, for people.</param>
+/// <param name="Form">What is allowed, as a fresh JSON schema of the value.</param>
+internal abstract record JobSetting(string Key, string Default, string Range, string Meaning, Func<JsonObject> Form)
+{
+    private const int MaxTextLength = 1024;
+
+    /// <summary>Whether a resumed run must have the same value.</summary>
+    public bool Shapes { get; init; } = true;
+
+    /// <summary>False if the job's canonical text covers the value in another way, such as by the hash of the task's first state.</summary>
+    public bool IsInIdentity { get; init; } = true;
+
+    /// <summary>Joins the items of a list in a job file; null if the key takes no list.</summary>
+    public char? Separator { get; init; }
+
+    /// <summary>Turns a map in a job file into the value's text; null if the key takes no map.</summary>
+    public Func<YamlMappingNode, string>? OfMap { get; init; }
+
+    /// <summary>The value and its one canonical form; null when the text is not allowed.</summary>
+    public abstract (object? Value, string Canonical)? Read(string text);
+
+    public static JobSetting<string> Text(
+        string key,
+        string preset,
+        string range,
+        string meaning,
+        Func<string, (string Value, string Canonical)>? parse = null
+    ) =>
+        new(
+            key,
+            preset,
+            range,
+            meaning,
+            () => FormOf("string", ("minLength", 1), ("maxLength", MaxTextLength)),
+            text => text.Length is > 0 and <= MaxTextLength ? parse?.Invoke(text) ?? (text, text) : null
+        );
+
+    public static JobSetting<T> Integer<T>(string key, T preset, long low, long high, string meaning, bool shapes = true)
+        where T : IBinaryInteger<T> =>
+        new(
+            key,
+            preset.ToString(null, CultureInfo.InvariantCulture),
+            $"{low} to {high}",
+            meaning,
+            () => FormOf("integer", ("minimum", low), ("maximum", high)),
+            text =>
+                long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value)
+                && value >= low
+                && value <= high
+                    ? (T.CreateChecked(value), value.ToString(CultureInfo.InvariantCulture))
+                    : null
+        )
+        {
+            Shapes = shapes,
+        };
+
+    public static JobSetting<double> Number(string key, double preset, double low, double high, string meaning, bool shapes = true) =>
+        new(
+            key,
+            preset.ToString(CultureInfo.InvariantCulture),
+            string.Create(CultureInfo.InvariantCulture, $"{low} to {high}"),
+            meaning,
+            () => FormOf("number", ("minimum", low), ("maximum", high)),
+            text =>
+                double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double value) && value >= low && value <= high
+                    ? (value, value.ToString(CultureInfo.InvariantCulture))
+                    : null
+        )
+        {
+            Shapes = shapes,
+        };
+
+    public static JobSetting<T> Choice<T>(
+        string key,
+        string preset,
+        string meaning,
+        (string Name, T Value)[] choices,
+        bool shapes = true,
+        bool ignoresCase = false
+    ) =>
+        new(
+            key,
+            preset,
+            string.Join(", ", choices.Select(c => c.Name)),
+            meaning,
+            () => new JsonObject { ["enum"] = new JsonArray([.. choices.Select(c => Literal(c.Name))]) },
+            text =>
+                Array.Find(choices, c => c.Name.Equals(text, ignoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal))
+                    is ({ } name, var value)
+                    ? (value, name)
+                    : null
+        )
+        {
+            Shapes = shapes,
+        };
+
+    /// <summary>YAML has True and TRUE for the same.</summary>
+    public static JobSetting<bool> Flag(string key, bool preset, string meaning, bool shapes = true) =>
+        Choice(key, preset ? "true" : "false", meaning, [("false", false), ("true", true)], shapes, ignoresCase: true);
+
+    /// <summary>A text of a form, which has one canonical way to write it.</summary>
+    public static JobSetting<T> Patterned<T>(
+        string key,
+        string preset,
+        string range,
+        string pattern,
+        string meaning,
+        Func<string, (T Value, string Canonical)?> parse
+    ) => new(key, preset, range, meaning, () => FormOf("string", ("pattern", pattern)), parse);
+
+    /// <summary>A time as a number with the unit ms, s, m or h.</summary>
+    public static JobSetting<TimeSpan> Duration(string key, string preset, TimeSpan low, TimeSpan high, string meaning) =>
+        // A schema cannot say the range of a time; the reader does.
+        Patterned<TimeSpan>(key, preset, $"{DurationText.Show(low)} to {DurationText.Show(high)}", DurationText.Pattern, meaning, text =>
+            DurationText.TryParse(text, out var value) && value >= low && value <= high ? (value, text) : null
+        ) with
+        {
+            Shapes = false,
+        };
+
+    /// <summary>A scalar as YAML and JSON understand it unquoted: a number, a truth value or else text.</summary>
+    public static JsonNode Literal(string text) =>
+        text is "true" or "false" ? text == "true"
+        : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long integer) ? integer
+        : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number
+        : text;
+
+    private static JsonObject FormOf(string type, params (string Key, JsonNode Value)[] limits) =>
+        new(limits.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)).Prepend(KeyValuePair.Create("type", (JsonNode?)type)));
+}
+
+/// <summary>A key with typed values, which <see cref="JobValues.Get"/> returns.</summary>
+internal sealed record JobSetting<T>(
+    string Key,
+    string Default,
+    string Range,
+    string Meaning,
+    Func<JsonObject> Form,
+    Func<string, (T Value, string Canonical)?> Parse
+) : JobSetting(Key, Default, Range, Meaning, Form)
+{
+    public override (object? Value, string Canonical)? Read(string text) =>
+        Parse(text) is var (value, canonical) ? (value, canonical) : null;
+}

@@ -1,0 +1,84 @@
+using DemoFl.Protocol;
+using static DemoFl.Jobs.JobSetting;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job keys of secure aggregation.</summary>
+internal static class AggregationKeys
+{
+    public static readonly JobSetting<Layout> Mode = Choice(
+        "layout",
+        "masked",
+        "aggregation mode; masked and rotating: secure aggregation, with masked updates sent to the server or to a leader "
+            + "respectively; plain: no privacy; ledger: every party sees all noisy gradients and recomputes each step; coopetitive: "
+            + "trees by three-party computation, whose sums are never revealed",
+        [
+            .. Delivery
+                .Names.Select(l => (Name: l.Key, l.Value))
+                .Concat(TaskRegistry.All.SelectMany(task => task.Layouts))
+                .OrderBy(l => l.Name, StringComparer.Ordinal),
+        ]
+    );
+    public static readonly JobSetting<int> KMin = Integer(
+        "k-min",
+        3,
+        1,
+        65_536,
+        "minimum number of parties in a sum before it may be revealed; all of them by default in queries other than histogram"
+    );
+    public static readonly JobSetting<int> Leaders = Integer(
+        "leaders",
+        3,
+        1,
+        15,
+        "number of leaders (N_l); use 5 if collusion is a concern"
+    );
+    public static readonly JobSetting<bool> HybridKeys = Flag(
+        "hybrid-keys",
+        false,
+        "require post-quantum hybrid key agreement (ECDH and ML-KEM) between all nodes; rejects nodes of the first release, which"
+            + " lack it",
+        shapes: false
+    );
+
+    public static readonly KeyGroup Group = new("Secure aggregation", "concepts/threat-model.md", [Mode, KMin, Leaders, HybridKeys])
+    {
+        Derive = v => v is { Task.NeedsEveryParty: true, Parties: > 0 } ? [(KMin.Key, $"{v.Parties}")] : [],
+        Rules =
+        [
+            new(
+                ["k-min", "parties", "fraction"],
+                "k-min is at most parties, and at most the ceil(parties x fraction) selected per round",
+                TooFew
+            ),
+            new(["parties", "fraction"], $"a round selects at most {RoundSpec.MaxParticipants} parties", TooMany),
+            new(
+                ["leaders", "parties", "processes", "layout"],
+                "there are no more leaders than processes that host a party, except in a plain run",
+                TooManyLeaders
+            ),
+        ],
+    };
+
+    /// <summary>The number of parties in a round.</summary>
+    public static int Selected(this JobValues v) => (int)Math.Ceiling(v.Parties * v.Fraction);
+
+    private static string? TooFew(JobValues v) =>
+        !v.Task.HasServer ? null
+        : v.KMin > v.Parties ? $"k-min is {v.KMin}, more than the {v.Parties} parties. Lower it, or raise parties."
+        : v.KMin > v.Selected()
+            ? $"k-min is {v.KMin}, but fraction {v.Fraction} of {v.Parties} parties selects only {v.Selected()}. "
+                + "Lower k-min, or raise fraction."
+        : null;
+
+    private static string? TooMany(JobValues v) =>
+        v.Selected() > RoundSpec.MaxParticipants
+            ? $"fraction {v.Fraction} of {v.Parties} parties selects {v.Selected()}, more than {RoundSpec.MaxParticipants} a round. "
+                + "Lower fraction."
+            : null;
+
+    private static string? TooManyLeaders(JobValues v) =>
+        Math.Min(v.Parties, v.Processes) is var processes && v.Delivery.Leaders(v.Leaders) > processes
+            ? $"leaders is {v.Leaders}; one process holds at most one slot, and there are {processes}. Lower leaders, or raise processes."
+            : null;
+}

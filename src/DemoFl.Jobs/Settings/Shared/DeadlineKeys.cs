@@ -1,0 +1,23 @@
+using static DemoFl.Jobs.JobSetting;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The time limits of elections and rounds.</summary>
+internal static class DeadlineKeys
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1),
+        Hour = TimeSpan.FromHours(1);
+
+    public static readonly JobSetting<TimeSpan> Election = Duration(
+            "election-window",
+            "500ms",
+            TimeSpan.Zero,
+            5 * Second,
+            "maximum random wait of a candidate in a leader election"
+        ),
+        Keys = Duration("key-deadline", "30s", Second, Hour, "time limit for key agreement after an election"),
+        Upload = Duration("upload-deadline", "120s", Second, 24 * Hour, "time limit from the start of a round to the end of uploads"),
+        Close = Duration("close-deadline", "30s", Second, Hour, "time limit from the end of uploads to the commit");
+
+    public static readonly KeyGroup Group = new("Deadlines", "concepts/how-it-works.md", [Election, Keys, Upload, Close]);
+}

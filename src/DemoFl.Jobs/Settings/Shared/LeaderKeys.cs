@@ -1,0 +1,77 @@
+using DemoFl.Protocol;
+using static DemoFl.Jobs.JobSetting;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job keys by which leaders are chosen, watched and replaced.</summary>
+internal static class LeaderKeys
+{
+    public static readonly JobSetting<bool> Sofl = Choice(
+        "mode",
+        "demofl",
+        "protocol variant, which sets the defaults of other keys; sofl: leaders are appointed, they compute the intersection "
+            + "themselves, and tenure is 3",
+        [("demofl", false), ("sofl", true)]
+    );
+    public static readonly JobSetting<ElectionMode> Election = Choice(
+        "election",
+        "first",
+        "leader election; first: self-recommendation after a random wait (DemoFL); appointed: drawn by the server (SOFL)",
+        [("appointed", ElectionMode.Appointed), ("first", ElectionMode.First)]
+    );
+    public static readonly JobSetting<bool> LeadersIntersect = Choice(
+        "intersect",
+        "coordinator",
+        "where the intersection (the parties whose masks every leader holds) is computed: at the coordinator (DemoFL) or among "
+            + "the leaders (SOFL)",
+        [("coordinator", false), ("leaders", true)]
+    );
+    public static readonly JobSetting<int> Tenure = Integer(
+        "tenure",
+        10,
+        0,
+        JobValues.MaxRounds,
+        "rounds after which the longest-serving leader is replaced; 0 for never",
+        shapes: false
+    );
+    public static readonly JobSetting<LossPolicy> OnLeaderLost = Choice(
+        "on-leader-lost",
+        "reseal",
+        "response to a leader failure; reseal: another node takes the slot and the round resumes, at most once per round; abort: "
+            + "the round is aborted",
+        [("abort", LossPolicy.Abort), ("reseal", LossPolicy.Reseal)],
+        shapes: false
+    );
+    public static readonly JobSetting<TimeSpan> Heartbeat = Duration(
+        "heartbeat",
+        "500ms",
+        TimeSpan.FromMilliseconds(50),
+        TimeSpan.FromMinutes(1),
+        "interval between heartbeats to each leader"
+    );
+    public static readonly JobSetting<int> MissedBeats = Integer(
+        "missed-beats",
+        3,
+        1,
+        100,
+        "consecutive missed heartbeats after which a leader is considered lost",
+        shapes: false
+    );
+
+    public static readonly KeyGroup Group = new(
+        "Leaders",
+        "concepts/how-it-works.md",
+        [Sofl, Election, LeadersIntersect, Tenure, OnLeaderLost, Heartbeat, MissedBeats]
+    )
+    {
+        Variants = [JobVariant.Of(Sofl.Key, "sofl", "election=appointed intersect=leaders tenure=3")],
+        Rules = [new(["mode", "intersect", "layout"], "mode sofl and intersect leaders require layout masked or rotating", Objection)],
+    };
+
+    private static string? Objection(JobValues v) =>
+        v.Delivery.HasLeaders ? null
+        : v.Sofl ? "mode is sofl, and layout plain has no leaders. Set layout to masked or rotating, or leave mode out."
+        : v.LeadersIntersect
+            ? "intersect is leaders, and layout plain has none. Set layout to masked or rotating, or intersect to coordinator."
+        : null;
+}

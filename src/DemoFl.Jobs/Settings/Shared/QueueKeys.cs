@@ -1,0 +1,88 @@
+using System.Text.Json.Nodes;
+using DemoFl.Identity;
+using DemoFl.Relay;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job keys that choose a job's sites, explain it to their owners and limit the wait for them.</summary>
+internal static class QueueKeys
+{
+    public const string Sites = "sites";
+    public const string Dataset = "dataset";
+    public const string Purpose = "purpose";
+
+    private const int MaxPurposeLength = 300;
+
+    private static readonly JobSetting<TimeSpan> GatherDeadline = JobSetting.Duration(
+        "gather-deadline",
+        "24h",
+        TimeSpan.Zero,
+        TimeSpan.FromDays(365),
+        "in a service's queue: time from a job's first turn after which it fails for lack of parties; 0s for no limit"
+    );
+
+    private static readonly JobSetting[] Settings =
+    [
+        QueryKey.Text(
+            Sites,
+            "NAME[,NAME...]",
+            "the nodes that a server admits to the job (none: any); parties defaults to their number",
+            ','
+        ) with
+        {
+            Shapes = false,
+            Parse = text =>
+                SitesIn(text) is { Length: > 0 } names ? (text, string.Join(',', names))
+                : text == QueryKey.None ? (text, text)
+                : null,
+        },
+        QueryKey.Text(Dataset, "NAME", "the dataset that each node offers by --dataset NAME=DATA (none: its --data or --trainer)") with
+        {
+            IsInIdentity = true,
+            Form = () => TextOf(NodeName.MaxLength),
+            Parse = text => NodeName.IsValid(text) ? (text, text) : null,
+        },
+        QueryKey.Text(Purpose, $"one line of up to {MaxPurposeLength} characters", "the reason for the job, shown to data owners") with
+        {
+            Shapes = false,
+            Form = () => TextOf(MaxPurposeLength),
+            Parse = text => text.Trim() is { Length: > 0 and <= MaxPurposeLength } line && !line.Any(char.IsControl) ? (line, line) : null,
+        },
+        GatherDeadline,
+    ];
+
+    public static readonly KeyGroup Group = new("Sites and queue", "operate/job-queue.md", Settings)
+    {
+        Derive = v => SitesIn(v.TextOf(Sites)).Length is > 0 and var count ? [("parties", $"{count}")] : [],
+        Rules = [new([Sites, "parties"], "parties is at most the number of sites", Objection)],
+    };
+
+    /// <summary>The names in the key's value; empty unless it is a valid list.</summary>
+    public static string[] SitesIn(string? text) =>
+        text?.Split(',', StringSplitOptions.TrimEntries) is { } names and not [QueryKey.None]
+        && names.Where(NodeName.IsValid).Distinct().Count() == names.Length
+            ? names
+            : [];
+
+    private static string? Objection(JobValues values) =>
+        SitesIn(values.TextOf(Sites)).Length is > 0 and var count && count < values.Parties
+            ? $"parties is {values.Parties}, and sites names only {count}. Name more sites, or leave parties out."
+            : null;
+
+    public static Job Apply(Job job, JobValues values) =>
+        job with
+        {
+            Sites = SitesIn(values.TextOf(Sites)),
+            Dataset = values.TextOf(Dataset) ?? "",
+            Purpose = values.TextOf(Purpose) ?? "",
+            GatherDeadline = values.Get(GatherDeadline),
+        };
+
+    private static JsonObject TextOf(int maxLength) =>
+        new()
+        {
+            ["type"] = "string",
+            ["minLength"] = 1,
+            ["maxLength"] = maxLength,
+        };
+}

@@ -1,0 +1,163 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using DemoFl.Learning;
+using DemoFl.Ledger;
+using DemoFl.Privacy;
+
+namespace DemoFl.Jobs;
+
+/// <summary>A ledger job's keys for its epsilon schedule, mini-batches, model and computing nodes.</summary>
+internal sealed partial class LedgerKeys(JobValues job)
+{
+    private const string ScheduleKey = "epsilon-schedule",
+        BatchKey = "mini-batch",
+        NodesKey = "computing-nodes",
+        GradientsKey = "min-gradients",
+        Decaying = "decaying";
+
+    private const string NodesPattern = "^[A-Za-z0-9][A-Za-z0-9._-]*(, ?[A-Za-z0-9][A-Za-z0-9._-]*)*$";
+
+    /// <summary>Beyond this, a decaying schedule has less than a tenth of its budget left.</summary>
+    private const int UsefulDecayingBlocks = 10;
+
+    private static readonly JobSetting<int> BatchSize = JobSetting.Integer(
+            BatchKey,
+            0,
+            0,
+            int.MaxValue,
+            "ledger: examples that a party samples per block; 0 for all"
+        ),
+        Gradients = JobSetting.Integer(
+            GradientsKey,
+            0,
+            0,
+            LedgerTerms.MaxHolders,
+            "ledger: the fewest gradients in a valid block, never below a quorum; at the number of data holders, none can be omitted"
+        );
+    private static readonly JobSetting<double> BlockReward = JobSetting.Number(
+        "block-reward",
+        1,
+        0,
+        1e9,
+        "ledger: amount that data holders owe a block's writer, in any unit"
+    );
+    private static readonly JobSetting<string> Computing = new(
+        NodesKey,
+        "0",
+        "COUNT, NAME[,NAME...]",
+        "ledger: the parties that have no data and only write and validate blocks; institutions must be named",
+        () =>
+            new()
+            {
+                ["type"] = new JsonArray("integer", "string", "array"),
+                ["minimum"] = 0,
+                ["pattern"] = NodesPattern,
+            },
+        text => Nodes().IsMatch(text) ? (text, string.Join(',', text.Split(',', StringSplitOptions.TrimEntries).Distinct())) : null
+    )
+    {
+        Separator = ',',
+    };
+
+    public static JobSetting[] Settings =>
+        [
+            QueryKey.Choice(
+                ScheduleKey,
+                "ledger: how epsilon is divided (LearningChainEx); uniform: epsilon / rounds; decaying: epsilon / (t (t + 1)) for block t",
+                "uniform",
+                Decaying
+            ),
+            BatchSize,
+            Computing,
+            BlockReward,
+            Gradients,
+        ];
+
+    public EpsilonSchedule? Schedule => job.IsPrivate ? new EpsilonSchedule(job.Epsilon, job.Rounds, Decays) : null;
+
+    /// <summary>The privacy cost of the whole job; null without noise.</summary>
+    public PrivacySpending? Cost =>
+        Schedule switch
+        {
+            { Decays: true } schedule => PrivacySpending.Pure(schedule.SpentAfter(job.Rounds)),
+            { } schedule => PrivacySpending.Pure(schedule.At(1), job.Rounds),
+            _ => job.RoundEpsilon > 0 ? PrivacySpending.Pure(job.RoundEpsilon, job.Rounds) : null,
+        };
+
+    public int Batch => job.Get(BatchSize);
+
+    public int MinGradients => job.Get(Gradients);
+
+    public double Reward => job.Get(BlockReward);
+
+    /// <summary>The computing nodes' names; generated if the job gives a count.</summary>
+    public string[] ComputingNodes =>
+        uint.TryParse(job.TextOf(NodesKey) ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out uint count)
+            ? [.. Numbered("compute", (int)Math.Min(count, LedgerTerms.MaxHolders))]
+            : job.Texts[NodesKey].Split(',');
+
+    public int DataHolders => job.Parties - ComputingNodes.Length;
+
+    /// <summary>The parties of <c>demofl run</c>: data holders, then computing nodes.</summary>
+    public string[] LocalNames => [.. Numbered("holder", job.Parties).Except(ComputingNodes).Take(DataHolders), .. ComputingNodes];
+
+    /// <summary>Units of the hidden layers; null if a ledger cannot train the model.</summary>
+    public ImmutableArray<int>? Hidden =>
+        job.Model is "softmax" or "linear" ? []
+        : job.Model.Split(':') is ["mlp", var layers]
+        && Array.ConvertAll(layers.Split(','), UnitsOf) is { Length: <= Models.MaxHiddenLayers } units
+        && units.All(n => n is > 0 and <= Models.MaxUnits)
+            ? ImmutableArray.Create(units)
+        : null;
+
+    /// <summary>The error for keys that contradict each other, or null.</summary>
+    public string? Objection =>
+        job is { IsPrivate: true, RoundEpsilon: > 0 } ? "epsilon and epsilon-round are both set. Keep the total, or the epsilon per block."
+        : Decays && !job.IsPrivate ? $"{ScheduleKey} is set, and epsilon is not. Leave it out, or set epsilon."
+        : Demands.FirstOrDefault(d => job.Parties > 0 && d.Holders > DataHolders) is { Key: { } key } demand
+            ? $"{key} needs {demand.Holders} or more data holders, and {Math.Max(0, DataHolders)} of the {job.Parties} parties have data. "
+                + "Lower it, or raise parties."
+        : null;
+
+    private bool Decays => job.TextOf(ScheduleKey) == Decaying;
+
+    /// <summary>A rule that needs more than all parties has its own error.</summary>
+    private (string Key, int Holders)[] Demands =>
+        [
+            (NodesKey, 1),
+            (GradientsKey, MinGradients),
+            ("garbage", job.Garbage),
+            ("rule", Math.Min(job.Parties, job.Rule.OfVectors.LeastHolders)),
+        ];
+
+    /// <summary>Valid settings that are unlikely to do what the user expects.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        if (Decays && job.Rounds > UsefulDecayingBlocks)
+        {
+            yield return $"The decaying schedule gives the last block {job.Rounds * (job.Rounds + 1L) / 2} times the noise of the first, "
+                + $"which usually ruins the model. Set rounds to {UsefulDecayingBlocks} or fewer, or use the uniform schedule.";
+        }
+
+        if (job.IsPrivate && !job.HasSchema && Datasets.IsTable(job.Data) && !job.Data.Contains("scale=none", StringComparison.Ordinal))
+        {
+            yield return "The model file holds the exact column means and standard deviations of the job's data, which epsilon does not "
+                + "cover. Set schema to use public bounds.";
+        }
+
+        if (job.Given.ContainsKey("batch") && !job.Given.ContainsKey(BatchKey))
+        {
+            yield return "batch does not apply to a ledger. Set mini-batch instead.";
+        }
+    }
+
+    private static IEnumerable<string> Numbered(string role, int count) =>
+        Enumerable.Range(1, count).Select(i => string.Create(CultureInfo.InvariantCulture, $"{role}-{i:D3}"));
+
+    private static int UnitsOf(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int n) ? n : 0;
+
+    [GeneratedRegex(NodesPattern)]
+    private static partial Regex Nodes();
+}

@@ -1,0 +1,69 @@
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Jobs;
+
+/// <summary>Turns a job's settings into the protocol's rules.</summary>
+internal static class RoundRules
+{
+    /// <summary>Failed rounds allowed before the run drops a group.</summary>
+    private const int GroupAttempts = 5;
+
+    public static CoordinatorRules Of(JobValues values, int dimension)
+    {
+        // With groups the clip is fixed: a Byzantine party could move an adaptive clip by misreporting.
+        bool isGrouped = values.Rule.Groups > 0;
+        var encoding = new EncodingRules(
+            values.ValueBits,
+            values.Clip,
+            values.MaxSamples,
+            Lanes.LossFractionBits,
+            isGrouped ? values.Clip : values.ClipMin,
+            isGrouped ? values.Clip : values.ClipMax
+        )
+        {
+            IsRotated = values.Compress > 0,
+        };
+        var training = new TrainingPlan(
+            JobModel.SpecOf(values),
+            dimension,
+            values.Epochs,
+            values.Batch,
+            values.LearningRate,
+            values.Momentum,
+            values.WeightDecay,
+            values.Seed,
+            values.Proximal,
+            ServerStepKeys.StepOf(values)
+        );
+        var target = values is { StopAccuracy: 0, StopLoss: 0 }
+            ? null
+            : new StopTarget(Wanted(values.StopAccuracy), Wanted(values.StopLoss));
+        return new CoordinatorRules(
+            default,
+            values.Leaders,
+            values.Election,
+            values.ElectionWindow,
+            values.KeyDeadline,
+            values.Parties,
+            values.Fraction,
+            values.KMin,
+            values.Layout,
+            encoding,
+            training,
+            values.UploadDeadline,
+            values.CloseDeadline,
+            values.Rounds,
+            Target: target,
+            Standardize: values.Standardize,
+            MaxConsecutiveAborts: isGrouped ? GroupAttempts : 20
+        )
+        {
+            Groups = values.Rule.Groups,
+            HybridKeys = values.HybridKeys,
+            Care = new LeaderCare(values.Heartbeat, values.MissedBeats, values.OnLeaderLost, values.Tenure, values.LeadersIntersect),
+        };
+    }
+
+    private static double? Wanted(double target) => target > 0 ? target : null;
+}

@@ -1,0 +1,98 @@
+using System.Globalization;
+using DemoFl.Analytics.Output;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Relay;
+using DemoFl.Reporting;
+using DemoFl.Tables;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The histogram of one numeric column. It needs no schema.</summary>
+internal sealed class HistogramTask : QueryTask
+{
+    public override string Name => "histogram";
+
+    public override IReadOnlyList<JobSetting> Settings { get; } =
+    [
+        QueryKey.Text("column", "COLUMN", "the numeric column, named alike in every dataset"),
+        QueryKey.Integer("bins", 20, 1, Histogram.MaxBins, "number of bins: exact with range, otherwise approximate"),
+        QueryKey.Text("range", "FROM,TO", "the first and last bin edge; with none, an extra round finds them", ','),
+    ];
+
+    public override IReadOnlyList<string> SharedKeys => ["min-rows", PrivateJob.Key, "delta"];
+
+    public override IReadOnlyList<string> RequiredKeys => ["column"];
+
+    public override bool NeedsEveryParty => false;
+
+    public override IEnumerable<PartyHandler> Handlers =>
+        HandlersByLevel(
+            (level, dataset) =>
+                level switch
+                {
+                    ProtectionLevel.Dp => new PrivateQueryParty(dataset.Source),
+                    ProtectionLevel.Audited => new AuditedHistogramParty(dataset.Column, dataset.LoggedSource, dataset.MinRows),
+                    _ => new HistogramParty(dataset.Column),
+                }
+        );
+
+    public override string? Objection(JobValues values) =>
+        values.TextOf("range") is { } text && RangeOf(values) is null ? $"range is {text}. Give two numbers, the smaller first: 0,120."
+        : values.IsPrivate && RangeOf(values) is null ? "level dp needs public bin edges. Set range, or give --from and --to."
+        : values.Level() == ProtectionLevel.Strict && values.FirstChanged("min-rows") is not null
+            ? "min-rows is set, but a histogram merges small bins only at level audited. Set that level, or leave min-rows out."
+        : PrivateQueryJob.Objection(values);
+
+    public override Job Create(JobValues values)
+    {
+        var (column, range) = (values.Texts["column"], RangeOf(values));
+        var (bins, rounds, title) = (values.IntegerOf("bins"), range is null ? 2 : 1, $"histogram of {column}");
+        if (values.IsPrivate)
+        {
+            var schema = new TableSchema([new SchemaField(column, FieldType.Number) { Minimum = range?.From, Maximum = range?.To }]);
+            return PrivateQueryJob.Create(values, new PrivateQuery(schema.ToJson(), [], bins), title);
+        }
+
+        var begin = Histogram.Begin(column, bins, range);
+        if (values.Level() != ProtectionLevel.Audited)
+        {
+            return JobFactory.Make(values, new Histogram(), begin, Histogram.LongestAnswer, rounds, title);
+        }
+
+        begin = (HistogramState.In(begin.Content) with { MinRows = values.IntegerOf("min-rows") }).ToState();
+        return JobFactory.Make(values, new Histogram { IsAudited = true }, begin, Histogram.LongestAnswer, 1 + rounds, title, Attempts);
+    }
+
+    public override TaskResult Result(string checkpoint)
+    {
+        byte[] state = File.ReadAllBytes(checkpoint);
+        if (PrivateQuery.IsIn(state))
+        {
+            return PrivateQueryResult.Of(state);
+        }
+
+        var plot = new Histogram().Show(new SubjectState(state)).Plot!;
+        var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
+        string[] warnings = [.. Histogram.Warnings(HistogramState.In(state))];
+        var lines = PlotText.Of(plot).Concat(warnings.Select(warning => TextTable.Printable($"Warning: {warning}")));
+        var result = new TaskResult(plot.Title, [bins])
+        {
+            Warnings = warnings,
+            Text = output => output.WriteLine(string.Join(output.NewLine, lines)),
+        };
+        return HistogramState.In(state).Parties is { } parties
+            ? result.AtLevel(ProtectionLevel.Audited, parties.Length)
+            : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");
+    }
+
+    private static (double From, double To)? RangeOf(JobValues values) =>
+        values.TextOf("range")?.Split(',') is [var first, var last]
+        && double.TryParse(first, NumberStyles.Float, CultureInfo.InvariantCulture, out double from)
+        && double.TryParse(last, NumberStyles.Float, CultureInfo.InvariantCulture, out double to)
+        && double.IsFinite(from)
+        && double.IsFinite(to)
+        && from < to
+            ? (from, to)
+            : null;
+}

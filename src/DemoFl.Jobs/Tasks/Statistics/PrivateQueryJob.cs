@@ -1,0 +1,28 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Relay;
+
+namespace DemoFl.Jobs;
+
+/// <summary>Validation and noise calibration of statistics and histograms at level dp.</summary>
+internal static class PrivateQueryJob
+{
+    public static string? Objection(JobValues values) =>
+        !values.IsPrivate ? null
+        : !values.Delivery.HasLeaders
+            ? $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating."
+        : values.FirstChanged("min-rows", "noised") is { } odd
+            ? $"{odd} is set, but does not apply at level dp, where every count is noisy. Leave it out."
+        : null;
+
+    /// <summary>One attempt only: an aborted round has spent the budget.</summary>
+    public static Job Create(JobValues values, PrivateQuery query, string title)
+    {
+        var noise = GaussianRounds.Calibrate(new PrivacyBudget(values.Epsilon, values.Delta), rounds: 1, blankRounds: 1)
+            ?? throw new SettingsException($"epsilon is {values.Epsilon}, which needs more noise than leaders can sample. Raise epsilon.");
+        query = query with { Epsilon = values.Epsilon, Delta = values.Delta, Deviation = GaussianRounds.Deviation(noise, values.Leaders) };
+        var run = new PrivateQueryRun(query, noise);
+        var job = JobFactory.Make(values, run, query.ToState(), run.Length, noise.Rounds, title, attempts: 1);
+        return job with { Rules = job.Rules with { Noise = noise } };
+    }
+}

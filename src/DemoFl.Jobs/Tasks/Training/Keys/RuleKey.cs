@@ -1,0 +1,135 @@
+using DemoFl.Learning;
+using DemoFl.Relay;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job key <c>rule</c>: the robust aggregation rule and its preconditions.</summary>
+internal static class RuleKey
+{
+    private const string Trust = "fltrust";
+    private const string Groups = "group-median:";
+    private const int MostGroups = 999;
+
+    public static readonly JobSetting<JobRule> Setting = JobSetting.Patterned<JobRule>(
+        "rule",
+        "mean",
+        $"{AggregationRule.Range}, {Trust}, {Groups}GROUPS",
+        $"^({AggregationRule.Pattern}|{Trust}|{Groups}([3-9]|[1-9][0-9]{{1,2}}))$",
+        "aggregation rule, to limit the effect of poisoned updates; BYZANTINE: number of Byzantine parties tolerated; COUNT: number of updates averaged, just over half by default. "
+            + "With layout masked or rotating, which reveal only sums, use mean or group-median",
+        text => Parse(text) is { } rule ? (rule, text) : null
+    );
+
+    public static readonly KeyGroup Group = new("Robust aggregation", "guides/robust-aggregation.md", [Setting])
+    {
+        Rules =
+        [
+            new(
+                ["rule", "layout"],
+                "rules over individual updates require layout plain or ledger; group-median requires masked or rotating; "
+                    + "fltrust requires plain",
+                LayoutObjection
+            ),
+            new(
+                ["rule", "parties", "fraction", "k-min"],
+                "krum and multi-krum need 2 x BYZANTINE + 3 parties, trimmed-mean 2 x BYZANTINE + 1; "
+                    + "group-median needs GROUPS x k-min, and selects all parties every round",
+                PartiesObjection
+            ),
+            new(
+                ["rule", "standardize", "schema", "start", "evaluate", "stop-accuracy", "stop-loss"],
+                "a rule other than mean excludes settings that trust every party: standardize is not allowed, schema requires start "
+                    + "from a file, and stop-accuracy, stop-loss and fltrust require evaluate",
+                OtherWaysObjection
+            ),
+            new(["rule", "clip-min", "clip-max"], "group-median uses a fixed clip", ClipObjection),
+        ],
+        Apply = Apply,
+    };
+
+    /// <summary>The held-out examples from which FLTrust draws its root dataset.</summary>
+    public static Dataset RootExamples(Dataset? heldOut) =>
+        heldOut is { Count: >= 2 }
+            ? heldOut
+            : throw new SettingsException(
+                "rule is fltrust, and the server has no test examples for its root dataset. Set data to a set that has some."
+            );
+
+    private static Job Apply(Job job, JobValues values)
+    {
+        if (values.Rule.Groups > 0)
+        {
+            return job with
+            {
+                Rule = training => new GroupedTraining(training, job.Rules, values.PartyDeadline) { Tensors = job.Parameters },
+            };
+        }
+
+        if (values.Rule.IsTrusting)
+        {
+            var (trusted, rest) = TrustedSet.From(
+                job.Rules.Training.Model,
+                job.Parameters.Length,
+                RootExamples(job.HeldOut),
+                values.Seed,
+                job.Table
+            );
+            return job with { HeldOut = rest, Rule = training => new RuledTraining(training, trusted) };
+        }
+
+        return values.Rule.IsMean ? job : job with { Rule = training => new RuledTraining(training, values.Rule.OfVectors) };
+    }
+
+    /// <summary>Why the aggregation rule conflicts with the aggregation mode, or null.</summary>
+    private static string? LayoutObjection(JobValues v) =>
+        v.Rule.Groups > 0 && (v.IsLedger || !v.Delivery.HasLeaders)
+            ? $"rule is {v.Texts["rule"]}, which is for secure aggregation, and layout {v.Texts["layout"]} reveals individual updates. Set rule to median."
+        : v.Rule.Groups == 0 && !v.Rule.IsMean && !v.IsLedger && v.Delivery.HasLeaders
+            ? $"rule is {v.Texts["rule"]}, which needs individual updates, and layout {v.Delivery.Name} reveals only their sum. Set rule to group-median:GROUPS, or layout to plain, which has no privacy."
+        : v.Rule.IsTrusting && v.IsLedger
+            ? "rule is fltrust, which needs a trusted server's root dataset, and a ledger has no server. Use another rule."
+        : null;
+
+    /// <summary>Why there are too few parties for a rule, or null.</summary>
+    private static string? PartiesObjection(JobValues v)
+    {
+        int selected = v.Selected();
+        return v.Rule.Groups > 0 && v.Fraction < 1
+                ? $"fraction is {v.Fraction}, and under rule {v.Texts["rule"]} all parties of a group take part. Leave it out."
+            : v.Rule.Groups * v.KMin > v.Parties
+                ? $"rule is {v.Texts["rule"]}, and so many groups of k-min {v.KMin} take {v.Rule.Groups * v.KMin} parties; there are {v.Parties}. Lower GROUPS, or raise parties."
+            : v.Rule.OfVectors.LeastHolders > selected
+                ? $"rule is {v.Texts["rule"]}, which takes {v.Rule.OfVectors.LeastHolders} parties, and there are {selected}. Lower its number, or raise parties."
+            : null;
+    }
+
+    /// <summary>The error for a setting that lets a Byzantine party bypass the aggregation rule, or null.</summary>
+    private static string? OtherWaysObjection(JobValues v) =>
+        v.Rule.IsMean || v.IsLedger ? null
+        : v.Standardize
+            ? "standardize is true, but a Byzantine party could poison the column statistics. Leave it out, or scale the columns beforehand."
+        : v.HasSchema && v.Start == StartModel.Random
+            ? "schema is set, but a Byzantine party could poison the preprocessing statistics. Set start to a model of an earlier run, which includes them."
+        : !v.Evaluate && v.Rule.IsTrusting
+            ? "rule is fltrust, which draws its root dataset from the test examples, and evaluate is false. Set evaluate to true."
+        : !v.Evaluate && (v.StopAccuracy > 0 || v.StopLoss > 0)
+            ? "evaluate is false, so one party's reported metrics could end the run. Set evaluate to true, or leave stop-accuracy and stop-loss out."
+        : null;
+
+    /// <summary>The error for adaptive clipping with the group median, or null.</summary>
+    private static string? ClipObjection(JobValues v) =>
+        v.Rule.Groups > 0 && v.FirstChanged("clip-min", "clip-max") is { } key
+            ? $"{key} is set, and under rule {v.Texts["rule"]} clip is fixed, since a Byzantine party could move it. Leave it out."
+            : null;
+
+    private static JobRule? Parse(string text) =>
+        text == Trust ? new JobRule(new AggregationRule(RuleKind.Mean, 0)) { IsTrusting = true }
+        : text.StartsWith(Groups, StringComparison.Ordinal)
+            ? text[Groups.Length..] is [>= '1' and <= '9', ..] and { Length: <= 3 } digits
+                && int.TryParse(digits, out int groups)
+                && groups is >= 3 and <= MostGroups
+                    ? new JobRule(new AggregationRule(RuleKind.Mean, 0)) { Groups = groups }
+                : null
+        : AggregationRule.Parse(text) is { } rule ? new JobRule(rule)
+        : null;
+}

@@ -1,0 +1,48 @@
+using DemoFl.Protocol;
+using DemoFl.Relay;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The job of plain federated averaging, which each group of training keys then adapts.</summary>
+internal static class TrainingJob
+{
+    /// <summary>Loads the data and the initial model.</summary>
+    public static Job Of(JobValues values)
+    {
+        var start = StartModel.Of(values);
+        string text = start is null ? values.Identity : $"{values.Identity} start-sha256={start.Sha256}";
+
+        // The server knows only an external model's tensors.
+        var job =
+            values.Model == TrainingPlan.ExternalModel
+                ? new Job(text, start!.Layout, start.Values, RoundRules.Of(values, start.Layout.Length))
+                : BuiltIn(values, text, start);
+        return job with { Rules = job.Rules with { Options = new(job.Parameters.Tensors.Count) } };
+    }
+
+    /// <summary>Changes the options of a job that averages updates. Other jobs have none.</summary>
+    public static Job WithOptions(this Job job, Func<TrainingOptions, TrainingOptions> change) =>
+        job.Rules.Options is { } options ? job with { Rules = job.Rules with { Options = change(options) } } : job;
+
+    private static Job BuiltIn(JobValues values, string text, StartModel? start)
+    {
+        // The test set gives the input shape even if evaluation is off.
+        var (model, data, table) = JobModel.Load(values);
+        var (rules, heldOut) = (
+            RoundRules.Of(values, model.Layout.Length),
+            values.Evaluate && data?.Test is { Count: > 0 } test ? test : null
+        );
+        if (table is { IsAgreed: true })
+        {
+            text = $"{text} table-sha256={table.Hash}";
+            rules = rules with
+            {
+                PreparationRounds = start is null ? table.PreparationRounds : 0,
+                Training = rules.Training with { Table = table.Hash },
+            };
+        }
+
+        float[] first = start?.ArrangedFor(model) ?? model.Initialise(values.Seed);
+        return new Job(text, model.Layout, first, rules, model, heldOut) { Table = table, PreparationLevel = values.NamedLevel() };
+    }
+}

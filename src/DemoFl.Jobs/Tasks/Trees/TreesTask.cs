@@ -1,0 +1,111 @@
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Relay;
+using DemoFl.Storage;
+using DemoFl.Trees;
+
+namespace DemoFl.Jobs;
+
+/// <summary>Gradient-boosted trees.</summary>
+internal sealed class TreesTask : JobTask
+{
+    /// <summary>Limit on consecutive aborts; low because every party is required and refusals are permanent.</summary>
+    private const int Attempts = 5;
+
+    public override string Name => TreeKeys.Model;
+
+    public override IReadOnlyList<KeyGroup> Groups => [TreeKeys.Group];
+
+    public override IEnumerable<(string Name, Layout Value)> Layouts => [(TreeKeys.Coopetitive, Layout.Rotating)];
+
+    public override IEnumerable<PartyHandler> Handlers =>
+        [
+            new(Name, TreeRun.Subject, dataset => new TreeParty(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook)),
+            new(Name, TreeDeclarations.Private, dataset => new PrivateTreeParty(dataset.FilteredSource)),
+            new(JointTreeRun.Subject, JointTreeRun.Subject, Joint),
+            new(JointTreeRun.Subject, TreeDeclarations.Verified, Joint),
+            new(TreeDeclarations.Sealed, TreeDeclarations.Sealed, Joint),
+        ];
+
+    /// <exception cref="SettingsException">A round of this length is not allowed.</exception>
+    public static int Bounded(long longest, TreeSettings settings) =>
+        longest <= TreeRun.MostValues
+            ? (int)longest
+            : throw new SettingsException(
+                $"max-depth is {settings.Depth}, and the last level of such trees may ask for {longest} sums, but a round allows at most {TreeRun.MostValues}. Lower max-depth or max-bin."
+            );
+
+    public override bool HasFixedWidth(JobValues values) => true;
+
+    public override string? ConsentFor(JobValues values) =>
+        values.Get(TreeKeys.IsSealed) ? TreeDeclarations.Sealed
+        : values.IsCoopetitive ? JointTreeRun.Subject
+        : Name;
+
+    public override Job Create(JobValues values)
+    {
+        // A task with a filter is announced, so that owners see the filter before they join.
+        var task = TaskOf(values);
+        return Create(values, task) with { Table = task.Filter is null ? null : task };
+    }
+
+    public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)
+    {
+        // Its table must have the schema's columns; nothing of it is read yet.
+        var (job, task) = (Create(values), TaskOf(values));
+        Datasets.TableOf(values.Data, DatasetLimits.None).Open(task.Schema, task.Schema.Inputs).Dispose();
+        return new TreesPlan(values, task, folder, job);
+    }
+
+    public override string Location(bool succeeded, string? checkpoint) =>
+        checkpoint is not null && TreesFile.IsSealed(checkpoint)
+            ? "Model: with each party, in models/ under --state or --keys"
+            : base.Location(succeeded, checkpoint);
+
+    /// <summary>Writes both XGBoost formats. A checkpoint without readable trees is returned unchanged.</summary>
+    public override string Export(string checkpoint, string folder)
+    {
+        if (!TreesFile.IsRun(checkpoint) || TreesFile.GrownIn(File.ReadAllBytes(checkpoint)) is not { Trees.Length: > 0 } model)
+        {
+            return checkpoint;
+        }
+
+        foreach (string name in (string[])[TreesFile.Json, TreesFile.Binary])
+        {
+            DurableFile.Write(Path.Combine(folder, name), stream => XgboostFile.Write(model, stream, XgboostFile.IsBinary(name)));
+        }
+
+        return Path.Combine(folder, TreesFile.Json);
+    }
+
+    private static TableTask TaskOf(JobValues values) => TableKeys.TaskOf(values, values.ReadSchema(values.Schema));
+
+    private Job Create(JobValues values, TableTask task)
+    {
+        var settings = values.Trees with { Rounds = values.Rounds, LearningRate = values.LearningRate, Seed = values.Seed };
+        if (values.IsPrivate)
+        {
+            return PrivateTreesJob.Make(values, task, settings);
+        }
+
+        if (values.IsCoopetitive)
+        {
+            var joint = new VerifiedTreeRun(values.Rounds, values.Get(TreeKeys.IsSealed), values.PartyDeadline);
+            int longest = Bounded(joint.LongestAnswer(task, settings), settings);
+            return JobFactory.Make(values, joint, joint.Begin(task, settings), longest, joint.RoundsOf(settings), Name, Attempts);
+        }
+
+        var (run, begin) = (new TreeRun(values.Rounds, values.PartyDeadline), TreeRun.Begin(task, settings));
+        return JobFactory.Make(
+            values,
+            run,
+            begin,
+            Bounded(TreeRun.LongestAnswer(task, settings), settings),
+            TreeRun.RoundsOf(settings),
+            Name,
+            Attempts
+        );
+    }
+
+    private static JointTreeParty Joint(PartyDataset dataset) => new(dataset.FilteredSource, dataset.MinRows, dataset.KeepsBook);
+}
