@@ -202,8 +202,7 @@ public sealed class CoordinatorLoop(
             case CoordinatorEffect.Send { Message: ServerMessage.Beat beat } m:
                 sessions.Find(m.To)?.Send(beat);
                 break;
-            case CoordinatorEffect.Send { Message: ServerMessage.PartiesExpected } m when sessions.Find(m.To) is { SignsEarly: false }:
-                // A leader has rejoined as an older release, and the machine has yet to see it arrive.
+            case CoordinatorEffect.Send m when sessions.Find(m.To)?.Understands(m.Message) == false:
                 break;
             case CoordinatorEffect.Send m:
                 sessions.Find(m.To)?.Send(Frame(m.Message));
@@ -225,9 +224,7 @@ public sealed class CoordinatorLoop(
                 LastWord = m.Message is ServerMessage.RunFinished or ServerMessage.RunSuspended ? frame : null;
                 if (m.Message is ServerMessage.RoundOpened opened)
                 {
-                    // An older node that the machine has not yet seen arrive could not verify the request, and has no part in it.
-                    var told = sessions.All.Where(s => !s.IsLegacy || opened.Spec is not RoundSpec { Details: not null });
-                    _orders.Tell(told, frame, opened.Spec.Round, opened.Spec.Participants);
+                    _orders.Tell(sessions.All.Where(s => s.Understands(opened)), frame, opened.Spec.Round, opened.Spec.Participants);
                     break;
                 }
 

@@ -6,7 +6,7 @@ using DemoFl.Wire;
 namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>One node's presence: who it proved to be, and the frames that wait for its control stream.</summary>
-public sealed class Session
+public sealed partial class Session
 {
     /// <summary>Frames a slow control stream may fall behind before the node is disconnected.</summary>
     public const int MaxQueuedFrames = 1024;
@@ -58,17 +58,11 @@ public sealed class Session
     /// <summary>Whether it can be told of a round's parties by who has come and gone since the last one.</summary>
     public bool HearsChanges { get; init; }
 
-    /// <summary>Whether the node is too old to know <see cref="RoundDetails"/>.</summary>
-    public bool IsLegacy { get; init; }
-
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsSgdOnly"/>
     public bool IsSgdOnly { get; init; }
 
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
     internal bool SignsEarly { get; init; }
-
-    /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsRelease3"/>
-    internal bool IsRelease3 { get; init; }
 
     /// <summary>Its newest round as a party.</summary>
     internal PartySelection Selection { get; } = new();

@@ -73,7 +73,7 @@ public abstract record JournalEntry
 }
 
 /// <summary>What an operator would want to see, as it happens.</summary>
-public abstract record CoordinatorEvent
+public abstract partial record CoordinatorEvent
 {
     private CoordinatorEvent()
     {
@@ -123,12 +123,6 @@ public abstract record CoordinatorEvent
     /// <summary>The next round needs exactly these parties, and is not opened without them.</summary>
     public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent;
 
-    /// <summary>A node of an earlier release does not know rounds like this run's: it is neither a party nor a leader.</summary>
-    public sealed record TurnedAway(NodeId Node, string Name, string Reason) : CoordinatorEvent;
-
-    /// <summary>A node of the first release takes part: the keys that others share with it come from P-256 alone.</summary>
-    public sealed record ClassicalKeys(NodeId Node, string Name) : CoordinatorEvent;
-
     /// <summary>A round committed.</summary>
     public sealed record Committed(Round Round, int Selected, int Intersection, RoundTotals Totals, TimeSpan Took) : CoordinatorEvent;
 
@@ -156,9 +150,6 @@ public abstract record CoordinatorEvent
 
     /// <summary>A committed round clipped updates or capped weights.</summary>
     public sealed record Clipped(Round Round, Clipping Clipping) : CoordinatorEvent;
-
-    /// <summary>Nodes before version 0.3 are connected, so rounds are clipped and parties do not evaluate.</summary>
-    public sealed record LegacyNodes(ValueList<string> Names) : CoordinatorEvent;
 
     /// <summary>The run uses SGD instead of L-BFGS, because some nodes cannot compute gradients.</summary>
     public sealed record SgdFallback(string Reason) : CoordinatorEvent;

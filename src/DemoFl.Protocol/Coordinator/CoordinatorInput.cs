@@ -1,7 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What happens to a coordinator. The host has authenticated every node and verified every signature.</summary>
-public abstract record CoordinatorInput
+public abstract partial record CoordinatorInput
 {
     private CoordinatorInput()
     {
@@ -11,19 +11,17 @@ public abstract record CoordinatorInput
     /// A node joined; <paramref name="CanLead"/> is false for all but one of the nodes that a process hosts. The connection's number tells a
     /// process that joined again from its earlier connection.
     /// </summary>
-    public sealed record NodeArrived(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection = 0) : CoordinatorInput
+    public sealed partial record NodeArrived(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection = 0)
+        : CoordinatorInput
     {
-        /// <summary>Whether the node is too old to know <see cref="RoundDetails"/>.</summary>
-        public bool IsLegacy { get; init; }
+        /// <summary>Decides which rounds the node can take part in.</summary>
+        public NodeRelease Release { get; init; } = NodeRelease.Current;
 
         /// <summary>Whether the node's trainer cannot compute the gradients of L-BFGS.</summary>
         public bool IsSgdOnly { get; init; }
 
         /// <summary>Whether the node knows <see cref="ServerMessage.PartiesExpected"/>.</summary>
         public bool SignsEarly { get; init; }
-
-        /// <summary>Whether the node is of release 3 or earlier, and so needs <see cref="SubjectQuestion.Release3Terms"/>.</summary>
-        public bool IsRelease3 { get; init; }
     }
 
     /// <summary>A node's control stream ended. Changes nothing if the node has joined again since.</summary>

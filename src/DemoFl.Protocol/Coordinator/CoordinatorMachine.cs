@@ -61,11 +61,8 @@ public sealed class CoordinatorMachine
     /// <summary>Rounds committed so far, over all restarts.</summary>
     public int CommittedRounds => _run.CommittedRounds;
 
-    /// <summary>The reason to reject older nodes and custom trainers, while L-BFGS is under way; otherwise null.</summary>
-    public string? SgdOnlyObjection => _run.RequiresGradients
-        ? "the run has begun with solver lbfgs, which needs version 0.3 or later and the built-in trainer; "
-            + "use those, or have a new run started with solver sgd"
-        : null;
+    /// <summary>The reason to reject the nodes that cannot compute gradients, while L-BFGS is under way; otherwise null.</summary>
+    public string? SgdOnlyObjection => _run.RequiresGradients ? EarlierNodes.SgdOnlyObjection : null;
 
     /// <summary>For those who look on.</summary>
     public CoordinatorView View { get; }
@@ -163,10 +160,7 @@ public sealed class CoordinatorMachine
     private void OnArrived(CoordinatorInput.NodeArrived m, List<CoordinatorEffect> effects)
     {
         _leaders.OnDeparture(m.Node);
-        var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.IsLegacy)
-        {
-            IsSgdOnly = m.IsSgdOnly, SignsEarly = m.SignsEarly, IsRelease3 = m.IsRelease3,
-        };
+        var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly);
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)
         {
@@ -291,7 +285,7 @@ public sealed class CoordinatorMachine
             return;
         }
 
-        _run.AdaptTo(_members.Legacy, effects);
+        _run.AdaptTo(_members, effects);
         if (_run.Outcome is { } outcome)
         {
             Finish(outcome, effects);
@@ -300,8 +294,7 @@ public sealed class CoordinatorMachine
 
         _run.ChooseSolver(_members, effects);
         var eligible = _rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed;
-        _run.WarnOfRelease3(eligible, effects);
-        _round.Open(_run.OpenNext(eligible), now, effects);
+        _round.Open(_run.OpenNext(eligible, effects), now, effects);
         Enter(CoordinatorPhase.InRound);
     }
 

@@ -137,8 +137,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
             return;
         }
 
-        // A node before version 0.3 starts at round 1 when told 0.
-        if (offer.FirstRound != _firstRound && (offer.FirstRound.Value, _firstRound.Value) is not (1, 0))
+        if (offer.FirstRound != _firstRound && !EarlierNodes.SkipsRoundZero(offer.FirstRound, _firstRound))
         {
             Vacate(node, LossCause.Distrusted, "its key offer starts at another round");
         }

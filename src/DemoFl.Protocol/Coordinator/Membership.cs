@@ -1,17 +1,8 @@
 namespace DemoFl.Protocol;
 
-/// <summary>A node that is connected now.</summary>
-internal sealed record Member(NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection, bool IsLegacy = false)
-{
-    /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsSgdOnly"/>
-    public bool IsSgdOnly { get; init; }
-
-    /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
-    public bool SignsEarly { get; init; }
-
-    /// <inheritdoc cref="CoordinatorInput.NodeArrived.IsRelease3"/>
-    public bool IsRelease3 { get; init; }
-}
+/// <summary>A node that is connected now, as its <see cref="CoordinatorInput.NodeArrived"/> describes it.</summary>
+internal sealed record Member(
+    NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection, NodeRelease Release, bool IsSgdOnly, bool SignsEarly);
 
 /// <summary>Who is connected, and who among them has keys with every leader of the current term.</summary>
 internal sealed class Membership
@@ -35,11 +26,8 @@ internal sealed class Membership
 
     public IReadOnlyList<Member> Keyed => Sorted(_keyed.Select(id => _members[id]));
 
-    /// <summary>The names of the nodes that do not know <see cref="RoundDetails"/>.</summary>
-    public ValueList<string> Legacy => new(Sorted(_members.Values.Where(m => m.IsLegacy)).Select(m => m.Name));
-
     /// <summary>The nodes that cannot take part in L-BFGS.</summary>
-    public IReadOnlyList<Member> WithoutGradients => Sorted(_members.Values.Where(m => m.IsLegacy || m.IsSgdOnly));
+    public IReadOnlyList<Member> WithoutGradients => Sorted(_members.Values.Where(m => m.IsSgdOnly || !EarlierNodes.KnowsDetails(m)));
 
     /// <summary>Whether every node that could take a slot signs early.</summary>
     public bool CandidatesSignEarly => _members.Values.All(m => m.SignsEarly || !m.CanLead);

@@ -11,12 +11,11 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Failed attempts after which a repeatable run draws other parties, because one of these may never answer.</summary>
     private const int AttemptsPerDraw = 3;
 
+    private readonly EarlierNodes _earlier = new();
     private NextStep _next = progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next;
     private Absence _absence = new();
     private int _consecutiveAborts;
-    private ValueList<string> _legacy;
     private bool _fallsBack;
-    private string? _release3Warning;
 
     /// <summary>No coordinator of this run can have opened round 0: that takes leaders, whose term is journaled first.</summary>
     private bool _isFresh = progress is { LastTerm.Value: 0, LastRound.Value: 0 };
@@ -48,7 +47,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
     private TrainingQuestion? Training => (_next as NextStep.Ask)?.Question as TrainingQuestion;
 
-    private bool Calibrates => _legacy.Count == 0 && Training?.Details?.Purpose == RoundPurpose.Calibration;
+    private bool Calibrates => _earlier.AllowDetails && Training?.Details?.Purpose == RoundPurpose.Calibration;
 
     /// <summary>Parties without which the next round does not open.</summary>
     public ImmutableArray<NodeId> Missing(Func<NodeId, bool> isThere) => Outcome is not null ? [] : [.. Question.Exactly.Where(party => !isThere(party))];
@@ -78,20 +77,15 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     }
 
     /// <summary>Prepares the next round for the connected nodes that do not know <see cref="RoundDetails"/>.</summary>
-    public void AdaptTo(ValueList<string> legacy, List<CoordinatorEffect> effects)
+    public void AdaptTo(Membership members, List<CoordinatorEffect> effects)
     {
         if (Training?.Details is null)
         {
             return;
         }
 
-        if (legacy.Except(_legacy).Any())
-        {
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.LegacyNodes(legacy)));
-        }
-
-        _legacy = legacy;
-        if (legacy.Count > 0 && Training.IfSkipped is { } next)
+        _earlier.Observe(members, effects);
+        if (!_earlier.AllowDetails && Training.IfSkipped is { } next)
         {
             GoOnWith(next);
         }
@@ -103,7 +97,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var nodes = Training?.Details is { IsGradient: true } ? members.WithoutGradients : [];
         if (nodes.Count > 0 && !_fallsBack)
         {
-            string cause = nodes[0].IsLegacy ? "is older than version 0.3" : "has a custom trainer";
+            string cause = EarlierNodes.KnowsDetails(nodes[0]) ? "has a custom trainer" : EarlierNodes.LacksDetails;
             string reason = $"the run uses solver sgd instead of lbfgs, because {nodes[0].Name} {cause}";
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.SgdFallback(reason)));
         }
@@ -111,25 +105,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         _fallsBack = nodes.Count > 0;
     }
 
-    /// <summary>Warns once if the next round will have <see cref="SubjectQuestion.Release3Terms"/>.</summary>
-    public void WarnOfRelease3(IReadOnlyList<Member> eligible, List<CoordinatorEffect> effects)
-    {
-        if (Question is not SubjectQuestion { Release3Terms: not null } question || !eligible.Any(m => m.IsRelease3))
-        {
-            return;
-        }
-
-        string names = string.Join(", ", eligible.Where(m => m.IsRelease3).Select(m => m.Name).Order(StringComparer.Ordinal).Take(10));
-        string warning = $"nodes of an earlier release are connected ({names}), so {question.Release3Drawback}. "
-            + "Upgrade them, and start a new run";
-        if (warning != _release3Warning)
-        {
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(_release3Warning = warning)));
-        }
-    }
-
     /// <summary>Uses up a round number and draws its parties.</summary>
-    public RoundOrder OpenNext(IReadOnlyList<Member> eligible)
+    public RoundOrder OpenNext(IReadOnlyList<Member> eligible, List<CoordinatorEffect> effects)
     {
         (LastRound, _isFresh, _absence) = (NextRound, false, new Absence());
         _draw ??= rules.Training.IsRepeatable && Training?.Details is { Index: var index }
@@ -141,19 +118,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var draw = new SplitMix64(rules.Training.Seed ^ (_draw.Value.Value * 0x9E3779B97F4A7C15));
         var selected = named.IsEmpty ? Drawn(draw, eligible, Question.PartiesOf(eligible.Count, rules)).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
-        if (Question is SubjectQuestion { LegacyTerms: { } terms } question && eligible.Any(m => m.IsLegacy))
-        {
-            return (question with { Terms = terms }).Order(rules, LastRound, parties);
-        }
-
-        if (Question is SubjectQuestion { Release3Terms: { } earlier } current && eligible.Any(m => m.IsRelease3))
-        {
-            return (current with { Terms = earlier }).Order(rules, LastRound, parties);
-        }
-
-        return Training is { } training && _legacy.Count == 0
+        return Training is { } training && _earlier.AllowDetails
             ? (_fallsBack ? training.WithSgd(rules) : training).DetailedOrder(rules, LastRound, parties)
-            : Question.Order(rules, LastRound, parties);
+            : _earlier.Adapt(Question, eligible, effects).Order(rules, LastRound, parties);
     }
 
     private Member[] Drawn(SplitMix64 draw, IReadOnlyList<Member> eligible, int count) =>

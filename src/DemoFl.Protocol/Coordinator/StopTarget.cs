@@ -10,8 +10,7 @@ public readonly record struct Judgement(double Loss, double Accuracy)
     /// <summary>What the parties saw while they trained: the mean over the totals of their lanes, unknown when they judged nothing.</summary>
     public static Judgement OfParties(RoundTotals totals)
     {
-        // Older nodes report 0 correct answers where there is no accuracy.
-        ulong classified = totals.Classified ?? (totals.Correct > 0 ? totals.Evaluated : 0);
+        ulong classified = EarlierNodes.ClassifiedIn(totals);
         double accuracy = Math.Clamp((totals.Correct + totals.AccuracyRemainder) / classified, 0, totals.AccuracyRemainder == 0 ? 1 : 100);
         return new Judgement(
             totals.Evaluated == 0 ? double.NaN : totals.LossSum / totals.Evaluated,

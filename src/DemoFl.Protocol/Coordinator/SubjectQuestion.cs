@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>Asks every party for a ring vector, which is summed without further encoding.</summary>
-public sealed record SubjectQuestion(SubjectTerms Terms) : Question
+public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
 {
     /// <summary>Whether every selected party must be in the sum, even without a fixed party list.</summary>
     public bool TakesAll { get; init; }
@@ -13,15 +13,6 @@ public sealed record SubjectQuestion(SubjectTerms Terms) : Question
 
     /// <summary>Whether leaders are to be elected among the named parties.</summary>
     public bool PartiesLead { get; init; }
-
-    /// <summary>The terms to use instead while a node older than version 0.3 is connected; null for the same.</summary>
-    public SubjectTerms? LegacyTerms { get; init; }
-
-    /// <summary>The terms to use instead while a node of release 3 or earlier is connected; null for the same.</summary>
-    public SubjectTerms? Release3Terms { get; init; }
-
-    /// <summary>The drawback of <see cref="Release3Terms"/>, as a clause of the warning.</summary>
-    public string Release3Drawback { get; init; } = "";
 
     /// <inheritdoc/>
     public override int PartiesOf(int eligible, CoordinatorRules rules) => Math.Min(eligible, RoundSpec.MaxParticipants);

@@ -87,9 +87,8 @@ internal sealed class KeyAgreement(LeaderSet leaders, Slot? ownSlot, Round first
         && offer.Run == leaders.Run && IsWithinReach(offer.FirstRound);
 
     /// <summary>A ratchet that starts in the future could not seal the next round; one that starts too long ago could not be stepped up to it.</summary>
-    /// <remarks>A holder before version 0.3 starts at round 1 when told 0; round 0 is not opened with it.</remarks>
     private bool IsWithinReach(Round first) =>
-        (first.Value, firstRound.Value) is (1, 0) || (first <= firstRound && firstRound.Value - first.Value < LeaderTerm.MaxRounds);
+        EarlierNodes.SkipsRoundZero(first, firstRound) || (first <= firstRound && firstRound.Value - first.Value < LeaderTerm.MaxRounds);
 
     private static HashSet<Slot> Kept(LeaderSet leaders, KeyAgreement? earlier, HashSet<Slot>? slots) =>
         slots is null ? [] : [.. leaders.Seats.Where(s => earlier!.Leaders.Seats.Contains(s) && slots.Contains(s.Slot)).Select(s => s.Slot)];

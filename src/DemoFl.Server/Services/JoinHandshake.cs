@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
@@ -17,7 +16,7 @@ namespace DemoFl.Relay.Services;
 /// Admits a node: request, challenge, proof (DESIGN section 5). The proof signs the challenge, the TLS channel binding, the node's id and its
 /// incarnation, so it cannot be used on another connection or for another process.
 /// </summary>
-internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProvider clock)
+internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, TimeProvider clock)
 {
     /// <summary>From the opening of the control stream to the proof.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
@@ -25,34 +24,11 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
     /// <summary>For whom a new certificate is being made, or a clock being put right.</summary>
     private static readonly TimeSpan Later = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<NodeId, CoordinatorEvent> _named = [];
-
-    /// <summary>What the run does that nodes of the first release do not know, as in "the run ..."; else null.</summary>
-    public string? Needs { get; init; }
-
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
 
     /// <summary>Told the id and name of each authenticated node.</summary>
     public Action<NodeId, string>? Meets { get; init; }
-
-    /// <inheritdoc cref="TrainingOptions.NeedsDetails"/>
-    public bool NeedsDetails { get; init; }
-
-    /// <summary>Whether the model applies a center and scale of its schema.</summary>
-    public bool HasFixedScales { get; init; }
-
-    /// <inheritdoc cref="Job.Dataset"/>
-    public string Dataset { get; init; } = "";
-
-    /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>
-    public Func<string?>? SgdOnlyObjection { get; init; }
-
-    /// <summary>Whether pair keys must come from the hybrid suite; null where the run has no pair keys.</summary>
-    public bool? HybridKeys { get; init; }
-
-    /// <summary>Told once of each node whose release does not know what others do.</summary>
-    public Action<CoordinatorEvent>? OfEarlierRelease { get; init; }
 
     /// <summary>Told of a node that has proven who it is and is not let in, and why.</summary>
     public Action<Session, string>? Refuses { get; init; }
@@ -142,8 +118,8 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
                 new NodeId(Hash256.Of(credentials.PublicKey.Span)), credentials, Field.Incarnation(request.Incarnation, "join.incarnation"), request.CanLead)
             {
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
-                HearsChanges = request.HearsChanges, IsLegacy = !request.RoundDetails, IsSgdOnly = request.SgdOnly,
-                SignsEarly = request.SignsEarly, IsRelease3 = !request.AdaptiveTables,
+                HearsChanges = request.HearsChanges, Release = ReleaseOf(request), IsSgdOnly = request.SgdOnly,
+                SignsEarly = request.SignsEarly,
                 ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }
@@ -177,42 +153,6 @@ internal sealed class JoinHandshake(ServerSettings settings, RunId run, TimeProv
         if (Sites.Count > 0 && !Sites.Contains(name))
         {
             throw Refused(StatusCode.FailedPrecondition, "NOT_A_SITE", $"{name} is not one of the job's sites");
-        }
-    }
-
-    private void RequireKnowledge(Session session, JoinRequest request)
-    {
-        string name = session.Credentials.Name;
-        var (needs, cause) = Needs is not null && !request.Subjects ? (Needs, "SUBJECT_UNKNOWN")
-            : HybridKeys == true && !request.Hybrid ? ("shares keys by ML-KEM", "SUITE_UNKNOWN")
-            : NeedsDetails && !request.RoundDetails ? ("uses config, metrics or evaluate-every", "DETAILS_UNKNOWN")
-            : HasFixedScales && session.IsRelease3 ? ("applies the optional \"center\" and \"scale\" of its schema", "SCALES_UNKNOWN")
-            : Dataset.Length > 0 && !request.Datasets ? ($"chooses the dataset '{Dataset}' by name", "DATASETS_UNKNOWN")
-            : default;
-        if (needs is not null)
-        {
-            string reason = $"the run {needs}, which the node's release does not know; install the server's release there";
-            Name(session.Node, new CoordinatorEvent.TurnedAway(session.Node, name, reason));
-            throw Refused(StatusCode.FailedPrecondition, cause, reason);
-        }
-
-        if ((session.IsLegacy || session.IsSgdOnly) && !session.Previews && SgdOnlyObjection?.Invoke() is { } objection)
-        {
-            Name(session.Node, new CoordinatorEvent.TurnedAway(session.Node, name, objection));
-            throw Refused(StatusCode.FailedPrecondition, "SOLVER_UNSUPPORTED", objection);
-        }
-
-        if (HybridKeys is not null && !request.Hybrid && !request.Looks)
-        {
-            Name(session.Node, new CoordinatorEvent.ClassicalKeys(session.Node, name));
-        }
-    }
-
-    private void Name(NodeId node, CoordinatorEvent happened)
-    {
-        if (_named.TryAdd(node, happened))
-        {
-            OfEarlierRelease?.Invoke(happened);
         }
     }
 

@@ -214,7 +214,7 @@ public sealed class SubjectTests
             machine,
             new CoordinatorInput.NodeArrived(Some.Node(node), $"node-{node}", Some.Incarnation(node), CanLead: true)
             {
-                IsRelease3 = node == _release3,
+                Release = node == _release3 ? NodeRelease.Release3 : NodeRelease.Current,
             }
         );
 

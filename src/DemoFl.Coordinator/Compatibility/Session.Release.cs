@@ -1,0 +1,22 @@
+namespace DemoFl.Coordinator.Sessions;
+
+public sealed partial class Session
+{
+    /// <summary>Whether the node is too old to know <see cref="RoundDetails"/>.</summary>
+    public bool IsLegacy
+    {
+        get => Release == NodeRelease.Release2;
+        init => Release = value ? NodeRelease.Release2 : NodeRelease.Current;
+    }
+
+    internal NodeRelease Release { get; init; } = NodeRelease.Current;
+
+    /// <summary>Whether the node can verify the message. It may have joined as an older release before the machine saw it arrive.</summary>
+    internal bool Understands(ServerMessage message) =>
+        message switch
+        {
+            ServerMessage.PartiesExpected => SignsEarly,
+            ServerMessage.RoundOpened { Spec: RoundSpec { Details: not null } } => !IsLegacy,
+            _ => true,
+        };
+}
