@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Coordinator.Compatibility;
 
 namespace DemoFl.Coordinator.Storage;
 
@@ -92,8 +93,7 @@ public sealed class BestModel
             throw new InvalidDataException($"{_path} lacks its round and evaluation metrics. Move it away to continue without it.");
         }
 
-        // Before version 0.3, an accuracy that was not measured was stored as 0.
-        (Round, _judged) = (new Round(round), new Judgement(loss, accuracy == 0 ? double.NaN : accuracy)
+        (Round, _judged) = (new Round(round), new Judgement(loss, EarlierRuns.AccuracyOf(accuracy))
         {
             Score = TryRead(metadata, "score", out double score) ? score : null, IsValidation = metadata.ContainsKey("validation"),
         });

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Compatibility;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.V1;
@@ -41,18 +42,8 @@ internal static class CommitRecords
             ? new TrainingState(content, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
             {
                 Beside = progress.LastCommit?.Beside.Memory ?? default,
-                History = TrainingRecords.FromWire(progress.LastCommit?.History) ?? LegacyHistory(progress, job),
+                History = TrainingRecords.FromWire(progress.LastCommit?.History) ?? EarlierRuns.HistoryOf(progress, job),
             }
             : new SubjectState(content);
     }
-
-    /// <summary>
-    /// Before version 0.3, a table run's final evaluation was unmarked: it is the commit after training with no examples.
-    /// </summary>
-    private static TrainingHistory? LegacyHistory(RunProgress progress, Job job) =>
-        job is { Table.IsAgreed: true, Rules.Noise: null }
-        && progress.CommittedRounds > job.Rules.PreparationRounds + 1
-        && progress.LastCommit is { Totals.SampleCount: 0 }
-            ? new TrainingHistory(IsExact: false) { IsFinal = true, FinalEvaluations = 1 }
-            : null;
 }
