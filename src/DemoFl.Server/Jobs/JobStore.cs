@@ -98,16 +98,9 @@ internal sealed partial class JobStore
 
     public ScratchFolder NewScratch() => new(Path.Combine(_folder, Scratch));
 
-    /// <summary>The files that clients may download. A job of an earlier release may have no list, and is taken as found.</summary>
-    public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job)
-    {
-        string folder = FolderOf(job.Number);
-        var found =
-            IsOver(job) && job.Results.Count == 0 && Directory.Exists(folder)
-                ? JobFolder.ResultsIn(folder, JobFolder.LastCheckpoint(folder, job.RoundsCommitted))
-                : [];
-        return [.. Listed(job).Concat(found.Select(name => JobFolder.Describe(folder, name))).Where(f => JobFolder.IsPublished(f.Name))];
-    }
+    /// <summary>The files that clients may download.</summary>
+    public IReadOnlyList<JobFileInfo> FilesOf(JobEntry job) =>
+        [.. Listed(job).Concat(JobResults.Unlisted(job, FolderOf(job.Number))).Where(f => JobFolder.IsPublished(f.Name))];
 
     /// <summary>Persists a job's state. Afterwards each file that it lists is either correct or absent.</summary>
     /// <param name="job">The new state.</param>
