@@ -3,12 +3,17 @@ using DemoFl.Learning;
 namespace DemoFl.Trees;
 
 /// <summary>Validation with <see cref="TableMethod.Release3"/>: a whole <see cref="MeasureTally"/> in each boosting round.</summary>
-internal static class Release3Validation
+internal sealed class Release3Validation(TreeProgress progress) : TreeValidation(progress)
 {
-    /// <summary>One party's validation counts for the current model.</summary>
-    public static long[] Measure(TreeProgress progress, IEnumerable<(float[] Margins, float Target)> rows)
+    public override int Length => MeasureTally.LengthFor(Progress.Task.Objective.Outputs);
+
+    public override bool NeedsRanking => false;
+
+    private double Unit => Progress.Task.Objective.IsRegression ? Progress.TargetUnit : 1;
+
+    public override long[] Measure(IEnumerable<(float[] Margins, float Target)> rows)
     {
-        var objective = progress.Task.Objective;
+        var objective = Progress.Task.Objective;
         return MeasureTally
             .Of(
                 objective.Outputs,
@@ -20,21 +25,20 @@ internal static class Release3Validation
                         row.Target
                     )
                 ),
-                UnitOf(progress)
+                Unit
             )
             .ToIntegers();
     }
 
-    /// <summary>Computes the metrics from aggregated counts.</summary>
-    public static TreeQuality Of(TreeProgress progress, ReadOnlySpan<long> sum)
+    public override TreeQuality Read(ReadOnlySpan<long> sum)
     {
         try
         {
-            return MeasureTally.FromIntegers(progress.Task.Objective.Outputs, sum, UnitOf(progress)) switch
+            return MeasureTally.FromIntegers(Progress.Task.Objective.Outputs, sum, Unit) switch
             {
-                { Count: 0 } => new TreeQuality(progress.Round, double.PositiveInfinity, double.NaN, double.NaN),
-                ClassTally classes => new TreeQuality(progress.Round, classes.LogLoss, classes.Accuracy, classes.Auc),
-                var numbers => new TreeQuality(progress.Round, ((NumberTally)numbers).Rmse, double.NaN, ((NumberTally)numbers).R2),
+                { Count: 0 } => new TreeQuality(Progress.Round, double.PositiveInfinity, double.NaN, double.NaN),
+                ClassTally classes => new TreeQuality(Progress.Round, classes.LogLoss, classes.Accuracy, classes.Auc),
+                var numbers => new TreeQuality(Progress.Round, ((NumberTally)numbers).Rmse, double.NaN, ((NumberTally)numbers).R2),
             };
         }
         catch (ArgumentException e)
@@ -42,6 +46,4 @@ internal static class Release3Validation
             throw new UnusableSumException($"the parties' validation counts are inconsistent ({e.Message})");
         }
     }
-
-    private static double UnitOf(TreeProgress progress) => progress.Task.Objective.IsRegression ? progress.TargetUnit : 1;
 }

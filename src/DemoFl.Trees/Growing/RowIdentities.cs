@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Trees;
@@ -22,7 +21,7 @@ internal static class RowIdentities
         }
 
         workers.DoRows(hashes.Length, (from, to) => Hash(values, targets, from, hashes.AsSpan(from..to)));
-        if (progress.Method == TableMethod.Release3)
+        if (progress.Method.DrawsEqualRowsTogether())
         {
             return hashes;
         }

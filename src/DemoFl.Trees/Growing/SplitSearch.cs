@@ -10,9 +10,8 @@ internal sealed class SplitSearch
     /// <summary>Smaller gains are rounding error.</summary>
     private const double LeastGain = 1e-6;
 
-    /// <summary>Up to this many categories, splits are one-versus-rest, as in XGBoost. Release 3 never split two against two.</summary>
-    private const int MaxOneHotCategories = 3,
-        Release3OneHotCategories = 4;
+    /// <summary>Up to this many categories, splits are one-versus-rest, as in XGBoost.</summary>
+    private const int MaxOneHotCategories = 3;
 
     /// <summary>Relative slack of the gain bound, far above rounding error.</summary>
     private const double BoundSlack = 1e-9;
@@ -157,7 +156,7 @@ internal sealed class SplitSearch
             }
         }
 
-        bool isOneHot = categories.Count <= (_progress.Method == TableMethod.Adaptive ? MaxOneHotCategories : Release3OneHotCategories);
+        bool isOneHot = categories.Count <= _progress.Method.OneHotCategories(MaxOneHotCategories);
         if (!isOneHot)
         {
             categories.Sort((one, other) => one.Value == other.Value ? one.Level.CompareTo(other.Level) : one.Value.CompareTo(other.Value));

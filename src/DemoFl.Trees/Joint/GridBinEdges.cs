@@ -11,6 +11,7 @@ namespace DemoFl.Trees;
 internal static class GridBinEdges
 {
     private const long AllKeys = 1L << 32;
+    private const int MostRowBits = 26;
 
     /// <summary>Keys between two powers of two.</summary>
     private const long Binade = AllKeys / FloatOrder.Powers;
@@ -54,8 +55,8 @@ internal static class GridBinEdges
         TableMethod method
     )
     {
-        var (bits, bins) = (await JointBinEdges.RowBitsAsync(leader, shares[0]), settings.Bins - 1);
-        long[][] below = PrefixSums(shares, grids);
+        var (bits, bins) = (await RowBitsAsync(leader, shares[0]), settings.Bins - 1);
+        long[][] below = PrefixSums(shares, grids.Select(grid => grid.Length));
         Interval[] roots = [.. grids.Select((_, column) => new Interval(column, 0, AllKeys))];
         var (sizes, crowded) = (new Dictionary<Interval, Size>(), new List<Interval>());
         for (var open = roots; open.Length > 0; )
@@ -97,10 +98,19 @@ internal static class GridBinEdges
         static bool IsCoarse(Interval cell) => Math.Abs(FloatOrder.At((uint)cell.From)) >= LeastCoarse;
     }
 
-    /// <summary>Per grid, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
-    private static long[][] PrefixSums(long[] shares, IReadOnlyList<JointGrid> grids)
+    /// <summary>Reveals the bit length of the row count and nothing more about it.</summary>
+    public static async Task<int> RowBitsAsync(ReplicatedParty leader, long rows)
     {
-        var (below, at) = (grids.Select(grid => new long[grid.Length + 1]).ToArray(), 1);
+        var all = await leader.ShareAsync([.. Enumerable.Repeat(rows, MostRowBits)]);
+        var powers = leader.Known([.. Enumerable.Range(0, MostRowBits).Select(bit => (Int192)(1L << bit))]);
+        ulong below = (await leader.OpenAsync((await Signs.OfAsync(leader, (all - powers, Signs.WidthFor(long.MaxValue))))[0]))[0];
+        return MostRowBits - System.Numerics.BitOperations.PopCount(below & ((1UL << MostRowBits) - 1));
+    }
+
+    /// <summary>Per grid, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
+    public static long[][] PrefixSums(long[] shares, IEnumerable<int> lengths)
+    {
+        var (below, at) = (lengths.Select(length => new long[length + 1]).ToArray(), 1);
         foreach (long[] sums in below)
         {
             for (int cell = 1; cell < sums.Length; cell++)

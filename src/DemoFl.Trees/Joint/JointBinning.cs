@@ -16,7 +16,7 @@ internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableAr
     public const long NoCell = -1;
 
     /// <summary>A refinement round of more features would be too long.</summary>
-    private const int MostRefined = (TreeRun.MostValues / (2 * JointBinEdges.Cells)) - 1;
+    private const int MostRefined = (TreeRun.MostValues / (2 * JointGrid.Cells)) - 1;
 
     /// <summary>Features whose values may still differ within a crowded cell of the refinement round.</summary>
     public ImmutableArray<int> Unresolved { get; private init; } = [];
@@ -43,7 +43,7 @@ internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableAr
     }
 
     /// <summary>Upper bound on the refinement round's length.</summary>
-    public static long LongestAnswer(TableTask task) => 1 + (2L * JointBinEdges.Cells * Math.Min(MostRefined, Begin(task).Grids.Length));
+    public static long LongestAnswer(TableTask task) => 1 + (2L * JointGrid.Cells * Math.Min(MostRefined, Begin(task).Grids.Length));
 
     public long[] Answer(PartyTable table)
     {

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace DemoFl.Trees;
 
 /// <summary>
-/// The public grid of one numeric feature in a binning round: <see cref="JointBinEdges.Cells"/> cells by the top 16 bits of the
+/// The public grid of one numeric feature in a binning round: <see cref="Cells"/> cells by the top 16 bits of the
 /// <see cref="FloatOrder"/> key. In the refinement round as many more follow, which the crowded cells share equally. Immutable.
 /// </summary>
 /// <param name="Feature">Feature index.</param>
@@ -14,9 +14,10 @@ internal sealed record JointGrid(int Feature, bool IsInteger, int[] Crowded)
     /// <summary>Keys per cell of the first round.</summary>
     public const long CellWidth = 1L << CellShift;
 
+    public const int Cells = 1 << (32 - CellShift);
     private const int CellShift = 16;
 
-    public int Length => Crowded.Length == 0 ? JointBinEdges.Cells : 2 * JointBinEdges.Cells;
+    public int Length => Crowded.Length == 0 ? Cells : 2 * Cells;
 
     /// <summary>Log2 of the keys per subdivision.</summary>
     private int FineShift => BitOperations.Log2(BitOperations.RoundUpToPowerOf2((uint)Crowded.Length));
@@ -48,6 +49,5 @@ internal sealed record JointGrid(int Feature, bool IsInteger, int[] Crowded)
     private bool IsCrowded(long key) => Array.BinarySearch(Crowded, (int)(key >> CellShift)) >= 0;
 
     private int FineCellOf(long key) =>
-        JointBinEdges.Cells
-        + (int)((((long)Array.BinarySearch(Crowded, (int)(key >> CellShift)) << CellShift) + (key % CellWidth)) >> FineShift);
+        Cells + (int)((((long)Array.BinarySearch(Crowded, (int)(key >> CellShift)) << CellShift) + (key % CellWidth)) >> FineShift);
 }

@@ -43,7 +43,8 @@ internal static class JointLevel
     }
 
     /// <summary>Runs one leader's side of the computation and returns the revealed decisions.</summary>
-    public static async Task<long[]> ConcludeAsync(JointProgress progress, ReplicatedParty leader, long[] shares, bool isRelease2)
+    /// <remarks><paramref name="hidesRare"/> keeps rare categories out of splits, and gives a leaf of too few rows no weight.</remarks>
+    public static async Task<long[]> ConcludeAsync(JointProgress progress, ReplicatedParty leader, long[] shares, bool hidesRare = true)
     {
         var (layout, candidates, units) = progress.Level();
         var settings = JointScale.Of(progress.Trees!).Apply(progress.Settings);
@@ -52,7 +53,7 @@ internal static class JointLevel
         int[] all = [.. Enumerable.Range(0, shares.Length)];
         var wide = await Signs.WidenAsync(leader, narrow.At(all.AsSpan(0, 2 * cells)));
         var sums = new JointSums(wide.At(all.AsSpan(0, cells)), wide.At(all.AsSpan(cells, cells)), narrow.At(all.AsSpan(2 * cells)));
-        var splits = await new JointSearch(leader, candidates, units, settings) { HidesRareCategories = !isRelease2 }.BestAsync(sums);
+        var splits = await new JointSearch(leader, candidates, units, settings) { HidesRareCategories = hidesRare }.BestAsync(sums);
 
         // Compute weights for the nodes that become leaves.
         var (totals, lefts) = (sums.Each(candidates.Totals), sums.Each(candidates.Lefts));
@@ -77,7 +78,7 @@ internal static class JointLevel
             decisions[Width * node] = splits[node] is { } split ? candidates.NumberOf(split) + 1 : 0;
         }
 
-        if (leaves.Count > 0 && !isRelease2)
+        if (leaves.Count > 0 && hidesRare)
         {
             // A leaf with too few rows keeps the weight 0. No split has checked a root, and rows may have changed since the last level.
             var spare = leader.Plus(Joined(leaves.Select(l => l.Sums.Rows)), -(long)settings.MinRows);

@@ -44,6 +44,9 @@ internal sealed record JointProgress
 
     public ImmutableArray<TreeFeature> Features => new TreeInputs(Task.Schema).Features;
 
+    /// <summary>The vector length of the next round.</summary>
+    public int Length => Trees is null ? Binning.Length : JointLevel.LengthOf(Level().Layout);
+
     /// <summary>The finished trees; null until bin edges are known.</summary>
     public BoostedTrees? Model => Trees is null ? null : new BoostedTrees(Task, Trees.Base, [.. Trees.Grown]).WithOrigins(Binning.Origins);
 

@@ -18,7 +18,7 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
     /// <summary>Magic prefix of the log.</summary>
     public static ReadOnlySpan<byte> Name => "{\"dpTrees\":1,"u8;
 
-    /// <summary>The length of a blank round that begins an adaptive run; that of release 3 is 1.</summary>
+    /// <summary>The length of a blank round that begins an adaptive run.</summary>
     public const int AdaptiveBlank = 2;
 
     /// <summary>The run's method, which the blank round fixes.</summary>
@@ -107,7 +107,7 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
         var next = this with { Entries = Entries + 1 };
         if (IsBlank)
         {
-            var method = sum.Length == AdaptiveBlank ? TableMethod.Adaptive : TableMethod.Release3;
+            var method = TreeMethods.OfBlankRound(sum.Length);
             return next with { Method = method, Histograms = Columns.Histograms.ToImmutableSortedDictionary() };
         }
 

@@ -58,10 +58,8 @@ internal sealed class PrivateTreeRun : IRoundSubject
                 new SubjectQuestion(new SubjectTerms(Name, state.Hash, progress.Length) { Noise = Noise })
                 {
                     TakesAll = progress.IsBlank,
-                    Release3Terms = progress.IsBlank ? new SubjectTerms(Name, state.Hash, 1) { Noise = Noise } : null,
-                    Release3Drawback = "the trees are grown as in release 3, which gives a column few thresholds if its bounds are wide",
                     Until = new Expiry(new Round((ulong)Noise.Rounds), expired),
-                }
+                }.WithFallback(progress)
             );
     }
 

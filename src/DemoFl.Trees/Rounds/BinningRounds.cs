@@ -9,8 +9,7 @@ namespace DemoFl.Trees;
 internal static class BinningRounds
 {
     /// <summary>Keeps the base probability away from 0 and 1, so that its log-odds are finite.</summary>
-    private const double LeastShare = 1e-6,
-        Release3LeastShare = 1e-4;
+    private const double LeastShare = 1e-6;
 
     /// <summary>Logs the round's result. Returns no parent histograms, since no node is split yet.</summary>
     /// <exception cref="UnusableSumException">There are too few rows.</exception>
@@ -62,9 +61,9 @@ internal static class BinningRounds
         var (layout, settings, inputs) = (new BinningLayout(progress), progress.Settings, new TreeInputs(progress.Task.Schema));
         float start = (float)Base(progress, sum.AsSpan(layout.Target), sum[0]);
         var cells = progress.Grids.Select((grid, i) => grid?.Occupied(sum.AsSpan(layout[i], grid.Length)));
-        if (progress.Method == TableMethod.Release3)
+        if (progress.Method != TableMethod.Adaptive)
         {
-            log.AddBinEdges(start, [.. cells.Select(own => Release3Edges(own ?? [], settings.Bins - 1))]);
+            log.AddBinEdges(start, [.. cells.Select(own => TreeMethods.FixedGridEdges(own ?? [], settings.Bins - 1))]);
             return;
         }
 
@@ -74,18 +73,14 @@ internal static class BinningRounds
         log.AddBins(start, features.OfType<FeatureBins>());
     }
 
-    private static float[] Release3Edges(List<CountedCell> cells, int bins) =>
-        [.. QuantileGrid.BinStarts([.. cells.Select(cell => cell.Count)], bins).Select(cell => FineOrder.FloatAt(cells[cell].Start))];
-
     private static double Base(TreeProgress progress, ReadOnlySpan<long> target, long rows)
     {
-        var (objective, unit, isRelease3) = (progress.Task.Objective, progress.TargetUnit, progress.Method == TableMethod.Release3);
-        double least = isRelease3 ? Release3LeastShare : LeastShare;
+        var (objective, unit, least) = (progress.Task.Objective, progress.TargetUnit, progress.Method.LeastBase((LeastShare, rows)));
         if (objective.IsRegression)
         {
             // The mean of counts is at least half the unit over the rows, unless all are zero.
             double mean = target[0] / (double)(1L << progress.Units!.Bits) * unit / rows;
-            return objective.Loss == LossKind.Poisson ? Math.Max(mean, least * unit / (isRelease3 ? 1 : rows)) : mean;
+            return objective.Loss == LossKind.Poisson ? Math.Max(mean, least.Share * unit / least.Rows) : mean;
         }
 
         if (objective.Outputs > 2)
@@ -100,6 +95,6 @@ internal static class BinningRounds
             (no, yes) = (no * objective.ClassWeights[0], yes * objective.ClassWeights[1]);
         }
 
-        return Math.Clamp(yes / (yes + no), least, 1 - least);
+        return Math.Clamp(yes / (yes + no), least.Share, 1 - least.Share);
     }
 }

@@ -62,13 +62,8 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                 {
                     Exactly = standing.Progress.Parties,
                     TakesAll = true,
-                    Release3Terms =
-                        standing.Progress.Stage == TreeStage.Spread
-                            ? new SubjectTerms(Name, state.Hash, new BinningLayout(standing.Progress).Length)
-                            : null,
-                    Release3Drawback = TreeWarnings.Release3Drawback,
                     Without = patience is { } time ? new Abandonment(time, EndWithout(standing.Progress)) : null,
-                }
+                }.WithFallback(standing.Progress)
             )
             : new NextStep.End(true, EndOf(standing.Progress));
     }
@@ -77,13 +72,7 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var standing = TreeState.Of(state);
-        if (sum.Parties != order.Participants.Length)
-        {
-            throw new UnusableSumException(
-                $"{order.Participants.Length - sum.Parties} of its parties did not answer, and every tree round needs the same set of parties"
-            );
-        }
-
+        RequireAll(order, sum);
         if (standing.Progress.Stage == TreeStage.Level && order.Length != LengthOf(standing, rounds))
         {
             throw new UnusableSumException("the parent nodes' histograms were lost, so the round is repeated");
@@ -129,6 +118,16 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
         var parents = step(log);
         byte[] more = log.ToArray();
         return new TreeState([.. state.Content.Span, .. more], state.Progress.And(more), parents);
+    }
+
+    internal static void RequireAll(RoundOrder order, RoundSum sum)
+    {
+        if (sum.Parties != order.Participants.Length)
+        {
+            throw new UnusableSumException(
+                $"{order.Participants.Length - sum.Parties} of its parties did not answer, and every tree round needs the same set of parties"
+            );
+        }
     }
 
     /// <summary>Kind of the next level round; null if the run is finished.</summary>

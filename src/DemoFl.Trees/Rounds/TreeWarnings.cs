@@ -8,10 +8,6 @@ namespace DemoFl.Trees;
 /// <summary>Warnings about data that the number formats of trees do not suit. They use only what the server has learned anyway.</summary>
 internal static class TreeWarnings
 {
-    public const string Release3Drawback =
-        "the trees are grown as in release 3, which draws equal rows together, gives a narrow column few bins and can miss that a blank "
-        + "cell is informative";
-
     /// <summary>In squared target units. The standard deviation is then below 64 steps of float32.</summary>
     private const double LeastVariance = 1.0 / (1L << 36);
 

@@ -6,32 +6,29 @@ namespace DemoFl.Trees;
 /// The metrics of each boosting round on held-out rows, summed over all parties. Regression sends <see cref="ErrorSums"/>. Classification
 /// sends the row count, the number of correct predictions, and the sums of the rows' class weights and weighted log losses.
 /// </summary>
-internal static class TreeValidation
+internal class TreeValidation(TreeProgress progress)
 {
     private const int WeightsAt = 2,
         LossAt = WeightsAt + ExactSum.Words;
 
     /// <summary>The number of values in a party's answer.</summary>
-    public static int LengthOf(TreeProgress progress) =>
-        progress.Method == TableMethod.Release3 ? MeasureTally.LengthFor(progress.Task.Objective.Outputs)
-        : progress.Task.Objective.IsRegression ? ErrorSums.Words
-        : LossAt + ExactSum.Words;
+    public virtual int Length => progress.Task.Objective.IsRegression ? ErrorSums.Words : LossAt + ExactSum.Words;
+
+    /// <summary>Whether the final model's AUC comes from a <see cref="ScoreRanking"/>.</summary>
+    public virtual bool NeedsRanking => !progress.Task.Objective.IsRegression;
+
+    protected TreeProgress Progress => progress;
 
     /// <summary>One party's sums for the current model.</summary>
-    public static long[] Measure(TreeProgress progress, IEnumerable<(float[] Margins, float Target)> rows)
+    public virtual long[] Measure(IEnumerable<(float[] Margins, float Target)> rows)
     {
         var objective = progress.Task.Objective;
-        if (progress.Method == TableMethod.Release3)
-        {
-            return Release3Validation.Measure(progress, rows);
-        }
-
         if (objective.IsRegression)
         {
             return new ErrorSums(progress.TargetUnit).Measure([.. rows.Select(r => (TreeLoss.Predict(objective, r.Margins)[0], r.Target))]);
         }
 
-        long[] words = new long[LengthOf(progress)];
+        long[] words = new long[Length];
         var (weights, loss) = (default(ExactSum), default(ExactSum));
         foreach (var (margins, target) in rows)
         {
@@ -50,13 +47,8 @@ internal static class TreeValidation
 
     /// <summary>Computes the metrics from the aggregated sums. Without held-out rows they are NaN.</summary>
     /// <exception cref="UnusableSumException">The sums are inconsistent.</exception>
-    public static TreeQuality Of(TreeProgress progress, ReadOnlySpan<long> sum)
+    public virtual TreeQuality Read(ReadOnlySpan<long> sum)
     {
-        if (progress.Method == TableMethod.Release3)
-        {
-            return Release3Validation.Of(progress, sum);
-        }
-
         if (progress.Task.Objective.IsRegression)
         {
             var errors = new ErrorSums(progress.TargetUnit).Read(sum);

@@ -10,7 +10,7 @@ namespace DemoFl.Trees;
 /// <param name="Progress">The trees. In a sealed run, the server's copy never advances beyond the header.</param>
 internal sealed record VerifiedLog(JointProgress Progress)
 {
-    /// <summary>The length of a roll call that begins an adaptive run. Its result has one value, and that of release 3 has none.</summary>
+    /// <summary>The length of a roll call that begins an adaptive run. Its result has one value.</summary>
     public const int AdaptiveRollCall = SignedResult.Overhead + 1;
 
     public ImmutableArray<NodeId> Parties { get; private init; } = [];
@@ -22,9 +22,6 @@ internal sealed record VerifiedLog(JointProgress Progress)
     public bool NeedsKey => Progress.IsSealed && Entries == 1;
 
     private int Entries { get; init; }
-
-    /// <summary>Whether a log continues in format 1, with the unsigned rounds of release 2.</summary>
-    public static bool IsRelease2(ReadOnlyMemory<byte> log) => log.Span[JsonLog.HeaderOf(log).Length..].StartsWith("{\"parties\""u8);
 
     /// <summary>Reads a log as the server does, which neither verifies nor decrypts it.</summary>
     /// <exception cref="InvalidDataException">The log is malformed.</exception>

@@ -70,13 +70,13 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
         var (log, progress) = (view.Log, view.Log.Progress);
         if (log.NeedsRollCall)
         {
-            int next = progress.IsSealed ? ModelKey.Words * order.Participants.Length : JointTreeRun.LengthOf(progress);
+            int next = progress.IsSealed ? ModelKey.Words * order.Participants.Length : progress.Length;
             return new SignedResult(0, next, order.Length == VerifiedLog.AdaptiveRollCall ? [1] : []) { Parties = order.Participants };
         }
 
         if (log.NeedsKey)
         {
-            return new SignedResult(0, JointTreeRun.LengthOf(progress), await RevealSumAsync(leader, shares));
+            return new SignedResult(0, progress.Length, await RevealSumAsync(leader, shares));
         }
 
         if (shares.Length == 0)
@@ -86,7 +86,7 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
 
         long[] values = progress.Trees is null
             ? await GridBinEdges.ConcludeAsync(leader, shares, progress.Binning.Grids, progress.Settings, progress.Method)
-            : await JointLevel.ConcludeAsync(progress, leader, shares, isRelease2: false);
+            : await JointLevel.ConcludeAsync(progress, leader, shares);
         var after = progress.With(log.Parties, values);
         if (view.Key is { } key)
         {
@@ -96,7 +96,7 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
             values = key.Encrypt(values, await RevealSumAsync(leader, random));
         }
 
-        return new SignedResult(after.Trees?.Round ?? 0, JointTreeRun.LengthOf(after), values);
+        return new SignedResult(after.Trees?.Round ?? 0, after.Length, values);
     }
 
     private static async Task<long[]> RevealSumAsync(ReplicatedParty leader, long[] shares) =>

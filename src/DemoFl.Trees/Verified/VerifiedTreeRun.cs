@@ -3,17 +3,12 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Trees;
 
-/// <summary>
-/// Coopetitive trees, coordinator side. It only stores and forwards the results that leaders have signed. A run that release 2 began, or
-/// that begins with one of its nodes, uses the rounds of <see cref="JointTreeRun"/> instead, unless it is sealed.
-/// </summary>
+/// <summary>Coopetitive trees, coordinator side. It only stores and forwards the results that leaders have signed.</summary>
 /// <param name="rounds">Number of boosting rounds.</param>
 /// <param name="isSealed">Whether results are encrypted for the parties, so that the server does not get the model.</param>
 /// <param name="patience">Time to wait for an absent party before ending with the trees so far; null waits indefinitely.</param>
-internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patience = null) : IRoundSubject
+internal sealed partial class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patience = null) : IRoundSubject
 {
-    private readonly JointTreeRun _release2 = new(rounds, patience);
-
     public string Name => isSealed ? TreeDeclarations.Sealed : JointTreeRun.Subject;
 
     /// <exception cref="InvalidDataException">Coopetitive trees do not support the task.</exception>
@@ -30,14 +25,47 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
     /// <summary>Number of protocol rounds if every tree reaches full depth, without the one that refines crowded bins.</summary>
     public int RoundsOf(TreeSettings settings) => checked((isSealed ? 4 : 2) + (rounds * settings.Depth));
 
-    public NextStep Next(SubjectState state)
+    public SubjectReport Show(SubjectState state) => Report(TreesOf(state));
+
+    /// <summary>Applies the leaders' result, if all parties answered and it is well formed.</summary>
+    internal static SubjectStep Step(RoundOrder order, RoundSum sum, Func<SubjectState> next)
     {
-        if (VerifiedLog.IsRelease2(state.Content))
+        TreeRun.RequireAll(order, sum);
+        try
         {
-            var next = _release2.Next(state);
-            return next is NextStep.End end ? end with { Reason = $"{end.Reason}, by the unverified protocol of release 2" } : next;
+            return new SubjectStep(JsonLog.Guard(next), new RoundTotals(0, 0, 0, 0, 0));
+        }
+        catch (InvalidDataException e)
+        {
+            throw new UnusableSumException($"the leaders' result does not match this round ({e.InnerException?.Message ?? e.Message})");
+        }
+    }
+
+    /// <summary>Reports, after each tree, how many values have been revealed about the data.</summary>
+    internal static SubjectReport Report(JointProgress progress)
+    {
+        if (progress.Trees is not { Round: > 0 } trees || trees.Growing[0].Depth > 0)
+        {
+            return new SubjectReport();
         }
 
+        TreeNode[] nodes = [.. trees.Grown.SelectMany(tree => tree)];
+        return new SubjectReport
+        {
+            Plot = new Plot(
+                $"Values revealed in {trees.Round} boosting rounds",
+                [
+                    new PlotBar("bin edges", trees.Cuts.Sum(c => c.Length)),
+                    new PlotBar("splits", nodes.Count(n => n.Split is not null)),
+                    new PlotBar("leaf weights", nodes.Count(n => n.Split is null)),
+                    new PlotBar("gradient sums", 0),
+                ]
+            ),
+        };
+    }
+
+    private NextStep NextSigned(SubjectState state)
+    {
         // A sealed run ends with a blank round, in which the parties receive and save the last tree.
         var log = LogOf(state);
         bool isGrown = log.Last.Trees >= rounds;
@@ -46,32 +74,21 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
             return new NextStep.End(true, $"{log.Last.Trees} boosting rounds");
         }
 
-        int length = SignedResult.Overhead + (isGrown ? 0 : log.Last.Next);
-        var terms = new SubjectTerms(isSealed ? Name : TreeDeclarations.Verified, state.Hash, length);
-        return new NextStep.Ask(
-            new SubjectQuestion(log.NeedsRollCall ? terms with { Length = VerifiedLog.AdaptiveRollCall } : terms)
-            {
-                Release3Terms = log.NeedsRollCall ? terms : null,
-                Release3Drawback = TreeWarnings.Release3Drawback,
-                Exactly = log.Parties,
-                TakesAll = true,
-                PartiesLead = true,
-                LegacyTerms =
-                    log.NeedsRollCall && !isSealed ? new SubjectTerms(Name, state.Hash, JointTreeRun.LengthOf(log.Progress)) : null,
-                Without = patience is { } time ? new Abandonment(time, EndWithout(log.Last.Trees)) : null,
-            }
-        );
+        int length = log.NeedsRollCall ? VerifiedLog.AdaptiveRollCall : SignedResult.Overhead + (isGrown ? 0 : log.Last.Next);
+        var question = new SubjectQuestion(new SubjectTerms(isSealed ? Name : TreeDeclarations.Verified, state.Hash, length))
+        {
+            Exactly = log.Parties,
+            TakesAll = true,
+            PartiesLead = true,
+            Without = patience is { } time ? new Abandonment(time, EndWithout(log.Last.Trees)) : null,
+        };
+        return new NextStep.Ask(log.NeedsRollCall ? WithFallbacks(question, log.Progress) : question);
     }
 
-    public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
+    private SubjectStep TakeSigned(SubjectState state, RoundOrder order, RoundSum sum)
     {
-        if (order is SubjectOrder { Terms.Subject: JointTreeRun.Subject })
-        {
-            return _release2.Take(state, order, sum);
-        }
-
         var log = LogOf(state);
-        var step = JointTreeRun.Step(order, sum, () =>
+        var step = Step(order, sum, () =>
         {
             var entry = SignedResult.FromVector(sum.Integers()) with { Parties = log.NeedsRollCall ? order.Participants : [] };
             return entry is { Trees: >= 0, Next: > 0 and <= TreeRun.MostValues }
@@ -81,15 +98,6 @@ internal sealed class VerifiedTreeRun(int rounds, bool isSealed, TimeSpan? patie
         var after = LogOf(step.State);
         return step with { Notice = TreeWarnings.OfJoint(log.Progress, after.Progress, isLast: after.Last.Trees >= rounds) };
     }
-
-    public TaskProgress? ProgressOf(SubjectState state) =>
-        VerifiedLog.IsRelease2(state.Content) ? _release2.ProgressOf(state) : new(LogOf(state).Last.Trees, rounds, "boosting round");
-
-    public SubjectReport Show(SubjectState state) => JointTreeRun.Report(TreesOf(state));
-
-    /// <summary>The trees as far as the server can read them, in either format.</summary>
-    public static JointProgress TreesOf(SubjectState state) =>
-        VerifiedLog.IsRelease2(state.Content) ? JointState.Of(state).Progress : LogOf(state).Progress;
 
     private static VerifiedLog LogOf(SubjectState state) => (state as State)?.Log ?? VerifiedLog.Read(state.Content);
 

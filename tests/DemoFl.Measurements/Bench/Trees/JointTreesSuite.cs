@@ -133,7 +133,7 @@ internal sealed class JointTreesSuite : ISuite
         {
             var parts = ThreeLeaders.Split(SumsOf(progress, random), random);
             var concluded = await leaders.DoAsync(leader =>
-                JointLevel.ConcludeAsync(progress, leader, [.. parts[leader.Index].Select(x => (long)x.Low)], isRelease2: false)
+                JointLevel.ConcludeAsync(progress, leader, [.. parts[leader.Index].Select(x => (long)x.Low)])
             );
             progress = progress.And(JointProgress.Grow(concluded[0]));
         }

@@ -10,49 +10,30 @@ namespace DemoFl.Trees;
 internal static class JointBinEdges
 {
     private const int CellBits = 16;
-    public const int Cells = 1 << CellBits;
+    private const int Cells = JointGrid.Cells;
     private const int DigitBits = 4;
     private const int Digits = 1 << DigitBits;
-    private const int MostRowBits = 26;
 
     /// <summary>Answer length: the row count, then one histogram per numeric feature.</summary>
     public static int LengthOf(IReadOnlyList<TreeFeature> features) => checked(1 + (Cells * features.Count(f => !f.HasLevels)));
 
-    /// <summary>Per feature, the counts below each cell and the total. They are linear, so a leader computes them on its shares.</summary>
-    private static long[] PrefixSums(long[] shares)
-    {
-        int columns = (shares.Length - 1) / Cells;
-        long[] below = new long[columns * (Cells + 1)];
-        for (int column = 0; column < columns; column++)
-        {
-            for (int cell = 0; cell < Cells; cell++)
-            {
-                below[(column * (Cells + 1)) + cell + 1] = below[(column * (Cells + 1)) + cell] + shares[1 + (column * Cells) + cell];
-            }
-        }
-
-        return below;
-    }
-
     /// <summary>Returns the bit length of the row count, then each numeric feature's quantile cells, ascending.</summary>
     public static async Task<long[]> ConcludeAsync(ReplicatedParty leader, long[] shares, int bins, int leastRows)
     {
-        var (columns, below) = ((shares.Length - 1) / Cells, PrefixSums(shares));
-        int bits = await RowBitsAsync(leader, shares[0]);
+        int columns = (shares.Length - 1) / Cells;
+        long[][] below = GridBinEdges.PrefixSums(shares, Enumerable.Repeat(Cells, columns));
+        int bits = await GridBinEdges.RowBitsAsync(leader, shares[0]);
 
         // Per feature: evenly spaced ranks, plus one (rank 0) that leaves just the minimum leaf size above it.
         int[] ranks = [.. Enumerable.Range(1, bins - 1), 0];
         int[] found = new int[columns * ranks.Length];
-        var all = await ShareAsync(leader, [.. Enumerable.Range(0, columns).Select(column => below[(column * (Cells + 1)) + Cells])]);
+        var all = await leader.ShareAsync([.. below.Select(sums => sums[Cells])]);
         int[] columnOf = [.. Enumerable.Range(0, found.Length).Select(i => i / ranks.Length)];
         for (int shift = CellBits - DigitBits; shift >= 0; shift -= DigitBits)
         {
             int[] edgeOf = [.. Enumerable.Range(0, found.Length * (Digits - 1)).Select(i => i / (Digits - 1))];
-            long[] there =
-            [
-                .. edgeOf.Select((edge, i) => below[(columnOf[edge] * (Cells + 1)) + found[edge] + (((i % (Digits - 1)) + 1) << shift)]),
-            ];
-            var counts = await ShareAsync(leader, there);
+            long[] there = [.. edgeOf.Select((edge, i) => below[columnOf[edge]][found[edge] + (((i % (Digits - 1)) + 1) << shift)])];
+            var counts = await leader.ShareAsync(there);
             var rest = leader.Plus(all.At([.. edgeOf.Select(edge => columnOf[edge])]), 0);
             for (int i = 0; i < edgeOf.Length; i++)
             {
@@ -98,15 +79,4 @@ internal static class JointBinEdges
             ),
         ];
     }
-
-    /// <summary>Reveals the bit length of the row count and nothing more about it.</summary>
-    public static async Task<int> RowBitsAsync(ReplicatedParty leader, long rows)
-    {
-        var all = await ShareAsync(leader, [.. Enumerable.Repeat(rows, MostRowBits)]);
-        var powers = leader.Known([.. Enumerable.Range(0, MostRowBits).Select(bit => (Int192)(1L << bit))]);
-        ulong below = (await leader.OpenAsync((await Signs.OfAsync(leader, (all - powers, Signs.WidthFor(long.MaxValue))))[0]))[0];
-        return MostRowBits - System.Numerics.BitOperations.PopCount(below & ((1UL << MostRowBits) - 1));
-    }
-
-    private static ValueTask<SharedNumbers> ShareAsync(ReplicatedParty leader, long[] shares) => leader.ShareAsync(shares);
 }

@@ -62,7 +62,7 @@ public sealed class JointTreeParty : IJointSubject
         var progress = _known is var (known, read) && known.Span.SequenceEqual(lines.Span) ? read : JointProgress.Read(lines);
         return progress.Trees is null
             ? await JointBinEdges.ConcludeAsync(leader, summands, progress.Settings.Bins - 1, progress.Settings.MinRows)
-            : await JointLevel.ConcludeAsync(progress, leader, summands, isRelease2: true);
+            : await JointLevel.ConcludeAsync(progress, leader, summands, hidesRare: false);
     }
 
     /// <inheritdoc/>
@@ -91,10 +91,10 @@ public sealed class JointTreeParty : IJointSubject
     {
         var parties = progress.Trees is null ? order.Participants : progress.Parties;
         ExactGroup.Require(order, parties.Select(party => party.Value.ToString()), progress.Settings.MinRows, _least);
-        if (order.Length != JointTreeRun.LengthOf(progress))
+        if (order.Length != progress.Length)
         {
             throw new NoAnswerException(
-                $"vector length mismatch: expected {JointTreeRun.LengthOf(progress)} values, but the round requests {order.Length}"
+                $"vector length mismatch: expected {progress.Length} values, but the round requests {order.Length}"
             );
         }
 

@@ -47,7 +47,7 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
         return progress.Trees is { Round: var grown } && grown >= rounds
             ? new NextStep.End(true, $"{grown} boosting rounds")
             : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, LengthOf(progress)))
+                new SubjectQuestion(new SubjectTerms(Name, state.Hash, progress.Length))
                 {
                     Exactly = progress.Parties,
                     TakesAll = true,
@@ -68,58 +68,12 @@ public sealed class JointTreeRun(int rounds, TimeSpan? patience = null) : IRound
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var standing = JointState.Of(state);
-        return Step(order, sum, () => standing.With(standing.Progress.LineOf(order.Participants, sum.Integers())));
-    }
-
-    /// <summary>Applies the leaders' result, if all parties answered and it is well formed.</summary>
-    internal static SubjectStep Step(RoundOrder order, RoundSum sum, Func<SubjectState> next)
-    {
-        if (sum.Parties != order.Participants.Length)
-        {
-            throw new UnusableSumException(
-                $"{order.Participants.Length - sum.Parties} of its parties did not answer, and every tree round needs the same set of parties"
-            );
-        }
-
-        try
-        {
-            return new SubjectStep(JsonLog.Guard(next), new RoundTotals(0, 0, 0, 0, 0));
-        }
-        catch (InvalidDataException e)
-        {
-            throw new UnusableSumException($"the leaders' result does not match this round ({e.InnerException?.Message ?? e.Message})");
-        }
+        return VerifiedTreeRun.Step(order, sum, () => standing.With(standing.Progress.LineOf(order.Participants, sum.Integers())));
     }
 
     /// <inheritdoc/>
     public TaskProgress? ProgressOf(SubjectState state) => new(JointState.Of(state).Progress.Trees?.Round ?? 0, rounds, "boosting round");
 
     /// <inheritdoc/>
-    public SubjectReport Show(SubjectState state) => Report(JointState.Of(state).Progress);
-
-    /// <summary>Reports, after each tree, how many values have been revealed about the data.</summary>
-    internal static SubjectReport Report(JointProgress progress)
-    {
-        if (progress.Trees is not { Round: > 0 } trees || trees.Growing[0].Depth > 0)
-        {
-            return new SubjectReport();
-        }
-
-        TreeNode[] nodes = [.. trees.Grown.SelectMany(tree => tree)];
-        return new SubjectReport
-        {
-            Plot = new Plot(
-                $"Values revealed in {trees.Round} boosting rounds",
-                [
-                    new PlotBar("bin edges", trees.Cuts.Sum(c => c.Length)),
-                    new PlotBar("splits", nodes.Count(n => n.Split is not null)),
-                    new PlotBar("leaf weights", nodes.Count(n => n.Split is null)),
-                    new PlotBar("gradient sums", 0),
-                ]
-            ),
-        };
-    }
-
-    internal static int LengthOf(JointProgress progress) =>
-        progress.Trees is null ? progress.Binning.Length : JointLevel.LengthOf(progress.Level().Layout);
+    public SubjectReport Show(SubjectState state) => VerifiedTreeRun.Report(JointState.Of(state).Progress);
 }
