@@ -64,7 +64,7 @@ public sealed class FilterGuardTests : FolderTests
         var job = JobOf(filter);
         var (trainer, named) = (await ReadAsync(job), ProtectionLevels.Names[level]);
         string subject = QueryLevels.SubjectOf(TableRun.Preparation, named);
-        var order = OrderOf(new(subject, default, new TablePreparation(job.Table!).LengthAt(named)));
+        var order = OrderOf(new(subject, default, new TablePreparation(job.Table!).Length));
         var vector = new Sharing.RingVector(Sharing.RingWidth.Bits64, order.Length);
         (await trainer.Subjects[subject].AnswerAsync(order, new Broadcast(default), default)).Write(vector, vector);
         Assert.Equal(isExact, vector.SignedAt(0) == 0);

@@ -103,15 +103,16 @@ public sealed class PreparationLevelTests : FolderTests
     )
     {
         var task = new TableTask(Hospitals.ParsedSchema());
-        var (preparation, width) = (new TablePreparation(task), task.Inputs.All.Length);
+        var request = sites.OrderOf(new(QueryLevels.SubjectOf(TableRun.Preparation, level), default, 1), dropouts);
+        var (preparation, width) = (TablePreparation.For(task, request), task.Inputs.All.Length);
         var parties =
             from source in sites.Rows.Select((_, site) => sites.SourceOf(site))
             let rows = Datasets.Load($"csv:{source.Path},test=0", task, DatasetLimits.None).Train
             select new PreparationParty(task, rows) { Log = new(() => source.Book, 10, "") };
-        var order = sites.OrderOf(new(QueryLevels.SubjectOf(TableRun.Preparation, level), default, preparation.LengthAt(level)), dropouts);
+        var order = sites.OrderOf(new(QueryLevels.SubjectOf(TableRun.Preparation, level), default, preparation.Length), dropouts);
         long[] sum = (await sites.SumAsync(parties, order, new SubjectState(ReadOnlyMemory<byte>.Empty))).Integers();
         float[] layer = new float[PreparationLayer.LengthFor(width)];
-        string warnings = string.Concat(preparation.Apply(sum, level, sites.Rows.Count, layer, out _));
+        string warnings = string.Concat(preparation.Apply(sum, sites.Rows.Count, layer, out _));
         Assert.All(layer, constant => Assert.InRange(constant, 0, 1000));
         return (Array.ConvertAll(preparation.Columns, c => ColumnMoments.Read(sum.AsSpan(c.Moments))), layer[width..(2 * width)], warnings);
     }

@@ -37,20 +37,20 @@ public sealed class FederatedMetricsTests
     [Fact]
     public void Regression_AsInRelease3_HasFiveSums()
     {
-        var bars = Evaluate("number", [new(new InputShape(1, 1, 1), [1, 2], [1.5f, 2.5f])], TableMethod.Release3);
+        var bars = Evaluate("number", [new(new InputShape(1, 1, 1), [1, 2], [1.5f, 2.5f])], length: 5);
         Assert.Equal(0.5, bars["root mean squared error"]);
-        Assert.Equal(5, new FederatedMetrics(new Objective(1, LossKind.Squared)).LengthOf(TableMethod.Release3));
+        Assert.Equal(5, FederatedMetrics.For(new Objective(1, LossKind.Squared), 5).Length);
     }
 
-    private static Dictionary<string, double> Evaluate(string type, Dataset[] owners, TableMethod method = TableMethod.Adaptive)
+    private static Dictionary<string, double> Evaluate(string type, Dataset[] owners, int length = 0)
     {
         string schema = $$"""{"fields": [{"name": "x", "type": "number"}, {"name": "y", "type": "{{type}}"}], "target": "y"}""";
         var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)));
-        var (model, metrics) = (task.Build(Learning.Models.Prepared("linear")), new FederatedMetrics(task.Objective));
+        var (model, metrics) = (task.Build(Learning.Models.Prepared("linear")), FederatedMetrics.For(task.Objective, length));
         float[] parameters = model.Initialise(1);
         parameters[model.FixedLength] = 1;
         long[] sum = owners
-            .Select(rows => metrics.Measure(method, model, parameters, rows, CancellationToken.None))
+            .Select(rows => metrics.Measure(model, parameters, rows, CancellationToken.None))
             .Aggregate((total, answer) => [.. total.Zip(answer, (a, b) => a + b)]);
         return metrics.Show(sum, new TargetScale(0, 1), task.Target.Levels)!.Bars.ToDictionary(bar => bar.Label, bar => bar.Value);
     }

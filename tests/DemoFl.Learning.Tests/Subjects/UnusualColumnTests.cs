@@ -174,8 +174,7 @@ public sealed class UnusualColumnTests : FolderTests
     private static List<string> Prepare(TableTask task, string path, float[] layer)
     {
         var (preparation, rows) = (new TablePreparation(task), SchemaExamples.Read(path, task, null, new TableOptions()).Examples);
-        const Privacy.ProtectionLevel Level = Privacy.ProtectionLevel.Audited;
-        Assert.Empty(preparation.Apply(preparation.Measure(rows, Level, default), Level, 1, layer, out var unresolved));
+        Assert.Empty(preparation.Apply(preparation.Measure(rows, default), 1, layer, out var unresolved));
         return unresolved;
     }
 

@@ -10,11 +10,10 @@ namespace DemoFl.Learning;
 public sealed class EvaluationParty(TableTask task, string model, Dataset heldOut) : IPartySubject
 {
     private readonly Model _model = task.Build(model);
-    private readonly FederatedMetrics _measures = new(task.Objective);
 
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) =>
-        _measures.LengthOf(MethodOf(order)) is var length && (order.RingBits, order.Length) == (64, length)
+        MetricsOf(order).Length is var length && (order.RingBits, order.Length) == (64, length)
             ? null
             : $"evaluation needs {length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
 
@@ -24,7 +23,7 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
         var bytes = await content.BytesAsync(cancellation);
         return new ExactAnswer(
             await HeavyWork.OnThreadOfItsOwn(() =>
-                _measures.Measure(MethodOf(order), _model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
+                MetricsOf(order).Measure(_model, MemoryMarshal.Cast<byte, float>(bytes.Span), heldOut, cancellation)
             )
         );
     }
@@ -32,6 +31,5 @@ public sealed class EvaluationParty(TableTask task, string model, Dataset heldOu
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
-    private TableMethod MethodOf(RoundOrder order) =>
-        order.Length == _measures.LengthOf(TableMethod.Release3) ? TableMethod.Release3 : TableMethod.Adaptive;
+    private FederatedMetrics MetricsOf(RoundOrder order) => FederatedMetrics.For(task.Objective, order.Length);
 }

@@ -8,7 +8,7 @@ namespace DemoFl.Learning;
 /// Federated evaluation metrics over all parties' held-out rows. Totals are exact, as in training. Each party adds noise to its confusion
 /// matrix, because a cell may hold few rows.
 /// </summary>
-internal sealed class FederatedMetrics(Objective objective)
+internal partial class FederatedMetrics(Objective objective)
 {
     private const double One = 1 << MeasureTally.FractionBits;
 
@@ -23,30 +23,21 @@ internal sealed class FederatedMetrics(Objective objective)
 
     private int MatrixClasses => objective.Outputs <= MaxClasses ? objective.Outputs : 0;
 
-    /// <summary>The answer length in 64-bit words. It tells the methods apart, so classification appends a zero to release 3's.</summary>
-    public int LengthOf(TableMethod method) =>
-        (objective.IsRegression, method) switch
-        {
-            (true, TableMethod.Release3) => Release3Errors.Words,
-            (true, _) => ErrorSums.Words,
-            _ => Sums + (MatrixClasses * MatrixClasses) + (method == TableMethod.Release3 ? 0 : 1),
-        };
+    private bool IsRegression => objective.IsRegression;
+
+    /// <summary>The answer length in 64-bit words. Classification ends with a zero, by which <see cref="For"/> recognises it.</summary>
+    public virtual int Length => IsRegression ? ErrorSums.Words : Sums + (MatrixClasses * MatrixClasses) + 1;
 
     /// <summary>Computes one party's contribution.</summary>
-    public long[] Measure(TableMethod method, Model model, ReadOnlySpan<float> parameters, Dataset heldOut, CancellationToken cancellation)
+    public virtual long[] Measure(Model model, ReadOnlySpan<float> parameters, Dataset heldOut, CancellationToken cancellation)
     {
-        if (objective.IsRegression && method == TableMethod.Release3)
-        {
-            return Release3Errors.Measure(model, parameters, heldOut, cancellation);
-        }
-
         float[] outputs =
             heldOut.Count == 0 ? [] : Evaluator.PredictOutputs(model, parameters, heldOut, cancellation, Environment.ProcessorCount);
         return objective.IsRegression
             ? new ErrorSums(model.TargetScaleIn(parameters).Scale).Measure([
                 .. outputs.Select((value, row) => (value, heldOut.TargetOf(row))),
             ])
-            : Measure(new ClassMetrics(outputs, heldOut.Labels.ToArray(), objective.Outputs), new long[LengthOf(method)]);
+            : Measure(new ClassMetrics(outputs, heldOut.Labels.ToArray(), objective.Outputs), new long[Length]);
     }
 
     /// <summary>Turns the aggregate into a chart of metrics.</summary>
@@ -63,7 +54,7 @@ internal sealed class FederatedMetrics(Objective objective)
         string title = string.Create(CultureInfo.InvariantCulture, $"Model evaluation on {sum[0]:N0} held-out rows");
         if (objective.IsRegression)
         {
-            var numbers = sum.Length == Release3Errors.Words ? Release3Errors.Read(sum, scale) : new ErrorSums(scale.Scale).Read(sum);
+            var numbers = ErrorsIn(sum, scale);
             return new Plot(
                 title,
                 [
@@ -96,6 +87,8 @@ internal sealed class FederatedMetrics(Objective objective)
 
         return new Plot(title, [.. bars]);
     }
+
+    protected virtual RegressionMetrics ErrorsIn(long[] sum, TargetScale scale) => new ErrorSums(scale.Scale).Read(sum);
 
     /// <summary>The party's metrics are exact, and each is rounded once, so that a mean is off by less than 2^-24.</summary>
     private long[] Measure(ClassMetrics metrics, long[] answer)

@@ -36,7 +36,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         // The server's threshold is the default one, so an owner with a higher one withholds small columns itself.
         long[] answer =
             isExact && isAudited && MinRows <= TablePreparation.FullSupport
-                ? preparation.Measure(rows, ProtectionLevel.Audited, cancellation)
+                ? preparation.Measure(rows, cancellation)
                 : Screened(preparation, rows, book, isExact, cancellation);
         return new ExactAnswer(answer) { Book = isExact ? book : null };
     }
@@ -72,7 +72,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
 
     private long[] Screened(TablePreparation preparation, Dataset rows, OwnerBook book, bool isExact, CancellationToken cancellation)
     {
-        long[] answer = new long[preparation.LengthAt(ProtectionLevel.Strict)];
+        long[] answer = new long[preparation.Length];
         answer[0] = isExact ? 0 : 1;
         foreach (var column in preparation.Columns)
         {

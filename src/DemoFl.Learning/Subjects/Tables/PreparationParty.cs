@@ -8,7 +8,6 @@ namespace DemoFl.Learning;
 /// <param name="rows">The party's training rows.</param>
 public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubject
 {
-    private readonly TablePreparation _preparation = new(task);
     private readonly TableImputation _filling = new(task);
 
     /// <summary>Null without a disclosure log: the sums are then exact, and only the server suppresses small columns.</summary>
@@ -17,12 +16,12 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     /// <inheritdoc/>
     public string? Objection(RoundOrder order)
     {
-        if (task.Filter is not null && !IsFilling(order) && QueryLevels.Of(order) is null)
+        if (task.Filter is not null && !IsFilling(order) && !TablePreparation.For(task, order).IsScreened)
         {
             return "the preparation of filtered rows needs a protection level";
         }
 
-        int length = IsFilling(order) ? _filling.Length : _preparation.LengthAt(QueryLevels.Of(order));
+        int length = IsFilling(order) ? _filling.Length : TablePreparation.For(task, order).Length;
         return (order.RingBits, order.Length) == (64, length)
             ? null
             : $"preprocessing needs {length} sums of 64 bits, and the round asks for {order.Length} of {order.RingBits}";
@@ -33,11 +32,11 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
     {
         if (!IsFilling(order))
         {
-            var level = QueryLevels.Of(order);
+            var preparation = TablePreparation.For(task, order);
             return await HeavyWork.OnThreadOfItsOwn(() =>
-                level is not null && Log is not null
-                    ? Log.Answer(order, _preparation, rows, cancellation)
-                    : new ExactAnswer(_preparation.Measure(rows, level, cancellation))
+                preparation.IsScreened && Log is not null
+                    ? Log.Answer(order, preparation, rows, cancellation)
+                    : new ExactAnswer(preparation.Measure(rows, cancellation))
             );
         }
 

@@ -8,10 +8,10 @@ namespace DemoFl.Learning;
 /// none, because its mean would be somebody's value.
 /// </summary>
 /// <remarks>
-/// An answer is the row count and each column's moments; release 2 ends there. The levels put a flag for noisy moments in place of the row
-/// count, and append each column's screening: its support, then the noisy counts of <see cref="StrictMoments"/>.
+/// An answer is a flag for noisy moments, each column's moments, and each column's screening: its support, then the noisy counts of
+/// <see cref="StrictMoments"/>.
 /// </remarks>
-internal sealed class TablePreparation
+internal partial class TablePreparation
 {
     /// <summary>The support that a column needs. A party adds its non-zero values up to this number.</summary>
     public const int FullSupport = SmallestCount.Usual;
@@ -21,8 +21,7 @@ internal sealed class TablePreparation
 
     private const int MaxNamed = 10;
 
-    private readonly int _oldLength,
-        _length;
+    private readonly int _length;
 
     public TablePreparation(TableTask task)
     {
@@ -34,7 +33,7 @@ internal sealed class TablePreparation
         // Residual-based losses use a standardised target; the log link for counts needs no scaling.
         bool scalesTarget = task.Objective.Loss is LossKind.Squared or LossKind.Absolute or LossKind.Huber;
         Columns = [.. scalesTarget ? columns.Append(new Column(task.Target, null, IsScaled: true)) : columns];
-        _length = _oldLength = 1 + (Columns.Length * ColumnMoments.Words);
+        _length = 1 + (Columns.Length * ColumnMoments.Words);
         foreach (var (index, column) in Columns.Index())
         {
             int first = 1 + (index * ColumnMoments.Words),
@@ -46,22 +45,18 @@ internal sealed class TablePreparation
     public Column[] Columns { get; }
 
     /// <summary>The answer length in 64-bit words; at least 1.</summary>
-    public int LengthAt(ProtectionLevel? level) => level is null ? _oldLength : _length;
+    public virtual int Length => _length;
 
     /// <summary>Computes one party's exact contribution. The sum is bit-identical however the rows are partitioned.</summary>
-    public long[] Measure(Dataset rows, ProtectionLevel? level, CancellationToken cancellation)
+    public virtual long[] Measure(Dataset rows, CancellationToken cancellation)
     {
-        long[] answer = new long[LengthAt(level)];
-        answer[0] = level is null ? rows.Count : 0;
+        long[] answer = new long[_length];
         foreach (var column in Columns)
         {
             cancellation.ThrowIfCancellationRequested();
             double[] values = column.ValuesIn(rows);
             ColumnMoments.Write(values, answer.AsSpan(column.Moments));
-            if (level is not null)
-            {
-                answer[column.Screening.Start] = values.Where(value => value is < 0 or > 0).Take(FullSupport).Count();
-            }
+            answer[column.Screening.Start] = values.Where(value => value is < 0 or > 0).Take(FullSupport).Count();
         }
 
         return answer;
@@ -69,7 +64,7 @@ internal sealed class TablePreparation
 
     /// <summary>Writes the constants into the model's preprocessing layer, and returns the limits of disclosure control.</summary>
     /// <exception cref="UnusableSumException">The aggregate is inconsistent.</exception>
-    public List<string> Apply(long[] sum, ProtectionLevel? level, int parties, Span<float> layer, out List<string> unresolved)
+    public List<string> Apply(long[] sum, int parties, Span<float> layer, out List<string> unresolved)
     {
         PreparationLayer.Split(layer, out var centers, out var scales, out var fills, out var target);
         var least = new SmallestCount(FullSupport, parties);
@@ -78,14 +73,8 @@ internal sealed class TablePreparation
             warnings = [];
         foreach (var column in Columns)
         {
-            var (count, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
-            bool isKnown = (level is null ? count : sum[column.Screening.Start]) >= FullSupport;
-            if (level is not null && !(isKnown && HasSpread(mean, stdDev)) && StrictMoments.Estimate(column, sum, least) is { } estimate)
-            {
-                ((mean, stdDev), isKnown) = (estimate, true);
-                rough.Add(column.Field.Name);
-            }
-
+            var (mean, stdDev, isKnown, isRough) = Estimate(column, sum, least);
+            rough.AddRange(isRough ? [column.Field.Name] : []);
             (mean, stdDev) = isKnown ? (column.Field.HasLevels ? Math.Clamp(mean, 0, 1) : mean, stdDev) : (0, 0);
             warnings.AddRange(isKnown && Unresolved(column, mean, stdDev) is { } warning ? [warning] : []);
             if (column.Feature is not { } feature)
@@ -105,8 +94,25 @@ internal sealed class TablePreparation
         }
 
         unresolved = [.. warnings.Take(MaxNamed)];
-        return [.. Warnings(level, isNoisy: sum[0] != 0, ignored, rough)];
+        return [.. Warnings(Caveat(sum), ignored, rough)];
     }
+
+    /// <summary>A column's exact moments, or rough ones from its screening if those are unusable.</summary>
+    protected virtual (double Mean, double StdDev, bool IsKnown, bool IsRough) Estimate(Column column, long[] sum, SmallestCount least)
+    {
+        var (_, mean, stdDev) = ColumnMoments.Read(sum.AsSpan(column.Moments));
+        bool isKnown = sum[column.Screening.Start] >= FullSupport;
+        return !(isKnown && HasSpread(mean, stdDev)) && StrictMoments.Estimate(column, sum, least) is var (center, scale)
+            ? (center, scale, true, true)
+            : (mean, stdDev, isKnown, false);
+    }
+
+    /// <summary>A warning about all columns, or null.</summary>
+    protected virtual string? Caveat(long[] sum) =>
+        sum[0] != 0
+            ? "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "
+                + "the job has a filter, a party dropped out, or a disclosure log is unusable; level audited is exact"
+            : null;
 
     private static bool HasSpread(double mean, double stdDev) => stdDev > MinRelativeStdDev * Math.Abs(mean);
 
@@ -129,16 +135,11 @@ internal sealed class TablePreparation
                 + (column.Field.HasLevels ? "" : $", and if its values lie too close together for float32, {remedy}");
     }
 
-    private static IEnumerable<string> Warnings(ProtectionLevel? level, bool isNoisy, List<string> ignored, List<string> rough)
+    private static IEnumerable<string> Warnings(string? caveat, List<string> ignored, List<string> rough)
     {
-        if (level is null)
+        if (caveat is not null)
         {
-            yield return "the columns were measured as in release 2, without the rules of level strict; upgrade every node";
-        }
-        else if (isNoisy)
-        {
-            yield return "the columns' scales have noise at level strict: a few rows or the parties have changed since an earlier answer, "
-                + "the job has a filter, a party dropped out, or a disclosure log is unusable; level audited is exact";
+            yield return caveat;
         }
 
         if (rough.Count > 0)

@@ -24,14 +24,12 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <summary>Task name of the evaluation round after training.</summary>
     public const string Evaluation = "evaluation";
 
-    private readonly TablePreparation _preparation = new(task);
     private readonly TableImputation _filling = new(task);
-    private readonly FederatedMetrics _measures = new(task.Objective);
 
     /// <summary>A custom strategy; null for federated averaging or the job's server optimiser.</summary>
     public IStrategy? Strategy { get; init; }
 
-    /// <summary>The level of the preparation; null for strict with a fallback to release 2.</summary>
+    /// <summary>The job's level for the preparation; null for strict, with <see cref="TablePreparation.WithFallback"/>.</summary>
     internal ProtectionLevel? Level { get; init; }
 
     /// <inheritdoc/>
@@ -45,7 +43,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
         var current = (TrainingState)state;
         if (current.CommittedRounds < rules.PreparationRounds)
         {
-            return current.CommittedRounds == 0 ? AskPreparation(state) : Ask(Filling, state, _filling.Length);
+            return current.CommittedRounds == 0 ? AskPreparation(state) : new NextStep.Ask(QuestionOf(Filling, state, _filling.Length));
         }
 
         var history = current.HistoryUnder(rules);
@@ -90,7 +88,7 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
             },
             Filling => Prepared(current, order.Round, layer => unresolved = _filling.Apply(words, layer)),
             _ => Prepared(current, order.Round, layer =>
-                limits = _preparation.Apply(words, QueryLevels.Of(order), sum.Parties, layer, out unresolved)
+                limits = TablePreparation.For(task, order).Apply(words, sum.Parties, layer, out unresolved)
             ),
         };
         bool isFirst = current.CommittedRounds == 0;
@@ -112,10 +110,13 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     public SubjectReport Show(SubjectState state)
     {
         var current = (TrainingState)state;
-        return current is EvaluatedState judged
-                ? new SubjectReport { Plot = _measures.Show(judged.Measures, model.TargetScaleIn(current.Parameters), task.Target.Levels) }
-            : current.CommittedRounds > rules.PreparationRounds ? Averaging.Show(current)
-            : new SubjectReport();
+        if (current is EvaluatedState { Measures: var sum })
+        {
+            var metrics = FederatedMetrics.For(task.Objective, sum.Length);
+            return new SubjectReport { Plot = metrics.Show(sum, model.TargetScaleIn(current.Parameters), task.Target.Levels) };
+        }
+
+        return current.CommittedRounds > rules.PreparationRounds ? Averaging.Show(current) : new SubjectReport();
     }
 
     private TrainingState Prepared(TrainingState state, Round round, Action<Span<float>> change)
@@ -136,31 +137,19 @@ public sealed class TableRun(CoordinatorRules rules, TableTask task, Model model
     /// <summary>Exact sums need every party. After two attempts parties may drop out, and the others answer with noise.</summary>
     private NextStep.Ask AskPreparation(SubjectState state)
     {
-        return new(
-            new SubjectQuestion(TermsAt(Level ?? ProtectionLevel.Strict))
-            {
-                TakesAllUntil = new Round(2),
-                LegacyTerms = Level is null && task.Filter is null ? TermsAt(null) : null,
-            }
-        );
-
-        SubjectTerms TermsAt(ProtectionLevel? level) =>
-            new(QueryLevels.SubjectOf(Preparation, level), state.Hash, _preparation.LengthAt(level));
+        string subject = QueryLevels.SubjectOf(Preparation, Level ?? ProtectionLevel.Strict);
+        var question = QuestionOf(subject, state, new TablePreparation(task).Length) with { TakesAllUntil = new Round(2) };
+        return new(Level is null ? TablePreparation.WithFallback(question, task) : question);
     }
 
-    private NextStep.Ask AskEvaluation(SubjectState state) =>
-        new(
-            new SubjectQuestion(new SubjectTerms(Evaluation, state.Hash, _measures.LengthOf(TableMethod.Adaptive)))
-            {
-                Release3Terms = new SubjectTerms(Evaluation, state.Hash, _measures.LengthOf(TableMethod.Release3)),
-                Release3Drawback = task.Objective.IsRegression
-                    ? "the evaluation rounds errors to 1/4,096 of the target's scale"
-                    : "the evaluation's AUC counts probabilities within 0.001 as ties",
-            }
-        );
+    private NextStep.Ask AskEvaluation(SubjectState state)
+    {
+        var metrics = new FederatedMetrics(task.Objective);
+        return new(metrics.WithFallback(QuestionOf(Evaluation, state, metrics.Length)));
+    }
 
-    private static NextStep.Ask Ask(string subject, SubjectState state, int length) =>
-        new(new SubjectQuestion(new SubjectTerms(subject, state.Hash, length)));
+    private static SubjectQuestion QuestionOf(string subject, SubjectState state, int length) =>
+        new(new SubjectTerms(subject, state.Hash, length));
 
     /// <summary>The final model with its aggregated evaluation metrics.</summary>
     private sealed class EvaluatedState(TrainingState trained, long[] measures)
