@@ -66,19 +66,6 @@ internal sealed record FieldDocument
 
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Others { get; set; }
-
-    /// <summary>The field without the properties that release 2 ignored.</summary>
-    public FieldDocument AsRelease2() =>
-        this with
-        {
-            Exclude = null,
-            Format = null,
-            DecimalChar = null,
-            GroupChar = null,
-            FalseValues = FalseValues?.Take(1).ToList(),
-            TrueValues = TrueValues?.Take(1).ToList(),
-            Constraints = Constraints?.IgnoringExclusiveBounds(),
-        };
 }
 
 /// <summary>JSON form of a field's constraints.</summary>

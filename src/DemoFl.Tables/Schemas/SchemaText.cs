@@ -6,17 +6,8 @@ using System.Text.Json;
 namespace DemoFl.Tables;
 
 /// <summary>Schemas as JSON and back.</summary>
-internal static class SchemaText
+internal static partial class SchemaText
 {
-    /// <summary>
-    /// Appended to the "fill" of a field that release 2 would misread. That release ignores unknown properties, but refuses an unknown fill
-    /// and prints it.
-    /// </summary>
-    private const string VersionGuard = " (needs DemoFl release 3 or later)";
-
-    /// <summary>Likewise for a field with a fixed scale, which release 3 would ignore.</summary>
-    private const string FixedScaleGuard = " (center and scale need DemoFl release 4 or later)";
-
     private static readonly (FieldType Type, string Name)[] Types =
     [
         (FieldType.Number, "number"),
@@ -52,9 +43,6 @@ internal static class SchemaText
             }
         );
 
-    /// <summary>JSON that parses to an equal schema, but that release 2 refuses.</summary>
-    public static string Guarded(TableSchema schema) => Of(schema, field => DocumentOf(field) with { Fill = GuardedFill(field) });
-
     /// <summary>The file's <c>center</c> and <c>scale</c> if float32 needs them, with a factor of 2 to spare; otherwise null.</summary>
     public static (double Center, double Scale)? FixedScaleOf(SchemaField field) =>
         field.IsNumeric
@@ -69,12 +57,12 @@ internal static class SchemaText
     public static string Write(MappingDocument mapping) => JsonSerializer.Serialize(mapping, Readable.MappingDocument) + "\n";
 
     /// <exception cref="InvalidDataException">The schema is invalid.</exception>
-    public static TableSchema Parse(ReadOnlySpan<byte> json, bool asRelease2 = false)
+    public static TableSchema Parse(ReadOnlySpan<byte> json, Func<FieldDocument, FieldDocument>? convert = null)
     {
         try
         {
             var document = JsonSerializer.Deserialize(Unmarked(json), Readable.SchemaDocument);
-            return document?.Fields?.Select(f => asRelease2 ? f?.AsRelease2() : f) is { } fields
+            return document?.Fields?.Select(f => f is null || convert is null ? f : convert(f)) is { } fields
                 ? new TableSchema([.. fields.Select(f => FieldOf(f, document.MissingValues))], document.Target, KeyOf(document.PrimaryKey))
                 : throw new InvalidDataException(
                     "it has no 'fields'; a schema is {\"fields\": [{\"name\": \"age\", \"type\": \"number\"}], \"target\": \"outcome\"}"
@@ -143,12 +131,6 @@ internal static class SchemaText
         element is { ValueKind: JsonValueKind.Number } number && number.TryGetDouble(out double value) && double.IsFinite(value)
             ? value
             : null;
-
-    private static string GuardedFill(SchemaField field) =>
-        Fills.First(f => f.Fill == field.Fill).Name + (field.FixedScale is null ? VersionGuard : FixedScaleGuard);
-
-    private static bool NeedsGuard(SchemaField field) =>
-        field.Notation.IsDeclared || field is { ExcludesMinimum: true, Minimum: not null } or { ExcludesMaximum: true, Maximum: not null };
 
     public static JsonElement? Element(double? number) =>
         number is { } value ? JsonSerializer.SerializeToElement(value, Readable.Double) : null;

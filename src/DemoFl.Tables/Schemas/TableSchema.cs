@@ -6,7 +6,7 @@ namespace DemoFl.Tables;
 /// A federation's shared schema: its features and target. Other columns of the owners' files are ignored. Immutable; equal if the JSON is
 /// equal.
 /// </summary>
-public sealed record TableSchema
+public sealed partial record TableSchema
 {
     /// <summary>Maximum JSON size, so that a schema fits in one message.</summary>
     public const int MaxBytes = 1 << 20;
@@ -45,19 +45,15 @@ public sealed record TableSchema
 
     /// <summary>Reads a file.</summary>
     /// <exception cref="InvalidDataException">The schema is missing or invalid; the message names the file.</exception>
-    public static TableSchema Read(string path) => Read(path, asRelease2: false);
+    public static TableSchema Read(string path) => Read(path, convert: null);
 
-    /// <summary>Reads a file without the properties that release 2 ignored, to resume a run which that release stored.</summary>
-    /// <inheritdoc cref="Read(string)" path="/exception"/>
-    public static TableSchema ReadAsRelease2(string path) => Read(path, asRelease2: true);
-
-    private static TableSchema Read(string path, bool asRelease2)
+    private static TableSchema Read(string path, Func<FieldDocument, FieldDocument>? convert)
     {
         try
         {
             return new FileInfo(path).Length > MaxBytes
                 ? throw new InvalidDataException($"it has more than {MaxBytes / 1024} KiB; leave out columns that nobody needs")
-                : SchemaText.Parse(File.ReadAllBytes(path), asRelease2);
+                : SchemaText.Parse(File.ReadAllBytes(path), convert);
         }
         catch (Exception e) when (e is InvalidDataException or FileNotFoundException or DirectoryNotFoundException)
         {
