@@ -9,14 +9,7 @@ internal static class AnalyticsDeclarations
 
     public static readonly Declaration[] All =
     [
-        new("statistics", "statistics", Protection.Release2)
-        {
-            Title = "Statistics",
-            Server = "counts, moments and cross products, with noise on small counts",
-            Result = "the summary tables",
-            Caveat = "A suppressed cross table can show the server one person's category.",
-            Successor = "statistics-strict",
-        },
+        EarlierRounds.Statistics,
         new("statistics-audited", "statistics", Protection.Audited)
         {
             Title = "Statistics",
@@ -38,13 +31,7 @@ internal static class AnalyticsDeclarations
             Server = "noisy counts and sums on a public grid",
             Result = "the summary tables, with noise",
         },
-        new("regression", "regression", Protection.Release2)
-        {
-            Title = "Regression",
-            Server = "each step's exact gradient and X'WX",
-            Result = "coefficients and standard errors",
-            Successor = "regression-strict",
-        },
+        EarlierRounds.Regression,
         new("regression-audited", "regression", Protection.Audited)
         {
             Title = "Regression",

@@ -46,14 +46,6 @@ internal static class Declarations
         : noise.Plan is null ? TrainingDeclarations.Private
         : TrainingDeclarations.PrivateTrainer;
 
-    /// <summary>Adds each handler under its <see cref="Declaration.Successor"/>, a name that programs of release 2 do not know.</summary>
-    public static IReadOnlyDictionary<string, IPartySubject> WithSuccessors(IReadOnlyDictionary<string, IPartySubject> handlers)
-    {
-        var added = All.Where(d => d.Successor is not null && handlers.ContainsKey(d.Subject) && !handlers.ContainsKey(d.Successor))
-            .ToDictionary(d => d.Successor!, d => handlers[d.Subject]);
-        return added.Count == 0 ? handlers : handlers.Concat(added).ToDictionary();
-    }
-
     private static Declaration Unknown(string subject) =>
         new(subject, subject, Protection.ByName)
         {

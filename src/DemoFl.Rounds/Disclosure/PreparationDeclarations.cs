@@ -5,14 +5,7 @@ internal static class PreparationDeclarations
 {
     public static readonly Declaration[] All =
     [
-        new("preparation", Declarations.Training, Protection.Release2)
-        {
-            Title = "Preparation of tables",
-            Server = "each column's exact count, mean and standard deviation",
-            Result = "the means and standard deviations",
-            Caveat = "A column with one value reveals that value.",
-            Standardizes = true,
-        },
+        EarlierRounds.Preparation,
         new("preparation-audited", Declarations.Training, Protection.Audited)
         {
             Title = "Preparation of tables",

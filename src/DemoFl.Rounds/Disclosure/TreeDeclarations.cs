@@ -64,14 +64,6 @@ internal static class TreeDeclarations
             SumsStaySecret = true,
             PartiesLead = true,
         },
-        new("joint-trees", "joint-trees", Protection.Release2)
-        {
-            Title = "Coopetitive trees",
-            Server = "bin edges, splits and leaf values, but no sums",
-            Result = "splits and leaf values",
-            Caveat = "Bin edges reveal order statistics, and a server that forges splits can read a single row's outcome.",
-            SumsStaySecret = true,
-            Successor = Verified,
-        },
+        EarlierRounds.JointTrees,
     ];
 }

@@ -1,0 +1,50 @@
+namespace DemoFl.Learning;
+
+/// <summary>The declarations of the rounds that release 2 knows, and that protection levels or signed results have replaced.</summary>
+internal static class EarlierRounds
+{
+    public static readonly Declaration Preparation = new("preparation", Declarations.Training, Protection.Release2)
+    {
+        Title = "Preparation of tables",
+        Server = "each column's exact count, mean and standard deviation",
+        Result = "the means and standard deviations",
+        Caveat = "A column with one value reveals that value.",
+        Standardizes = true,
+    };
+
+    public static readonly Declaration Statistics = new("statistics", "statistics", Protection.Release2)
+    {
+        Title = "Statistics",
+        Server = "counts, moments and cross products, with noise on small counts",
+        Result = "the summary tables",
+        Caveat = "A suppressed cross table can show the server one person's category.",
+        Successor = "statistics-strict",
+    };
+
+    public static readonly Declaration Regression = new("regression", "regression", Protection.Release2)
+    {
+        Title = "Regression",
+        Server = "each step's exact gradient and X'WX",
+        Result = "coefficients and standard errors",
+        Successor = "regression-strict",
+    };
+
+    public static readonly Declaration JointTrees = new("joint-trees", "joint-trees", Protection.Release2)
+    {
+        Title = "Coopetitive trees",
+        Server = "bin edges, splits and leaf values, but no sums",
+        Result = "splits and leaf values",
+        Caveat = "Bin edges reveal order statistics, and a server that forges splits can read a single row's outcome.",
+        SumsStaySecret = true,
+        Successor = TreeDeclarations.Verified,
+    };
+
+    /// <summary>Adds each handler under its <see cref="Declaration.Successor"/>, a name that programs of release 2 do not know.</summary>
+    public static IReadOnlyDictionary<string, IPartySubject> WithSuccessors(IReadOnlyDictionary<string, IPartySubject> handlers)
+    {
+        var added = Declarations
+            .All.Where(d => d.Successor is not null && handlers.ContainsKey(d.Subject) && !handlers.ContainsKey(d.Successor))
+            .ToDictionary(d => d.Successor!, d => handlers[d.Subject]);
+        return added.Count == 0 ? handlers : handlers.Concat(added).ToDictionary();
+    }
+}
