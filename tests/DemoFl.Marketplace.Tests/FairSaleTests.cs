@@ -121,7 +121,7 @@ public sealed class FairSaleTests
         // The buyer is known by now, yet a person must see the warning.
         await other.Owner.ReactAsync(other.Known(refunded), default);
         var shown = (await new ViewOfMember(other).ReadAsync(0, default)).Requests.Single(r => r.Id == refunded);
-        Assert.Equal((RequestState.Ready, SaleWarnings.OldRules), (shown.State, shown.Terms.Warning));
+        Assert.Equal((RequestState.Ready, EarlierMembers.Warning), (shown.State, shown.Terms.Warning));
 
         // A refund is not a sale.
         await old.AgreeAsync(refunded, default);

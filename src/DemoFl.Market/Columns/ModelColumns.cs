@@ -69,8 +69,8 @@ public sealed class ModelColumns
     /// <summary>Centre and scale of each feature, without the intercept.</summary>
     internal IReadOnlyList<Usual> Scales => _usual;
 
-    /// <summary>Whether every feature is rounded to float32 before it is standardised; see <see cref="Release3Rows"/>.</summary>
-    internal bool RoundsAsRelease3 { get; init; }
+    /// <summary>Whether every feature is rounded to float32 before it is standardised, as some stored consents require.</summary>
+    internal bool RoundsBeforeScaling { get; init; }
 
     /// <summary>Centre and scale of the target.</summary>
     public Usual Target { get; }
@@ -161,7 +161,7 @@ public sealed class ModelColumns
 
     /// <summary>Whether a feature is a number that must be standardised before it is rounded to float32.</summary>
     internal bool ExceedsFloat(int feature) =>
-        !RoundsAsRelease3
+        !RoundsBeforeScaling
         && Schema.Fields[_inputs.All[feature].Field].IsNumeric
         && Rounding.ExceedsFloat(_usual[feature].Centre, _usual[feature].Spread);
 

@@ -15,7 +15,7 @@ internal static class Release3Rows
         Func<ModelColumns, PreparedRows> read
     )
     {
-        ModelColumns[] readers = [columns, new(columns.Schema, columns.Usual) { RoundsAsRelease3 = true }];
+        ModelColumns[] readers = [columns, new(columns.Schema, columns.Usual) { RoundsBeforeScaling = true }];
         return readers.Select(read).FirstOrDefault(rows => hash.Span.SequenceEqual(DataHash.Of(salt.Span, rows)));
     }
 }

@@ -37,7 +37,7 @@ internal sealed class BuyerSide
             Market = _links.Contract.Contract,
             Escrow = needsOldOwners || draft.IsLegacy ? null : _links.Escrow?.Address,
             Buyer = _links.Account,
-            BuyerName = needsOldOwners ? _links.Name + SaleWarnings.NameSuffix : _links.Name,
+            BuyerName = needsOldOwners ? _links.Name + EarlierMembers.NameSuffix : _links.Name,
             BuyerAssignsRoles = DrawRoles is not null,
         };
         draft.Check();

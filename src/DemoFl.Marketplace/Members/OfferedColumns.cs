@@ -60,12 +60,6 @@ internal sealed class OfferedColumns
     /// <summary>Those of <see cref="TablesFor"/> that have enough rows.</summary>
     public IEnumerable<SharedTable> OwnersFor(ModelColumns columns) => TablesFor(columns).Where(t => t.Rows >= 2 * columns.Names.Count);
 
-    /// <summary>Whether so many owners can only be found with a member of release 2.</summary>
-    public bool NeedsOldOwners(ModelColumns columns, int owners) =>
-        OwnersFor(columns).ToLookup(t => t.Protocol >= MarketFacts.Protocol) is var current
-        && current[true].Count() < owners
-        && current[false].Any();
-
     /// <summary>Builds the schema, centres and scales for a target and its features.</summary>
     /// <exception cref="InvalidDataException">Too few owners have these columns, or enough rows for them.</exception>
     public ModelColumns Choose(string target, IReadOnlyCollection<string> columns)

@@ -4,7 +4,7 @@ using DemoFl.Market;
 namespace DemoFl.Marketplace.Members;
 
 /// <summary>A member's data owner role: lists datasets and consents to requests. Thread-safe.</summary>
-internal sealed class OwnerSide
+internal sealed partial class OwnerSide
 {
     private readonly MemberContext _links;
     private readonly ConcurrentDictionary<string, OwnTable> _tables;
@@ -208,26 +208,4 @@ internal sealed class OwnerSide
 
     private OwnTable TableOf(AgreedSale agreed) =>
         _tables.GetValueOrDefault(agreed.Table) ?? throw new InvalidDataException("The dataset was removed.");
-
-    private async Task ConfirmAsync(SaleFacts facts, Sale terms, OwnerConsent own, AgreedSale agreed, CancellationToken stop)
-    {
-        var paid = await _links.Contract.OfferOfAsync(facts.Number, stop);
-        if (
-            terms.Terms.Request != facts.Request
-            || !terms.Terms.Consents.Contains(agreed.Consent)
-            || !paid.Terms.Span.SequenceEqual(terms.Hash.Span)
-            || paid.Buyer != terms.Request.Buyer
-            || paid.Money != terms.Request.Money
-            || paid.Aggregator != terms.Terms.Aggregator
-        )
-        {
-            // The order on chain differs from this owner's consent, so do not accept it.
-            return;
-        }
-
-        if ((await _links.Contract.DataOfAsync(facts.Number, _links.Account, stop)).AsSpan().IndexOfAnyExcept((byte)0) < 0)
-        {
-            await _links.Contract.AcceptAsync(_links.Wallet, facts.Number, terms.Hash, own.Data, stop);
-        }
-    }
 }

@@ -70,7 +70,7 @@ internal sealed class MemberRoutes(Member member)
             [.. able.Select(Of)],
             [.. offered.TablesFor(columns).Except(able).Select(Of)],
             2 * columns.Names.Count,
-            isOld ? $"An owner or the server has not upgraded. {SaleWarnings.OldRules}" : null
+            isOld ? $"An owner or the server has not upgraded. {EarlierMembers.Warning}" : null
         );
     }
 

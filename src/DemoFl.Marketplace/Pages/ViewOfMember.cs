@@ -124,7 +124,7 @@ internal sealed class ViewOfMember(Member member)
             sale.Id,
             request.Title,
             request.Purpose,
-            request.BuyerName.Replace(SaleWarnings.NameSuffix, "", StringComparison.Ordinal),
+            request.BuyerName.Replace(EarlierMembers.NameSuffix, "", StringComparison.Ordinal),
             request.Buyer.Address,
             member.Folder.KnownBuyers.Contains(request.Buyer),
             state,

@@ -109,12 +109,11 @@ internal static class MarketRoutes
         }
     }
 
-    /// <summary>A member of release 2 signs its poll but names no protocol. It gets only the sales that it can take part in.</summary>
+    /// <summary>A member signs its poll, and gets only the sales that it can take part in.</summary>
     private static async Task<SalesNews> NewsAsync(MarketService desk, HttpContext http, long after, int wait, int protocol)
     {
         var news = await desk.Sales.NewsAsync(after, Patience(wait), http.RequestAborted);
-        bool seesAll = protocol >= MarketFacts.Protocol || Caller.Of(http) is null;
-        return seesAll ? news : news with { Sales = [.. news.Sales.Where(s => !s.ReadRequest().HasGuarantees)] };
+        return Caller.Of(http) is null ? news : news.SeenWith(protocol);
     }
 
     private static TimeSpan Patience(int seconds) => TimeSpan.FromSeconds(Math.Clamp(seconds, 0, MostSeconds));

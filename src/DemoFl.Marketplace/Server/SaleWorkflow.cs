@@ -1,4 +1,3 @@
-using System.Numerics;
 using DemoFl.Market;
 using Microsoft.Extensions.Logging;
 using Stage = DemoFl.Market.ModelMarket.Stage;
@@ -9,7 +8,7 @@ namespace DemoFl.Marketplace.Desk;
 /// Drives one sale to its end. Each action follows from the order's stage in the contract, so the workflow resumes after a restart, a
 /// transaction of unknown outcome or a reorganisation.
 /// </summary>
-internal sealed class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProvider clock, ILogger log)
+internal sealed partial class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
@@ -93,37 +92,6 @@ internal sealed class SaleWorkflow(SaleContext sale, MarketChain chain, TimeProv
         for (int pauses = 30; await Contract.StageOfAsync(sale.Facts.Number, stop) == Stage.Offered; pauses--)
         {
             await Task.Delay(pauses > 0 ? Pause : throw new SaleFailedException("An owner did not accept in the contract."), clock, stop);
-        }
-    }
-
-    private async Task OnFirstContractAsync(Stage? stage, CancellationToken stop)
-    {
-        if (stage != Stage.Training)
-        {
-            await (stage is null ? sale.WhenAsync(f => f.Stage != SaleStage.Asking, stop) : Task.Delay(Pause, clock, stop));
-            return;
-        }
-
-        var number = sale.Facts.Number;
-        var found = await sale.TrainAsync(error => Contract.CheckAsync(chain.Aggregator, number, error.Steps, error.Error, stop), stop);
-
-        // The last report pays out. The aggregator sends it alone, so that its gas estimate includes the payout.
-        if (await Contract.StageOfAsync(number, stop) == Stage.Training)
-        {
-            await Contract.FinishAsync(
-                chain.Aggregator,
-                number,
-                found.First,
-                found.Last,
-                [.. found.Others.Select(o => (BigInteger)o)],
-                stop
-            );
-        }
-
-        // Sending the report again would only cost gas.
-        while (await Contract.StageOfAsync(number, stop) == Stage.Training)
-        {
-            await Task.Delay(Pause, clock, stop);
         }
     }
 
