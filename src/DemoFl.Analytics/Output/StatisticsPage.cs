@@ -10,7 +10,7 @@ internal static class StatisticsPage
 {
     public static string Of(TableStatistics statistics)
     {
-        var page = new StringBuilder(PageHead.Of("Statistics of all tables"));
+        var page = new StringBuilder();
         page.Append(
             CultureInfo.InvariantCulture,
             $"<h1>{statistics.Rows} rows of all tables</h1>\n<p>{Text(StatisticsText.Note(statistics))}</p>\n<h2>Columns</h2>\n<div class=\"columns\">\n"
@@ -49,7 +49,7 @@ internal static class StatisticsPage
             );
         }
 
-        return page.Append("</body>\n</html>\n").ToString();
+        return PageHead.Around("Statistics of all tables", page.ToString());
     }
 
     private static void AddField(StringBuilder page, FieldStatistics field)

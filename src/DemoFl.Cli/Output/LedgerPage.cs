@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using DemoFl.Protocol;
+using DemoFl.Reporting;
 
 namespace DemoFl.Cli.Output;
 
@@ -42,18 +43,7 @@ internal sealed class LedgerPage(LedgerHistory history)
     {
         var (terms, last) = (history.Terms, history.Audit.Last!);
         using var console = new StreamReader(typeof(Relay.Pages.ConsoleFiles).Assembly.GetManifestResourceStream("console/console.css")!);
-        return $"""
-            <!doctype html>
-            <html lang="en">
-            <head>
-            <meta charset="utf-8">
-            <meta name="viewport" content="width=device-width, initial-scale=1">
-            <meta name="color-scheme" content="light dark">
-            <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-            <title>DemoFl ledger</title>
-            <style>{console.ReadToEnd()}{Style}</style>
-            </head>
-            <body>
+        string body = $"""
             <header>
             <p class="brand">DemoFl ledger</p>
             <p id="facts">model {terms.ModelSpec} · rule {terms.Rule} · writers {terms.Writers}</p>
@@ -67,10 +57,9 @@ internal sealed class LedgerPage(LedgerHistory history)
             </section>
             {(last.Height > 0 ? Chain() + Tally() + Rejected() + Curves() : Rejected())}
             </main>
-            </body>
-            </html>
 
             """;
+        return PageHead.Around("DemoFl ledger", body, console.ReadToEnd() + Style);
     }
 
     /// <summary>A row per party and a column per block.</summary>

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace DemoFl.Reporting;
 
-/// <summary>Shared head of generated HTML pages: self-contained, without scripts, with light and dark themes.</summary>
+/// <summary>The shell of generated HTML pages: self-contained, without scripts, with light and dark themes.</summary>
 internal static class PageHead
 {
     private const string Policy = "default-src 'none'; style-src 'unsafe-inline'";
@@ -38,23 +38,26 @@ internal static class PageHead
 
     /// <summary>One page with the contents of several.</summary>
     public static string Join(string title, IEnumerable<string> bodies) =>
-        $"{Of(title)}<header>{WebUtility.HtmlEncode(title)}</header>{string.Concat(bodies)}</body>\n</html>\n";
+        Around(title, $"<header>{WebUtility.HtmlEncode(title)}</header>{string.Concat(bodies)}");
 
-    /// <summary>The markup up to and including the opening body tag.</summary>
-    public static string Of(string title) =>
+    /// <summary>A whole page. The title is text; the body is markup, in which the caller has escaped all text.</summary>
+    public static string Around(string title, string body, string style = Style) =>
         $"""
             <!DOCTYPE html>
             <html lang="en">
             <head>
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
             <meta http-equiv="Content-Security-Policy" content="{Policy}">
             <title>{WebUtility.HtmlEncode(title)}</title>
             <style>
-            {Style}
+            {style}
             </style>
             </head>
             <body>
+            {body}</body>
+            </html>
 
             """;
 }

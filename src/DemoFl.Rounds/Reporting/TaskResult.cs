@@ -45,7 +45,7 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
         return text.ToString();
     }
 
-    public string ToPage() => Page ?? $"{PageHead.Of(Title)}{ToHtml()}</body>\n</html>\n";
+    public string ToPage() => Page ?? PageHead.Around(Title, ToHtml());
 
     /// <summary>The result as part of a page.</summary>
     public string ToHtml() =>

@@ -62,14 +62,3 @@ function drawRow(row, job, summary) {
   set(author, { text: summary?.author ?? '' })
   set(when, { text: job.ended ? `ended ${clock.format(job.ended)}` : `submitted ${clock.format(job.submitted)}` })
 }
-
-export const coordinates = servers => servers.length === 0 || servers.some(s => s.self && s.coordinates)
-
-/** Heading and subtitle between jobs; null if this server accepts no jobs or is not the coordinator. */
-export function betweenJobs({ jobs, takesJobs, servers }) {
-  if (!takesJobs || !coordinates(servers)) return null
-  const next = [...jobs.values()].find(j => j.state === 'runs') ?? [...jobs.values()].find(j => j.state === 'waits')
-  return next
-    ? [`Job ${next.number} begins`, 'The server is loading the job’s data. Nodes join when it is ready.']
-    : ['Waiting for a job', 'Submit one with “demofl job submit”. Nodes that were started with --stay take part in it.']
-}

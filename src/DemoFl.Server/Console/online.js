@@ -1,7 +1,7 @@
 // The nodes that are connected to a service, and the datasets that their owners list.
 
 import { html, keyed, set } from './draw.js'
-import { coordinates } from './jobs.js'
+import { coordinates } from './servers.js'
 import { count } from './words.js'
 
 const $ = id => document.getElementById(id)

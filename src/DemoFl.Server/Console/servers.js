@@ -5,6 +5,8 @@ import { html, keyed, set } from './draw.js'
 /** The state that selects a server's icon. */
 const stateOf = server => (!server.reached ? 'lost' : server.coordinates ? 'coordinates' : server.counts && server.behind === 0 ? 'well' : 'late')
 
+export const coordinates = servers => servers.length === 0 || servers.some(s => s.self && s.coordinates)
+
 export function drawServers({ servers, advice }) {
   set(document.getElementById('servers'), { hidden: servers.length === 0 })
   set(document.getElementById('advice'), { hidden: !advice, text: advice ?? '' })

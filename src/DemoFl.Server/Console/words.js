@@ -1,7 +1,6 @@
 // What the state of a federation is called, for people who see one for the first time.
 
-import { betweenJobs } from './jobs.js'
-import { elsewhere } from './servers.js'
+import { coordinates, elsewhere } from './servers.js'
 
 export const count = (n, one, many = `${one}s`) => `${n} ${n === 1 ? one : many}`
 
@@ -77,6 +76,15 @@ export function headline(state, now) {
     default:
       return inRound(state, now)
   }
+}
+
+/** Heading and subtitle between jobs; null if this server accepts no jobs or is not the coordinator. */
+function betweenJobs({ jobs, takesJobs, servers }) {
+  if (!takesJobs || !coordinates(servers)) return null
+  const next = [...jobs.values()].find(j => j.state === 'runs') ?? [...jobs.values()].find(j => j.state === 'waits')
+  return next
+    ? [`Job ${next.number} begins`, 'The server is loading the job’s data. Nodes join when it is ready.']
+    : ['Waiting for a job', 'Submit one with “demofl job submit”. Nodes that were started with --stay take part in it.']
 }
 
 function inRound({ run, rounds, nodes }, now) {
