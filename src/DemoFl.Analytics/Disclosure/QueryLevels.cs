@@ -3,12 +3,12 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-/// <summary>Protection levels in round requests. A level of null stands for the rounds of release 2.</summary>
+/// <summary>Protection levels in round requests. A level of null stands for <see cref="Release2Rounds"/>.</summary>
 internal static class QueryLevels
 {
     public const int DryRunLength = 1;
 
-    public static string NameOf(ProtectionLevel? level) => level?.Name() ?? "release-2";
+    public static string NameOf(ProtectionLevel? level) => level?.Name() ?? Release2Rounds.Name;
 
     public static string SubjectOf(string task, ProtectionLevel? level) => level is { } named ? $"{task}-{named.Name()}" : task;
 
@@ -16,6 +16,15 @@ internal static class QueryLevels
     public static ProtectionLevel? Of(RoundOrder order) => Declarations.Find(((SubjectOrder)order).Terms.Subject)?.Level;
 
     public static string[] PartiesOf(RoundOrder order) => [.. order.Participants.Select(party => party.Value.ToString())];
+
+    /// <summary>The parties of a round that has been summed.</summary>
+    /// <exception cref="UnusableSumException">A party did not answer.</exception>
+    public static string[] PartiesOf(RoundOrder order, RoundSum sum) =>
+        sum.Parties == order.Participants.Length
+            ? PartiesOf(order)
+            : throw new UnusableSumException(
+                $"{order.Participants.Length - sum.Parties} of its parties did not answer, and all rounds of a query need the same parties"
+            );
 
     /// <summary>Asks the named parties, or else all that are present. None may drop out.</summary>
     public static SubjectQuestion Question(string subject, SubjectState state, int length, string[] parties) =>

@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 namespace DemoFl.Learning;
 
 /// <summary>The rows and columns of one owner that an exact answer covers.</summary>
-/// <param name="Level">Audited or strict; null for the rounds of release 2, which the log restricts like strict ones.</param>
+/// <param name="Level">Audited or strict; null for <see cref="Release2Rounds"/>, which the log restricts like strict ones.</param>
 /// <param name="Text">The question, for the owner.</param>
 /// <param name="MinRows">The query's minimum row count m.</param>
 /// <param name="Table">The dataset.</param>

@@ -7,14 +7,10 @@ namespace DemoFl.Analytics.Output;
 /// <summary>Adds the protection level and warnings to every format of a result.</summary>
 internal static class LevelLabel
 {
-    private const string OldRounds =
-        "This query used the rounds of release 2, because a node or the stored run is of that release. They lack rules of level strict. "
-        + "Upgrade every node, and start a new query.";
-
     public static TaskResult AtLevel(this TaskResult result, ProtectionLevel? level, int sites)
     {
         result.Details["sites"] = sites;
-        result = level is null ? result with { Warnings = [.. result.Warnings, OldRounds] } : result;
+        result = level is null ? result with { Warnings = [.. result.Warnings, Release2Rounds.Warning] } : result;
         return result.Labelled(QueryLevels.NameOf(level), $"{sites} sites; protection level {QueryLevels.NameOf(level)}.");
     }
 

@@ -1,13 +1,13 @@
 using DemoFl.Learning;
+using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Output;
 
 /// <summary>A regression as a task's result.</summary>
 internal static class RegressionResult
 {
-    public static TaskResult Of(RegressionPlan plan)
+    public static TaskResult Of(Regression regression, ProtectionLevel? level, int sites)
     {
-        var regression = Regression.Of(plan);
         string dropped =
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
             + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question.";
@@ -23,6 +23,6 @@ internal static class RegressionResult
             Notes = [.. RegressionText.Notes(regression)],
             Details = RegressionJson.Of(regression),
             Text = output => RegressionText.Write(regression, output),
-        }.AtLevel(plan.State.Level, plan.State.Parties.Length);
+        }.AtLevel(level, sites);
     }
 }

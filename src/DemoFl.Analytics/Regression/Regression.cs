@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
+using DemoFl.Analytics.Studies;
 
 namespace DemoFl.Learning;
 
-/// <summary>The fitted model of a <see cref="RegressionRun"/>. Immutable.</summary>
+/// <summary>The fitted model of a regression without a formula. Immutable.</summary>
 /// <param name="Family">The target's distribution family.</param>
 /// <param name="Target">The target's name; for binomial, with the modelled category, such as <c>disease=yes</c>.</param>
 /// <param name="Rows">Rows that were used.</param>
@@ -39,8 +40,6 @@ public sealed record Regression(
     /// <summary>The first coefficient's name.</summary>
     public const string Intercept = "(intercept)";
 
-    private const double Alpha = 0.05;
-
     /// <summary>The residual degrees of freedom.</summary>
     public long Freedom => Rows - Coefficients.Length;
 
@@ -49,68 +48,63 @@ public sealed record Regression(
     /// <exception cref="InvalidDataException">The file is not a regression state, or the run has no result.</exception>
     public static Regression Read(string path)
     {
-        var state = RegressionState.In(File.ReadAllBytes(path));
-        return state is { Stage: RegressionStage.Done, Refusal: null }
-            ? Of(new RegressionPlan(state))
-            : throw new InvalidDataException($"{path} has no regression yet; continue with --resume.");
+        byte[] content = File.ReadAllBytes(path);
+        var fitted = StudyState.Find(content) is { Question.Task: TargetRegression.Name } state
+            ? ((TargetRegression)new Study(state).Analysis).Fitted
+            : Release3Regression.In(content).Fitted;
+        return fitted ?? throw new InvalidDataException($"{path} has no regression yet; continue with --resume.");
     }
 
-    internal static Regression Of(RegressionPlan plan)
+    internal static Regression Of(RegressionScales scales, NewtonFit fit)
     {
-        var (state, scales) = (plan.State, new RegressionScales(plan));
-        bool isGaussian = state.Family == RegressionFamily.Gaussian;
+        var (plan, screening) = (scales.Plan, scales.Plan.Screening);
+        bool isGaussian = plan.Family == RegressionFamily.Gaussian;
         long freedom = scales.Rows - plan.Width;
-        double dispersion = isGaussian ? state.Deviance / freedom : 1;
+        double dispersion = isGaussian ? fit.Deviance / freedom : 1;
         var distribution = isGaussian ? new StudentDistribution(freedom) : StudentDistribution.Normal;
-        double bound = distribution.Bound(Alpha);
         double likelihood = isGaussian
-            ? -scales.Rows / 2.0 * (Math.Log(2 * Math.PI * state.Deviance / scales.Rows) + 1)
-            : scales.SaturatedLogLikelihood - (state.Deviance / 2);
+            ? -scales.Rows / 2.0 * (Math.Log(2 * Math.PI * fit.Deviance / scales.Rows) + 1)
+            : scales.SaturatedLogLikelihood - (fit.Deviance / 2);
         return new Regression(
-            state.Family,
+            plan.Family,
             plan.Target.HasLevels ? $"{plan.Target.Name}={plan.Target.Levels[1]}" : plan.Target.Name,
             scales.Rows,
-            plan.HasUnused
-                ? new RowCount(state.Scales[RegressionPlan.Unused], true)
-                : new RowCount(Math.Max(0, state.Sizes[RegressionPlan.Incomplete]), false),
+            plan.RevealsIncomplete
+                ? new RowCount(scales.Incomplete, true)
+                : new RowCount(Math.Max(0, screening.Counts[RegressionPlan.Incomplete]), false),
             [
                 .. plan
-                    .Terms.Zip(state.Barred)
+                    .Terms.Zip(screening.Barred)
                     .SelectMany(barred => barred.Second.Select(level => $"{barred.First.Name}={barred.First.Levels[level]}")),
             ],
-            new RowCount(state.BarredRows, state.Barred.Length == 0),
-            state.Sizes[RegressionPlan.Spared],
+            new RowCount(screening.BarredRows, screening.Barred.Length == 0),
+            screening.Counts[RegressionPlan.Spared],
             [.. Enumerable.Range(0, plan.Width).Select(CoefficientOf)],
             [.. plan.Terms.SkipLast(1).SelectMany((term, i) => FactorOf(plan, term, i))],
             [.. plan.Terms.SkipLast(1).Where(term => !plan.Columns.Any(c => c.Term == term)).Select(term => term.Name)],
-            state.Deviance,
-            state.NullDeviance,
+            fit.Deviance,
+            fit.FirstDeviance,
             dispersion,
             (2 * plan.Width) - (2 * likelihood),
-            state.Steps
+            fit.Steps
         );
 
         Coefficient CoefficientOf(int column)
         {
             // The coefficient in original units is a linear combination of the standardised coefficients.
             double[] contrast = new double[plan.Width];
-            contrast[column] = column == 0 ? 1 : scales.Factors[column - 1];
+            contrast[column] = column == 0 ? 1 : scales.ScaleOf(column - 1).Factor;
             for (int i = 1; i < contrast.Length && column == 0; i++)
             {
-                contrast[i] = -scales.Centers[i - 1] * scales.Factors[i - 1];
+                contrast[i] = -scales.ScaleOf(i - 1).Center * scales.ScaleOf(i - 1).Factor;
             }
 
-            double value = Dot(contrast, state.Coefficients),
-                variance = Dot(contrast, [.. state.Covariance.Select(line => Dot(line, contrast))]);
-            double error = Math.Sqrt(variance * dispersion);
-            return new Coefficient(
-                column == 0 ? Intercept : plan.Columns[column - 1].Name,
-                value,
-                error,
-                value / error,
-                distribution.Tails(value / error),
-                value - (bound * error),
-                value + (bound * error)
+            double variance = Dot(contrast, [.. fit.Covariance!.Select(line => Dot(line, contrast))]);
+            return Coefficient.Of(
+                fit.Columns[column].Name,
+                Dot(contrast, fit.Coefficients),
+                Math.Sqrt(variance * dispersion),
+                distribution
             );
         }
     }
@@ -136,7 +130,15 @@ public sealed record Regression(
 /// <param name="Probability">The two-sided p-value.</param>
 /// <param name="Low">The lower bound of the 95 % confidence interval.</param>
 /// <param name="High">The upper bound of the 95 % confidence interval.</param>
-public sealed record Coefficient(string Name, double Value, double Error, double Statistic, double Probability, double Low, double High);
+public sealed record Coefficient(string Name, double Value, double Error, double Statistic, double Probability, double Low, double High)
+{
+    /// <summary>An estimate with its Wald test and interval.</summary>
+    internal static Coefficient Of(string name, double value, double error, StudentDistribution distribution)
+    {
+        double margin = distribution.Bound(0.05) * error;
+        return new Coefficient(name, value, error, value / error, distribution.Tails(value / error), value - margin, value + margin);
+    }
+}
 
 /// <summary>The coding of a categorical column.</summary>
 /// <param name="Name">The column.</param>

@@ -1,112 +1,102 @@
 using System.Collections.Immutable;
 using System.Text;
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
+/// <summary>The counts of a regression so far, and their effect on its rows.</summary>
+/// <param name="Level">The protection of the counts.</param>
+/// <param name="Sites">The number of parties that add noise.</param>
+internal sealed record Screening(Protection Level, int Sites)
+{
+    /// <summary>The aggregate of <see cref="RegressionCounts"/>; empty while the rows are being counted.</summary>
+    public long[] Counts { get; init; } = [];
+
+    /// <summary>Whether a first count has changed the row selection or the required disclosure-log entries.</summary>
+    public bool IsRecount { get; init; }
+
+    /// <summary>
+    /// Whether fewer than m rows, possibly none, are unused. Differencing against sums over all rows would expose them, so the disclosure
+    /// logs must record this.
+    /// </summary>
+    public bool AreNearlyAllUsed { get; init; }
+
+    /// <summary>The excluded categories of each input; empty if there are none.</summary>
+    public int[][] Barred { get; init; } = [];
+
+    /// <summary>The approximate number of rows in excluded categories.</summary>
+    public long BarredRows { get; init; }
+}
+
 /// <summary>
-/// The round request implied by a state of <see cref="RegressionRun"/>. The coordinator and each party derive it independently from the
-/// same noisy counts, so cross products of rare categories cannot be requested.
+/// The rows and columns of a <see cref="TargetRegression"/>. The coordinator and each party derive them independently from the same noisy
+/// counts, so cross products of rare categories cannot be requested.
 /// </summary>
 internal sealed class RegressionPlan
 {
     /// <summary>The maximum number of coefficients.</summary>
     public const int MaxCoefficients = 200;
 
-    /// <summary>The minimum rows per coefficient, so that the sums are too few to reconstruct rows.</summary>
-    public const int RowsPerCoefficient = 10;
-
-    /// <summary>
-    /// Offsets in the first answer: complete rows, incomplete rows, whether any are incomplete, and rows excluded at random.
-    /// </summary>
+    /// <summary>Offsets in the counts: complete rows, incomplete rows, whether any are incomplete, and rows excluded at random.</summary>
     public const int Complete = 0,
         Incomplete = 1,
         AnyIncomplete = 2,
         Spared = 3;
 
-    /// <summary>Offsets in the second answer: rows used and, if that count may be revealed, incomplete rows.</summary>
-    public const int Used = 0,
-        Unused = 1;
-
-    private const int SizesBegin = 4,
-        ScalesBegin = 2;
-
-    /// <exception cref="InvalidDataException">The state is inconsistent.</exception>
-    public RegressionPlan(RegressionState state)
+    /// <exception cref="InvalidDataException">The arguments are inconsistent.</exception>
+    public RegressionPlan(StudyQuestion question, Screening screening)
     {
-        (State, Schema, Least) = (
-            state,
-            TableSchema.Parse(Encoding.UTF8.GetBytes(state.Schema)),
-            new SmallestCount(state.Least, Math.Max(1, state.Parties.Length)) { IsExact = state.Level == ProtectionLevel.Audited }
-        );
-        int target =
-            Schema.Target is { } field && state.Inputs.Length > 0 && Array.TrueForAll(state.Inputs, Schema.Inputs.Contains)
-                ? field
-                : throw Unfit();
-        (Fields, Target) = ([.. state.Inputs, target], RegressionTerm.Of(Schema, target).Single());
-        Terms = [.. state.Inputs.SelectMany(input => RegressionTerm.Of(Schema, input)), Target];
-        if (state.Barred.Length > 0 && (state.Barred.Length != Terms.Length - 1 || Array.Exists(state.Barred, levels => levels is null)))
+        (Question, Screening, Schema) = (question, screening, TableSchema.Parse(Encoding.UTF8.GetBytes(question.Schema)));
+        Least = new SmallestCount(MinRows, Math.Max(1, screening.Sites)) { IsExact = screening.Level == Protection.Audited };
+        int[] inputs = [.. $"{question.Inputs}".Split(',').Select(text => int.TryParse(text, out int input) ? input : -1)];
+        int target = Schema.Target is { } field && Array.TrueForAll(inputs, Schema.Inputs.Contains) ? field : throw Invalid();
+        Family = Enum.TryParse(question.Family, true, out RegressionFamily family) && Enum.IsDefined(family) ? family : throw Invalid();
+        (Fields, Target) = ([.. inputs, target], RegressionTerm.Of(Schema, target).Single());
+        Terms = [.. inputs.SelectMany(input => RegressionTerm.Of(Schema, input)), Target];
+        int end = Spared + 1;
+        Sizes = [.. Terms.Select(term => end..(end += Math.Max(1, 2 * term.Levels.Length)))];
+        if ((IsCounted && Counts.Length != end) || (Barred is not [] && (Barred.Length != Terms.Length - 1 || Barred.Any(b => b is null))))
         {
-            throw Unfit();
+            throw Invalid();
         }
 
-        int[] ends = [.. Terms.Select(SizeOf)];
-        for (int i = 1; i < ends.Length; i++)
-        {
-            ends[i] += ends[i - 1];
-        }
-
-        Sizes = [.. Terms.Select((term, i) => (SizesBegin + ends[i] - SizeOf(term))..(SizesBegin + ends[i]))];
-        if (state.Stage > RegressionStage.Sizes)
-        {
-            Columns = state.Sizes.Length == SizesBegin + ends[^1] ? [.. Terms.SkipLast(1).SelectMany(ColumnsOf)] : throw Unfit();
-        }
-
+        Columns = IsCounted ? [.. Terms.SkipLast(1).SelectMany(ColumnsOf)] : [];
         Numbers = [.. Enumerable.Range(0, Columns.Length).Where(column => !Columns[column].Term.HasLevels)];
-        int scales = ScalesBegin + ((Numbers.Length + 1) * ColumnMoments.Words) + ExactSum.Words;
-        if (
-            state.Stage == RegressionStage.Steps
-            && (
-                state.Scales.Length != scales
-                || state.Coefficients.Length != Width
-                || !Array.TrueForAll(state.Coefficients, double.IsFinite)
-            )
-        )
-        {
-            throw Unfit();
-        }
-
-        Length = state.Stage switch
-        {
-            RegressionStage.Sizes => SizesBegin + ends[^1],
-            RegressionStage.Scales => scales,
-            _ => ExactSum.Words * (1 + Width + (Width * (Width + 1) / 2)),
-        };
     }
 
-    public RegressionState State { get; }
+    public StudyQuestion Question { get; }
+
+    public Screening Screening { get; }
 
     public TableSchema Schema { get; }
 
+    public RegressionFamily Family { get; }
+
     public SmallestCount Least { get; }
 
-    /// <summary>The fields that a row must have to be used.</summary>
+    public int MinRows => Question.MinRows;
+
+    /// <summary>The fields that a row must have to be used: the inputs, then the target.</summary>
     public ImmutableArray<int> Fields { get; }
 
-    /// <summary>The terms counted in the first round: the inputs, then the target.</summary>
+    /// <summary>The terms that are counted: the inputs, then the target.</summary>
     public ImmutableArray<RegressionTerm> Terms { get; }
 
     public RegressionTerm Target { get; }
 
     /// <summary>
-    /// The range of each of the <see cref="Terms"/> in the first answer. A categorical term has a count per category, then non-empty flags
+    /// The range of each of the <see cref="Terms"/> in the counts. A categorical term has a count per category, then non-empty flags
     /// (zeros at level strict); a numeric term has the count of rows that differ from the mode.
     /// </summary>
     public ImmutableArray<Range> Sizes { get; }
 
+    /// <summary>Whether the counts are final. The members below need them.</summary>
+    public bool IsCounted => Counts is not [];
+
     /// <summary>The columns of X, without the intercept.</summary>
-    public ImmutableArray<RegressionColumn> Columns { get; } = [];
+    public ImmutableArray<RegressionColumn> Columns { get; }
 
     /// <summary>The indices of the numeric columns.</summary>
     public ImmutableArray<int> Numbers { get; }
@@ -114,52 +104,98 @@ internal sealed class RegressionPlan
     /// <summary>The number of coefficients, including the intercept.</summary>
     public int Width => Columns.Length + 1;
 
-    /// <summary>The current round's answer length in 64-bit words.</summary>
-    public int Length { get; }
-
     /// <summary>The reason to refuse exact answers, or null.</summary>
     public string? Refusal =>
-        State.Stage == RegressionStage.Sizes ? null
-        : Least.IsExact && State.Sizes[Complete] < State.Least ? $"fewer than {State.Least} rows are complete; choose fewer columns"
-        : !Least.IsReachedBy(State.Sizes[Complete])
-            ? $"too few complete rows: the noisy count is {Math.Max(0, State.Sizes[Complete])}, and {Least.Threshold()} are needed for --min-rows {State.Least}; choose fewer columns"
-        : !IsTargetSpread()
-            ? $"'{Target.Name}' is nearly constant: fewer than {State.Least} rows may differ, and the sums would expose them; choose another target"
-        : Columns.IsEmpty ? $"no column is left: each may be constant in all rows but fewer than {State.Least}; choose other columns"
+        Least.IsExact && Counts[Complete] < MinRows ? $"fewer than {MinRows} rows are complete; choose fewer columns"
+        : !Least.IsReachedBy(Counts[Complete])
+            ? $"too few complete rows: the noisy count is {Math.Max(0, Counts[Complete])}, and {Least.Threshold()} are needed "
+                + $"for --min-rows {MinRows}; choose fewer columns"
+        : !IsTargetSpread
+            ? $"'{Target.Name}' is nearly constant: fewer than {MinRows} rows may differ, and the sums would expose them; "
+                + "choose another target"
+        : Columns.IsEmpty ? $"no column is left: each may be constant in all rows but fewer than {MinRows}; choose other columns"
         : Width > MaxCoefficients
-            ? $"it would have {Width} coefficients, and the maximum is {MaxCoefficients}; choose fewer columns, or some with fewer categories"
-        : State.Stage == RegressionStage.Steps && State.Scales[Used] < RowsPerCoefficient * Width
-            ? $"it has {Width} coefficients and {State.Scales[Used]} rows, and needs {RowsPerCoefficient} rows for each; choose fewer columns"
-        : State is { Level: not null, Stage: RegressionStage.Scales } && MostRows < RowsPerCoefficient * Width
-            ? $"it has {Width} coefficients and at most {MostRows} rows, and needs {RowsPerCoefficient} rows for each; choose fewer columns"
+            ? $"it would have {Width} coefficients, and the maximum is {MaxCoefficients}; choose fewer columns, "
+                + "or some with fewer categories"
         : null;
 
-    /// <summary>An upper bound on the rows used, known before any exact sum.</summary>
-    private long MostRows => State.Sizes[Complete] + Least.Threshold() - State.Least;
+    /// <summary>Refuses too many coefficients before any exact sum, by an upper bound on the rows.</summary>
+    public string? RefusalByCounts => RefusalFor(MostRows, $"at most {MostRows}");
 
     /// <summary>Whether the exact number of incomplete rows is revealed.</summary>
-    public bool HasUnused => Least.IsExact || State.Sizes[AnyIncomplete] == 0 || Least.IsReachedBy(State.Sizes[Incomplete]);
+    public bool RevealsIncomplete => Least.IsExact || Counts[AnyIncomplete] == 0 || Least.IsReachedBy(Counts[Incomplete]);
 
-    /// <summary>The categories of a term that get a coefficient. Available from the second round on.</summary>
+    private long[] Counts => Screening.Counts;
+
+    private int[][] Barred => Screening.Barred;
+
+    private long MostRows => Counts[Complete] + Least.Threshold() - MinRows;
+
+    /// <summary>Whether enough rows differ from the target's mode, since X'y reveals their sums in all columns.</summary>
+    private bool IsTargetSpread => Counts[Sizes[^1]].Take(Math.Max(1, Target.Levels.Length)).All(rows => Least.IsReachedBy(rows));
+
+    public static InvalidDataException Invalid() => new("The regression query is invalid.");
+
+    /// <summary>The reason why this many rows are too few for the coefficients, or null.</summary>
+    public string? RefusalFor(long rows, string text) =>
+        rows < DesignMatrix.RowsPerCoefficient * Width
+            ? $"it has {Width} coefficients and {text} rows, and needs {DesignMatrix.RowsPerCoefficient} rows for each; "
+                + "choose fewer columns"
+            : null;
+
+    /// <summary>
+    /// The plan after a round of counts. It asks for a new row selection and a recount if categories are rare even when merged, or only a
+    /// few rows are incomplete.
+    /// </summary>
+    public RegressionPlan After(double[] sum)
+    {
+        long[] counts = Array.ConvertAll(sum, count => (long)count);
+        var counted = new RegressionPlan(Question, Screening with { Counts = counts });
+        if (Screening.IsRecount || Least.IsExact)
+        {
+            return counted;
+        }
+
+        int[][] barred = [.. Terms.SkipLast(1).Select((term, i) => term.HasLevels ? counted.LevelsOf(i).Barred.ToArray() : [])];
+        int levels = barred.Sum(b => b.Length);
+        long rows = barred.Select((b, i) => b.Sum(level => counts[Sizes[i].Start.Value + level])).Sum();
+        var next = Screening with { AreNearlyAllUsed = !Least.IsReachedBy(rows + counts[Incomplete], 1 + levels) };
+        return new RegressionPlan(
+            Question,
+            levels == 0 && (counts[AnyIncomplete] == 0 || !next.AreNearlyAllUsed)
+                ? next with
+                {
+                    Counts = counts,
+                }
+                : next with
+                {
+                    IsRecount = true,
+                    Barred = levels > 0 ? barred : [],
+                    BarredRows = Math.Max(0, rows),
+                }
+        );
+    }
+
+    /// <summary>The categories of a term that get a coefficient.</summary>
     public RegressionLevels LevelsOf(int term)
     {
-        var counts = State.Sizes.AsSpan(Sizes[term]);
+        var counts = Counts.AsSpan(Sizes[term]);
         int levels = counts.Length / 2;
 
         // At level strict, only a category whose rows were excluded is known to be empty.
         long[] any =
-            State.Level == ProtectionLevel.Strict
-                ? [.. Enumerable.Range(0, levels).Select(level => State.Barred.ElementAtOrDefault(term)?.Contains(level) == true ? 0L : 1)]
+            Screening.Level == Protection.Strict
+                ? [.. Enumerable.Range(0, levels).Select(level => Barred.ElementAtOrDefault(term)?.Contains(level) == true ? 0L : 1)]
                 : [.. counts[levels..]];
-        return RegressionLevels.Of(counts[..levels], any, Least, mayBar: !State.IsRecount && !Least.IsExact);
+        return RegressionLevels.Of(counts[..levels], any, Least, mayBar: !Screening.IsRecount && !Least.IsExact);
     }
 
     /// <summary>Whether a row is excluded because of a rare category.</summary>
     public bool IsBarred(OwnerTable table, int row)
     {
-        for (int i = 0; i < State.Barred.Length; i++)
+        for (int i = 0; i < Barred.Length; i++)
         {
-            if (State.Barred[i].Length > 0 && State.Barred[i].Contains((int)Terms[i].ValueOf(table[Terms[i].Field][row])))
+            if (Barred[i].Length > 0 && Barred[i].Contains((int)Terms[i].ValueOf(table[Terms[i].Field][row])))
             {
                 return true;
             }
@@ -168,33 +204,9 @@ internal sealed class RegressionPlan
         return false;
     }
 
-    /// <summary>
-    /// The offset of a numeric column's moments in the second answer. After all <see cref="Numbers"/> come the target's moments, then the
-    /// saturated log-likelihood.
-    /// </summary>
-    public static int MomentsOf(int number) => ScalesBegin + (number * ColumnMoments.Words);
-
-    private static int SizeOf(RegressionTerm term) => term.HasLevels ? 2 * term.Levels.Length : 1;
-
-    private static InvalidDataException Unfit() => new("The regression query is invalid.");
-
-    /// <summary>Whether enough rows differ from the target's mode, since X'y reveals their sums in all columns.</summary>
-    private bool IsTargetSpread()
-    {
-        foreach (long rows in State.Sizes.AsSpan(Sizes[^1])[..(Target.HasLevels ? Target.Levels.Length : 1)])
-        {
-            if (!Least.IsReachedBy(rows))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
     /// <summary>A term's design columns; none if it is constant in all but a few rows.</summary>
     private IEnumerable<RegressionColumn> ColumnsOf(RegressionTerm term, int index) =>
         term.HasLevels ? RegressionColumn.Of(term, LevelsOf(index))
-        : Least.IsReachedBy(State.Sizes[Sizes[index].Start]) ? [new RegressionColumn(term, [], term.Name)]
+        : Least.IsReachedBy(Counts[Sizes[index].Start]) ? [new RegressionColumn(term, [], term.Name)]
         : [];
 }

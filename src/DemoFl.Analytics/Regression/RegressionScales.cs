@@ -1,45 +1,96 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
 namespace DemoFl.Learning;
 
 /// <summary>
-/// Public standardisation constants, which keep X'WX well conditioned in any units. Results do not depend on them, because coefficients are
-/// converted back to the original units.
+/// The design matrix with standardised columns, which keep X'WX well conditioned in any units. Results do not depend on the scales, because
+/// coefficients are converted back to the original units.
 /// </summary>
-internal sealed class RegressionScales
+/// <param name="plan">The columns.</param>
+/// <param name="moments">The aggregate of a round of <see cref="Moments"/>.</param>
+internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
 {
     /// <summary>A standard deviation below this fraction of the mean is the rounding error of a constant column.</summary>
     private const double MinRelativeStdDev = 1e-12;
 
-    public RegressionScales(RegressionPlan plan)
-    {
-        long[] sums = plan.State.Scales;
-        (Rows, Centers, Factors) = (
-            sums[RegressionPlan.Used],
-            new double[plan.Columns.Length],
-            [.. Enumerable.Repeat(1.0, plan.Columns.Length)]
-        );
-        foreach (var (index, column) in plan.Numbers.Index())
-        {
-            var (_, mean, stdDev) = ColumnMoments.Read(sums.AsSpan(RegressionPlan.MomentsOf(index)));
-            (Centers[column], Factors[column]) = (mean, stdDev > MinRelativeStdDev * Math.Abs(mean) ? 1 / stdDev : 0);
-        }
-
-        int target = RegressionPlan.MomentsOf(plan.Numbers.Length);
-        TargetMean = ColumnMoments.Read(sums.AsSpan(target)).Mean;
-        SaturatedLogLikelihood = ExactSum.Ratio(ExactSum.Read(sums.AsSpan(target + ColumnMoments.Words)), ExactSum.Whole(1));
-    }
+    public RegressionPlan Plan => plan;
 
     /// <summary>The number of rows n.</summary>
-    public long Rows { get; }
+    public long Rows => (long)moments[0];
 
-    /// <summary>The value subtracted from each column.</summary>
-    public double[] Centers { get; }
-
-    /// <summary>The multiplier of each centred column; 0 for a constant column.</summary>
-    public double[] Factors { get; }
-
-    /// <summary>The pooled mean of the target.</summary>
-    public double TargetMean { get; }
+    /// <summary>The exact number of incomplete rows, if the plan reveals it.</summary>
+    public long Incomplete => (long)moments[1];
 
     /// <summary>The log-likelihood of the saturated model.</summary>
-    public double SaturatedLogLikelihood { get; }
+    public double SaturatedLogLikelihood => moments[^1];
+
+    /// <summary>The reason to refuse the cross products, or null.</summary>
+    public string? Refusal => plan.RefusalFor(Rows, $"{Rows}");
+
+    /// <summary>The value subtracted from a column, and the multiplier after that; 0 for a constant column.</summary>
+    public (double Center, double Factor) ScaleOf(int column)
+    {
+        int at = 2 + (2 * plan.Numbers.IndexOf(column));
+        return plan.Columns[column].Term.HasLevels
+            ? (0, 1)
+            : (moments[at], moments[at + 1] > MinRelativeStdDev * Math.Abs(moments[at]) ? 1 / moments[at + 1] : 0);
+    }
+
+    /// <summary>Starts Newton's method at the intercept-only model.</summary>
+    public NewtonFit Begin() =>
+        new(
+            [RowExpression.One with { Name = Regression.Intercept }, .. plan.Columns.Select(ExpressionOf)],
+            [RowFit.EffectsOf(plan.Family, moments[^3]), .. new double[plan.Columns.Length]]
+        )
+        {
+            Tolerances = (1e-14, 1e-20),
+        };
+
+    /// <summary>A site's sums; null if one row dominates them. Columns are not cached: indicators can outgrow the table.</summary>
+    public LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit) =>
+        new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ReaderOf)).SumsAt(
+            fit.Coefficients,
+            plan.Question.MinRows,
+            rows.Cancellation
+        );
+
+    private RowExpression ExpressionOf(RegressionColumn column, int index)
+    {
+        var ((term, levels, name), (center, factor)) = (column, ScaleOf(index));
+        Func<double[], double> evaluate = term.HasLevels
+            ? row => levels.Contains((int)term.ValueOf(row[term.Field])) ? 1 : 0
+            : row => (row[term.Field] - center) * factor;
+        return new RowExpression(FieldType.Number, evaluate) { Name = name, Fields = [term.Field] };
+    }
+
+    /// <summary>
+    /// The first exact sums: the rows used, the incomplete rows, the mean and standard deviation of each numeric column and of the target,
+    /// and the saturated log-likelihood.
+    /// </summary>
+    public sealed record Moments(RegressionPlan Plan) : StudyRound(5 + (2 * Plan.Numbers.Length), IsExact: true)
+    {
+        public override int Words => 2 + ((Plan.Numbers.Length + 1) * ColumnMoments.Words) + ExactSum.Words;
+
+        public override long[] Answer(StudyRows rows)
+        {
+            long[] answer = [rows.Count, Plan.RevealsIncomplete ? rows.Missing : 0, .. new long[Words - 2]];
+            foreach (var (index, term) in Plan.Numbers.Select(column => Plan.Columns[column].Term).Append(Plan.Target).Index())
+            {
+                ColumnMoments.Write(rows.ValuesOf(term.Field), answer.AsSpan(2 + (index * ColumnMoments.Words)));
+            }
+
+            var likelihood = default(ExactSum);
+            Array.ForEach(rows.ValuesOf(Plan.Target.Field), y => likelihood.Add(RowFit.SaturatedLogLikelihood(Plan.Family, y)));
+            likelihood.Write(answer.AsSpan(^ExactSum.Words));
+            return answer;
+        }
+
+        public override double[] Decode(long[] sum)
+        {
+            var columns = sum[2..^ExactSum.Words].Chunk(ColumnMoments.Words).Select(words => ColumnMoments.Read(words));
+            return [sum[0], sum[1], .. columns.SelectMany(c => new[] { c.Mean, c.Deviation }), RealOf(sum[^ExactSum.Words..])];
+        }
+    }
 }

@@ -53,7 +53,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
         if (isExact)
         {
-            RequireOldBins(plan, query.Table, log.Book);
+            Release2Rounds.RequireBins(plan, query.Table, log.Book);
             log.Record(order, query);
         }
 
@@ -111,20 +111,6 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
     /// <summary>Random words make the sum unreadable. Zeros would reveal the other parties' sum.</summary>
     private static void Withhold(Span<long> words) => RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(words));
-
-    /// <summary>The rounds of release 2 cannot withhold a histogram, so they are refused after one with today's edges.</summary>
-    private static void RequireOldBins(StatisticsPlan plan, OwnerTable table, OwnerBook book) =>
-        ExactGroup.Enter(() =>
-        {
-            var histograms = plan.Numbers.Select(field => table.BinsOf(field, edges: null));
-            if (plan.State.Level is null && book.Admit([.. histograms], records: plan.Open is not null).Contains(false))
-            {
-                throw new BookRefusalException(
-                    "its dataset has answered exact histograms at level strict, and the bin edges of release 2 would expose the rows "
-                        + "between two edges; upgrade the server and all nodes, or ask with --noised"
-                );
-            }
-        });
 
     private static string TextOf(StatisticsPlan plan) =>
         $"statistics of {string.Join(", ", plan.Fields.Select(field => plan.Schema.Fields[field].Name))}"

@@ -168,21 +168,13 @@ internal sealed class StatisticsPlan
     /// <summary>Level strict does not ask which cells are empty: the only non-empty cell of a rare category is one person's.</summary>
     private void AddFlags(AnswerParts parts)
     {
-        if (State.Level is not null)
+        if (State.IsRelease2())
         {
-            State.Crossed.SelectMany(pair => pair).Distinct().ToList().ForEach(field => parts.Add(AnswerPart.AnyMissing, field, 1));
+            Release2Rounds.AddFlags(this, parts);
             return;
         }
 
-        foreach (int field in Fields.Where(f => Schema.Fields[f].HasLevels))
-        {
-            parts.Add(AnswerPart.AnyOfLevels, field, Schema.Fields[field].Levels.Length);
-        }
-
-        foreach (var (index, pair) in State.Crossed.Index())
-        {
-            parts.Add(AnswerPart.AnyOfCrossed, index, CellsOf(Schema, pair));
-        }
+        State.Crossed.SelectMany(pair => pair).Distinct().ToList().ForEach(field => parts.Add(AnswerPart.AnyMissing, field, 1));
     }
 
     /// <summary>Adds one word per bin, plus the row count so that the answer is never empty.</summary>

@@ -92,19 +92,12 @@ public sealed class TableStatisticsRun : IRoundSubject
     {
         var plan = new StatisticsPlan(StatisticsState.In(state.Content));
         long[] answer = sum.Integers();
-        if (sum.Parties != order.Participants.Length)
-        {
-            throw new UnusableSumException(
-                $"{order.Participants.Length - sum.Parties} of its parties did not answer, and all rounds of a query need the same parties"
-            );
-        }
-
+        string[] parties = QueryLevels.PartiesOf(order, sum);
         if (plan.Parts.Has(AnswerPart.ScreenedRows))
         {
             ExactScreening.Decide(plan, answer);
         }
 
-        string[] parties = QueryLevels.PartiesOf(order);
         var next = plan.State.Stage switch
         {
             _ when plan.State.Parties is [] && QueryLevels.Of(order) is { } level => plan.State with { Level = level, Parties = parties },
@@ -141,7 +134,7 @@ public sealed class TableStatisticsRun : IRoundSubject
 
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {
-        bool isOld = plan.State.Level is null;
+        bool isOld = plan.State.IsRelease2();
         var columns = plan
             .Numbers.Select(f => (Grid: plan.GridOf(f), Counts: answer[plan.Parts[AnswerPart.Numbers, f]], IsWhole: IsInteger(plan, f)))
             .ToArray();
@@ -177,6 +170,6 @@ public sealed class TableStatisticsRun : IRoundSubject
         };
 
         double[] GridOf(int field, long[] powers) =>
-            plan.State.Level is null ? EqualWidthGrid.Look(powers, least) : NumberGrid.Look(powers, least, IsInteger(plan, field));
+            plan.State.IsRelease2() ? EqualWidthGrid.Look(powers, least) : NumberGrid.Look(powers, least, IsInteger(plan, field));
     }
 }

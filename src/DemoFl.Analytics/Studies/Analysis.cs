@@ -1,4 +1,7 @@
 using System.Text;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -41,6 +44,9 @@ internal abstract class Analysis
     /// <summary>A site sorts its rows by this variable, descending; null to keep their order.</summary>
     public virtual RowExpression? SortedBy => null;
 
+    /// <summary>Whether the method screens, counts and reports its rows itself. Otherwise <see cref="Study"/> does.</summary>
+    public virtual bool CountsOwnRows => false;
+
     /// <summary>An upper bound on the numbers that a round asks for.</summary>
     public abstract long MaxValues { get; }
 
@@ -50,6 +56,7 @@ internal abstract class Analysis
         {
             TableOne.Name => new TableOne(question),
             GlmAnalysis.Name => new GlmAnalysis(question),
+            TargetRegression.Name => new TargetRegression(question),
             SurvivalAnalysis.Name => new SurvivalAnalysis(question),
             CoxAnalysis.Name => new CoxAnalysis(question),
             _ => throw StudyState.Invalid(),
@@ -57,6 +64,23 @@ internal abstract class Analysis
 
     /// <exception cref="StudyRefusal">The data do not allow an answer.</exception>
     public abstract Task<TaskResult> RunAsync(Study study);
+
+    /// <summary>A site's rows for the next round, given those of the previous one. By default they are the cohort's.</summary>
+    public virtual RowSelection Select(Study study, OwnerTable table, QueryLog log, RoundOrder order, RowSelection? previous)
+    {
+        if (previous is not null)
+        {
+            return previous;
+        }
+
+        var (rows, fields) = (new StudyRows(table, study.Cohort, log.Noise), study.Cohort.Fields);
+        var level = Question.IsStrict ? ProtectionLevel.Strict : ProtectionLevel.Audited;
+        var query = new TableQuery(level, $"{Question}", Question.MinRows, table, fields, rows.Used)
+        {
+            Subsets = [.. Groupings.SelectMany(rows.GroupsOf)],
+        };
+        return new RowSelection(rows, query, rows.DigestOf($"{Question}", fields));
+    }
 
     /// <summary>Binds a comma-separated list.</summary>
     public RowExpression[] ListOf(string list) =>

@@ -53,7 +53,7 @@ internal sealed class Study
     public string? Refusal { get; }
 
     /// <summary>The cohort's rows at all sites.</summary>
-    public long Rows { get; private set; }
+    public long Rows { get; set; }
 
     public List<string> Warnings { get; } = [];
 
@@ -108,7 +108,7 @@ internal sealed class Study
     }
 
     /// <summary>Returns the stored sum. If there is none, the task never completes, which ends the replay.</summary>
-    private Task<double[]> AskAsync(StudyRound round)
+    public Task<double[]> AskAsync(StudyRound round)
     {
         if (_replayed == State.Sums.Length)
         {
@@ -123,8 +123,12 @@ internal sealed class Study
 
     private async Task<TaskResult> RunAsync()
     {
-        // A blank round finds every owner's refusal before anybody has answered.
-        await AskAsync(new StudyRound.Counts(1, IsExact: false, _ => [0]));
+        await AskAsync(StudyRound.DryRun);
+        if (Analysis.CountsOwnRows)
+        {
+            return await Analysis.RunAsync(this);
+        }
+
         if (await HaveEnoughAsync(Tabulation.Of()) is [false])
         {
             throw new StudyRefusal($"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns");

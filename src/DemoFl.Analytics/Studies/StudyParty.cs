@@ -16,17 +16,17 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
 
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
 
-    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
-    {
-        var state = StudyState.In(await content.BytesAsync(cancellation));
-        return await HeavyWork.OnThreadOfItsOwn(() =>
+    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation) =>
+        await AnswerAsync(order, StudyState.In(await content.BytesAsync(cancellation)), cancellation);
+
+    public Task<PartyAnswer> AnswerAsync(RoundOrder order, StudyState state, CancellationToken cancellation) =>
+        HeavyWork.OnThreadOfItsOwn(() =>
         {
             lock (_turn)
             {
                 return Answer((SubjectOrder)order, Replay(state), cancellation);
             }
         });
-    }
 
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
@@ -44,7 +44,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
 
     private PartyAnswer Answer(SubjectOrder order, Study study, CancellationToken cancellation)
     {
-        var (question, isDryRun) = (study.State.Question, study.State.Sums is []);
+        var (question, isFirst) = (study.State.Question, study.State.Sums is []);
         var round = study.Next ?? throw new NoAnswerException(study.Refusal ?? "the question has been answered");
         if (order.Terms.Subject != question.Subject || order.Length != round.Words)
         {
@@ -52,26 +52,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             throw new NoAnswerException($"the round request for {order.Terms.Subject} contradicts its question");
         }
 
-        ExactGroup.Require(order, isDryRun ? QueryLevels.PartiesOf(order) : study.State.Parties, question.MinRows, minRows);
-        var (_, log, rows, query) = _snapshot = _snapshot?.Question == question ? _snapshot : Read(study, cancellation);
-        ulong digest = rows.DigestOf($"{question}", study.Cohort.Fields);
-        rows.Cancellation = cancellation;
-        if (isDryRun)
-        {
-            log.Check(order, query, digest);
-            return log.Blank;
-        }
-
-        if (round.IsExact)
-        {
-            log.Record(order, query);
-        }
-        else
-        {
-            log.RecordNoisy(digest);
-        }
-
-        return log.Answer(round.Answer(rows));
+        ExactGroup.Require(order, isFirst ? QueryLevels.PartiesOf(order) : study.State.Parties, question.MinRows, minRows);
+        var (_, log, table, previous) = _snapshot?.Question == question ? _snapshot : Read(study, cancellation);
+        var selection = study.Analysis.Select(study, table, log, order, previous);
+        _snapshot = new Snapshot(question, log, table, selection);
+        return selection.Answer(order, round, log, cancellation);
     }
 
     private Snapshot Read(Study study, CancellationToken cancellation)
@@ -91,14 +76,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             );
         }
 
-        var rows = new StudyRows(log.Read(study.Analysis.Schema, cohort.Fields, cancellation), cohort, log.Noise);
-        var level = question.IsStrict ? ProtectionLevel.Strict : ProtectionLevel.Audited;
-        var query = new TableQuery(level, $"{question}", question.MinRows, rows.Table, cohort.Fields, rows.Used)
-        {
-            Subsets = [.. study.Analysis.Groupings.SelectMany(rows.GroupsOf)],
-        };
-        return new Snapshot(question, log, rows, query);
+        return new Snapshot(question, log, log.Read(study.Analysis.Schema, cohort.Fields, cancellation), null);
     }
 
-    private sealed record Snapshot(StudyQuestion Question, QueryLog Log, StudyRows Rows, TableQuery Query);
+    private sealed record Snapshot(StudyQuestion Question, QueryLog Log, OwnerTable Table, RowSelection? Selection);
 }

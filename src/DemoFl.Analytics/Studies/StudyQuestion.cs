@@ -20,6 +20,9 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? By { get; init; }
     public string? Step { get; init; }
 
+    /// <summary>Not a job key: the field indices of a <see cref="TargetRegression"/>'s predictors, separated by commas.</summary>
+    public string? Inputs { get; init; }
+
     [JsonIgnore]
     public string Level => IsStrict ? "strict" : "audited";
 

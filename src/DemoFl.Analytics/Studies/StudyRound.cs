@@ -9,12 +9,17 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="IsExact">False if the values have noise, or do not depend on the data.</param>
 internal abstract record StudyRound(int Values, bool IsExact)
 {
+    /// <summary>A round of zeros, which finds every owner's refusal before anybody has answered.</summary>
+    public static readonly StudyRound DryRun = new Counts(1, IsExact: false, _ => [0]) { Redact = _ => [0] };
+
     /// <summary>The length of an answer in 64-bit words.</summary>
     public abstract int Words { get; }
 
     public abstract long[] Answer(StudyRows rows);
 
     public abstract double[] Decode(long[] sum);
+
+    protected static double RealOf(long[] words) => ExactSum.Ratio(ExactSum.Read(words), ExactSum.Whole(1));
 
     public sealed record Counts(int Values, bool IsExact, Func<StudyRows, IEnumerable<long>> Count) : StudyRound(Values, IsExact)
     {
@@ -55,9 +60,6 @@ internal abstract record StudyRound(int Values, bool IsExact)
             return words;
         }
 
-        public override double[] Decode(long[] sum) =>
-            sum[0] != 0
-                ? []
-                : [.. sum.Skip(1).Chunk(ExactSum.Words).Select(words => ExactSum.Ratio(ExactSum.Read(words), ExactSum.Whole(1)))];
+        public override double[] Decode(long[] sum) => sum[0] != 0 ? [] : [.. sum.Skip(1).Chunk(ExactSum.Words).Select(RealOf)];
     }
 }

@@ -8,12 +8,13 @@ namespace DemoFl.Analytics.Studies;
 internal sealed class StudyRows
 {
     private readonly Dictionary<string, double[]> _columns = [];
-    private readonly CountNoise _noise;
-    private readonly ulong _digest;
+
+    public StudyRows(OwnerTable table, int[] used, int missing, CountNoise noise) =>
+        (Table, Noise, Used, Missing, Digest) = (table, noise, used, missing, table.RowHashesOf(used));
 
     public StudyRows(OwnerTable table, Cohort cohort, CountNoise noise)
     {
-        (Table, _noise, Used) = (table, noise, [.. Enumerable.Range(0, table.Rows)]);
+        (Table, Noise, Used) = (table, noise, [.. Enumerable.Range(0, table.Rows)]);
         if (cohort.Filter is { } filter)
         {
             // A row whose filter is unknown counts as missing, below.
@@ -31,7 +32,7 @@ internal sealed class StudyRows
             Array.Sort(Array.ConvertAll(Evaluate(key), value => -value), Used);
         }
 
-        (Missing, _digest) = (eligible - Count, table.RowHashesOf(Used));
+        (Missing, Digest) = (eligible - Count, table.RowHashesOf(Used));
     }
 
     public OwnerTable Table { get; }
@@ -39,13 +40,21 @@ internal sealed class StudyRows
     /// <summary>The indices in <see cref="Table"/>.</summary>
     public int[] Used { get; private set; }
 
+    /// <summary>Identifies the set of rows.</summary>
+    public ulong Digest { get; }
+
+    public CountNoise Noise { get; }
+
+    /// <summary>The rows that <see cref="RowSuppression"/> has removed.</summary>
+    public int Dropped { get; init; }
+
     public int Count => Used.Length;
 
     /// <summary>The rows left out for a missing value.</summary>
     public int Missing { get; }
 
     /// <summary>The same with noise.</summary>
-    public long NoisyMissing => Missing + _noise.Of(_digest, 1, _digest);
+    public long NoisyMissing => Missing + Noise.Of(Digest, 1, Digest);
 
     /// <summary>Cancelled when the current round ends. Checked whenever a column is taken.</summary>
     public CancellationToken Cancellation { get; set; }
@@ -57,6 +66,30 @@ internal sealed class StudyRows
             Cancellation.ThrowIfCancellationRequested();
             return _columns.TryGetValue(variable.Key, out double[]? known) ? known : _columns[variable.Key] = Evaluate(variable);
         }
+    }
+
+    /// <summary>The values of a schema field.</summary>
+    public double[] ValuesOf(int field)
+    {
+        Cancellation.ThrowIfCancellationRequested();
+        double[] values = Table[field];
+        return Array.ConvertAll(Used, row => values[row]);
+    }
+
+    /// <summary>Computes a variable row by row, without storing it.</summary>
+    public Func<int, double> ReaderOf(RowExpression variable)
+    {
+        var sources = variable.Fields.Select(field => (Field: field, Values: Table[field])).ToArray();
+        double[] row = new double[variable.Fields.Max + 1];
+        return index =>
+        {
+            foreach (var (field, values) in sources)
+            {
+                row[field] = values[Used[index]];
+            }
+
+            return variable.Evaluate(row);
+        };
     }
 
     /// <summary>The table's row indices in each category.</summary>
@@ -79,13 +112,13 @@ internal sealed class StudyRows
         ulong columns = tabulation
             .Variables.SelectMany(v => v.Fields)
             .Distinct()
-            .Aggregate(Mixing.Of(_digest), (sum, f) => sum + Table.DigestOf(f));
-        return cells.Zip(tabulation.Labels, (cell, label) => cell.Count + (withNoise ? _noise.Of(columns, HashOf(label), cell.Rows) : 0));
+            .Aggregate(Mixing.Of(Digest), (sum, f) => sum + Table.DigestOf(f));
+        return cells.Zip(tabulation.Labels, (cell, label) => cell.Count + (withNoise ? Noise.Of(columns, HashOf(label), cell.Rows) : 0));
     }
 
     /// <summary>A digest of a question and the data that it reads.</summary>
     public ulong DigestOf(string question, IEnumerable<int> fields) =>
-        fields.Aggregate(HashOf(question) + _digest, (sum, f) => sum + Table.DigestOf(f));
+        fields.Aggregate(HashOf(question) + Digest, (sum, f) => sum + Table.DigestOf(f));
 
     /// <summary>Ignores case and spacing, as the matching of columns and categories does.</summary>
     private static ulong HashOf(string text) =>
@@ -99,18 +132,5 @@ internal sealed class StudyRows
         Used = [.. Used.Where((_, i) => holds(values[i]))];
     }
 
-    private double[] Evaluate(RowExpression variable)
-    {
-        var sources = variable.Fields.Select(field => (Field: field, Values: Table[field])).ToArray();
-        double[] row = new double[variable.Fields.Max + 1];
-        return Array.ConvertAll(Used, index =>
-        {
-            foreach (var (field, values) in sources)
-            {
-                row[field] = values[index];
-            }
-
-            return variable.Evaluate(row);
-        });
-    }
+    private double[] Evaluate(RowExpression variable) => [.. Enumerable.Range(0, Count).Select(ReaderOf(variable))];
 }

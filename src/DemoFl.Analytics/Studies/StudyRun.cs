@@ -21,26 +21,15 @@ internal sealed class StudyRun(StudyQuestion question) : IRoundSubject
         var study = new Study(StudyState.In(state.Content));
         return study.Next is not { } round
             ? new NextStep.End(study.Refusal is null, study.Refusal ?? $"{study.Rows} rows used")
-            : new NextStep.Ask(
-                new SubjectQuestion(new SubjectTerms(Name, state.Hash, round.Words))
-                {
-                    TakesAll = true,
-                    Exactly = [.. study.State.Parties.Select(party => new NodeId(new Hash256(Convert.FromHexString(party))))],
-                }
-            );
+            : new NextStep.Ask(QueryLevels.Question(Name, state, round.Words, study.State.Parties));
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
-        if (sum.Parties != order.Participants.Length)
-        {
-            throw new UnusableSumException("a party did not answer, and all rounds of a query need the same parties");
-        }
-
         var before = StudyState.In(state.Content);
         var after = before with
         {
-            Parties = [.. order.Participants.Select(party => party.Value.ToString())],
+            Parties = QueryLevels.PartiesOf(order, sum),
             Sums = [.. before.Sums, new Study(before).Next!.Decode(sum.Integers())],
         };
         return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));

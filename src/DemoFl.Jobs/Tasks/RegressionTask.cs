@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Output;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Relay;
@@ -6,7 +5,7 @@ using DemoFl.Reporting;
 
 namespace DemoFl.Jobs;
 
-/// <summary>A generalised linear model. Without a formula or cohort it keeps the rounds and the result fields of release 2.</summary>
+/// <summary>A generalised linear model: from a formula, or else a <see cref="TargetRegression"/>.</summary>
 internal sealed class RegressionTask : StudyTask
 {
     public override string Name => "regression";
@@ -57,15 +56,16 @@ internal sealed class RegressionTask : StudyTask
         var schema = values.ReadSchema(values.Schema);
         var columns = values.TextOf("columns") is { } list ? ColumnList.Names(schema, list) : null;
         RegressionFamily? family = Enum.TryParse(values.TextOf("family"), ignoreCase: true, out RegressionFamily named) ? named : null;
-        var begin = RegressionRun.Begin(schema, columns, family, values.IntegerOf("min-rows"));
-        var run = new RegressionRun { Level = values.NamedLevel() };
-        begin = (RegressionState.In(begin.Content) with { Level = run.Level }).ToState();
-        return JobFactory.Make(values, run, begin, RegressionRun.LongestAnswer(begin), 2 + RegressionRun.Rounds, Name, Attempts);
+        var run = new RegressionFallback(
+            TargetRegression.QuestionOf(schema, columns, family, values.IntegerOf("min-rows")),
+            values.NamedLevel()
+        );
+        return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, TargetRegression.Rounds, Name, Attempts);
     }
 
     public override TaskResult Result(string checkpoint) =>
         File.ReadAllBytes(checkpoint) is var state && StudyState.Find(state) is null
-            ? RegressionResult.Of(new RegressionPlan(RegressionState.In(state)))
+            ? Release3Regression.In(state).ToResult()
             : base.Result(checkpoint);
 
     /// <summary>The schema's target on the listed columns, or on all inputs.</summary>

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 
@@ -58,7 +59,7 @@ public sealed class AuditedLevelTests : FolderTests
         Sites.Rows[1].AddRange(Enumerable.Repeat("50,,mayor,m,50", mayors));
         var result = await Sites.AskAsync("regression level=audited columns=job");
         Assert.Equal((last, 450L + mayors), ((string?)result.Tables[0].Rows[^1][0], (long)result.Details["rows"]!));
-        Assert.DoesNotContain(RegressionState.In(Sites.Seen[^1].State.Content).Sizes, count => count is 7 or 150);
+        Assert.DoesNotContain(StudyState.In(Sites.Seen[^1].State.Content).Sums[1], count => count is 7 or 150);
     }
 
     [Fact]

@@ -45,6 +45,8 @@ internal sealed class Hospitals
 
     public bool HasOldNode { get; set; }
 
+    public bool HasRelease3Node { get; set; }
+
     public bool KeepsBooks { get; set; } = true;
 
     /// <summary>The last job's rounds: the sum, and the state that the server stores and broadcasts.</summary>
@@ -74,16 +76,21 @@ internal sealed class Hospitals
 
     /// <param name="job">The task, then settings, separated by spaces or else by bars.</param>
     /// <param name="subject">Replaces the name in the round requests.</param>
-    public async Task<TaskResult> AskAsync(string job, string? subject = null)
+    /// <param name="stored">The state to resume from; null to begin.</param>
+    public async Task<TaskResult> AskAsync(string job, string? subject = null, SubjectState? stored = null)
     {
         var values = ValuesOf(job);
         var (made, parties) = (JobFactory.Make(values), Rows.Select((_, site) => HandlersOf(SourceOf(site))).ToArray());
-        var state = made.Begin!;
+        var state = stored ?? made.Begin!;
         Seen.Clear();
         (Answers, _run) = (0, new RunId(_run.Value + 1));
         while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
         {
-            var terms = HasOldNode ? question.LegacyTerms ?? question.Terms : question.Terms;
+            var terms = (
+                HasOldNode ? question.LegacyTerms
+                : HasRelease3Node ? question.Release3Terms
+                : null
+            ) ?? question.Terms;
             var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
             Assert.InRange(order.Length, 1, made.Parameters.Length);
             var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);

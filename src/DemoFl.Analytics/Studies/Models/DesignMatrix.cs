@@ -8,7 +8,8 @@ internal sealed class DesignMatrix
 {
     public const int MaxColumns = 100;
 
-    private const int RowsPerCoefficient = 10;
+    /// <summary>The minimum rows per coefficient, so that the sums are too few to reconstruct rows.</summary>
+    public const int RowsPerCoefficient = 10;
 
     private readonly RowExpression[] _variables;
     private readonly List<(int[] Term, RowExpression Value)> _columns = [];

@@ -29,7 +29,10 @@ internal sealed record FittedModel(
 
     public TaskResult ToResult(string title, JsonObject details, params string[] notes)
     {
-        Coefficient[] all = [.. Fit.Columns.Select((column, i) => Estimate(column.Name, Fit.Coefficients[i], Math.Sqrt(Variances[i])))];
+        Coefficient[] all =
+        [
+            .. Fit.Columns.Select((column, i) => Coefficient.Of(column.Name, Fit.Coefficients[i], Math.Sqrt(Variances[i]), Distribution)),
+        ];
         var coefficients = new ResultTable(
             "coefficients",
             "Coefficients",
@@ -113,12 +116,6 @@ internal sealed record FittedModel(
     private double[] Ratios(params double[] values) => Ratio is null ? [] : Array.ConvertAll(values, Math.Exp);
 
     private string IntervalOf(Coefficient c) => string.Join(" to ", (Ratio is null ? [c.Low, c.High] : Ratios(c.Low, c.High)).Select(Text));
-
-    private Coefficient Estimate(string name, double value, double error)
-    {
-        double margin = Distribution.Bound(0.05) * error;
-        return new Coefficient(name, value, error, value / error, Distribution.Tails(value / error), value - margin, value + margin);
-    }
 
     private TestResult TestOf(string term, NewtonFit without) =>
         TestResult.ChiSquared(

@@ -85,26 +85,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     protected override LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit, bool ofResiduals)
     {
-        var (y, weights, predictor) = (rows[_outcome], WeightsOf(rows), PredictorOf(rows, fit));
-        double[][] columns = Array.ConvertAll(fit.Columns, column => rows[column]);
-        var (sums, x, total, largest) = (new LikelihoodSums(columns.Length), new double[columns.Length], 0.0, 0.0);
-        for (int row = 0; row < y.Length; row++)
-        {
-            for (int i = 0; i < x.Length; i++)
-            {
-                x[i] = columns[i][row];
-            }
-
-            var (residual, variance, deviance) = RowFit.Of(_family, y[row], predictor[row]);
-            double score = weights[row] * residual,
-                weight = ofResiduals ? score * score : weights[row] * variance;
-            sums.Deviance += weights[row] * deviance;
-            LikelihoodSums.AddTo(sums.Score, score, x);
-            sums.AddOuter(weight, x);
-            (total, largest) = (total + weight, Math.Max(largest, weight));
-        }
-
-        return IsDominated(rows, largest, total) ? null : sums;
+        var columns = fit.Columns.Select(column => rows[column]).Select(values => (Func<int, double>)(row => values[row]));
+        var model = new GlmRows(_family, rows[_outcome], [.. columns], WeightsOf(rows), PredictorOf(rows, new NewtonFit([], [])));
+        return model.SumsAt(fit.Coefficients, Question.MinRows, rows.Cancellation, ofResiduals);
     }
 
     /// <summary>Weighted sums of outcome, exposure and offset, for the first intercept; the likelihood's constant.</summary>
@@ -112,18 +95,14 @@ internal sealed class GlmAnalysis : ModelAnalysis
     {
         var y = _family == RegressionFamily.Binomial ? BinaryOutcome.ValuesOf(rows, _outcome) : rows[_outcome];
         bool isCount = _family == RegressionFamily.Poisson;
-        if (isCount && Array.Exists(y, count => count < 0))
-        {
-            throw new NoAnswerException($"'{_outcome.Name}' has negative values, and Poisson regression needs counts");
-        }
-
+        GlmRows.RequireValid(_family, _outcome.Name, y);
         var all = y.Zip(WeightsOf(rows), PredictorOf(rows, new NewtonFit([], [])))
             .Select(r => (Y: r.First, Weight: r.Second, Offset: r.Third));
         double[] exposures = [.. all.Select(r => r.Weight * (isCount ? Math.Exp(r.Offset) : 1))];
         double constant = all.Sum(r =>
             _family == RegressionFamily.Gaussian ? Math.Log(r.Weight) / 2 : r.Weight * RowFit.SaturatedLogLikelihood(_family, r.Y)
         );
-        return IsDominated(rows, exposures.DefaultIfEmpty().Max(), exposures.Sum())
+        return IsDominated(rows.Count, Question.MinRows, exposures.DefaultIfEmpty().Max(), exposures.Sum())
             ? null
             : [all.Sum(r => r.Weight * r.Y), exposures.Sum(), isCount ? 0 : all.Sum(r => r.Weight * r.Offset), constant];
     }

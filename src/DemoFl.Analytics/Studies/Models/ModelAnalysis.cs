@@ -45,8 +45,8 @@ internal abstract class ModelAnalysis : Analysis
     /// <param name="ofResiduals">Whether to replace the information by the outer products of the rows' scores.</param>
     protected abstract LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit, bool ofResiduals);
 
-    protected bool IsDominated(StudyRows rows, double largest, double total) =>
-        !double.IsFinite(total) || (rows.Count >= Math.Max(2, Question.MinRows) && largest > MaxWeightShare * total);
+    public static bool IsDominated(int rows, int minRows, double largest, double total) =>
+        !double.IsFinite(total) || (rows >= Math.Max(2, minRows) && largest > MaxWeightShare * total);
 
     /// <summary>The case weights. Zero is refused, because weightless rows would pad the counts of a tiny subgroup.</summary>
     protected double[] WeightsOf(StudyRows rows) =>
@@ -75,12 +75,12 @@ internal abstract class ModelAnalysis : Analysis
             ("all terms", Begin(design.HasIntercept ? [0] : [])),
             .. tested.Select(t => (t.Term, Begin(t.Remaining))),
         ];
-        await IterateAsync(study, [full, .. reduced.Select(model => model.Fit)]);
+        await IterateAsync(study, [full, .. reduced.Select(model => model.Fit)], (rows, fit) => SumsOf(rows, fit, ofResiduals: false));
 
         var covariance = CreateMatrix.DenseOfRowArrays(full.Covariance!);
         if (Question.Robust)
         {
-            var residuals = await SumAsync(study, [full], ofResiduals: true) ?? throw Dominated;
+            var residuals = await SumAsync(study, [full], (rows, fit) => SumsOf(rows, fit, ofResiduals: true)) ?? throw Dominated;
             covariance *= CreateMatrix.DenseOfRowArrays(residuals[0].Information) * covariance;
         }
 
@@ -93,12 +93,13 @@ internal abstract class ModelAnalysis : Analysis
             );
     }
 
-    private async Task IterateAsync(Study study, NewtonFit[] fits)
+    /// <summary>Takes Newton steps until every model has converged.</summary>
+    public static async Task IterateAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf)
     {
         bool wasWithheld = false;
-        for (int step = 0; step < NewtonStep.Most; step++)
+        for (int step = 0; step < NewtonFit.MaxSteps; step++)
         {
-            if (await SumAsync(study, fits, ofResiduals: false) is not { } sums)
+            if (await SumAsync(study, fits, sumsOf) is not { } sums)
             {
                 wasWithheld = Array.TrueForAll(fits, fit => fit.Halve()) ? true : throw Dominated;
                 continue;
@@ -115,14 +116,14 @@ internal abstract class ModelAnalysis : Analysis
             }
         }
 
-        throw wasWithheld ? Dominated : NewtonFit.Diverges(fits[0].Moving);
+        throw wasWithheld ? Dominated : fits[0].Divergence;
     }
 
-    private async Task<LikelihoodSums[]?> SumAsync(Study study, NewtonFit[] fits, bool ofResiduals)
+    private static async Task<LikelihoodSums[]?> SumAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf)
     {
         double[]? values = await study.TrySumAsync(fits.Sum(fit => LikelihoodSums.LengthOf(fit.Columns.Length)), rows =>
         {
-            var sums = Array.ConvertAll(fits, fit => SumsOf(rows, fit, ofResiduals));
+            var sums = Array.ConvertAll(fits, fit => sumsOf(rows, fit));
             return sums.All(sum => sum?.Values.All(double.IsFinite) == true) ? [.. sums.SelectMany(sum => sum!.Values)] : null;
         });
         int end = 0;

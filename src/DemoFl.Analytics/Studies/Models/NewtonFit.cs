@@ -6,40 +6,50 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Maximises one model's likelihood by Newton's method with step halving.</summary>
 internal sealed class NewtonFit(RowExpression[] columns, double[] start)
 {
-    /// <summary>Bounds the Newton decrement, relative to the deviance and, for a near-perfect fit, to its first value.</summary>
-    private const double Tolerance = 1e-17,
-        FirstTolerance = 1e-22;
+    /// <summary>The iteration limit. A fit typically takes 4 to 8, and never converges under perfect separation.</summary>
+    public const int MaxSteps = 20;
 
     /// <summary>The increase in deviance, relative to its first value, that is attributed to rounding.</summary>
     private const double Rounding = 1e-10;
 
-    private double[]? _accepted;
-    private double _firstDeviance;
+    /// <summary>The column whose coefficient moved most in the last step. Under separation, it is the one that diverges.</summary>
+    private string? _moving;
+
+    /// <summary>Bounds the Newton decrement, relative to the deviance and, for a near-perfect fit, to its first value.</summary>
+    public (double Current, double First) Tolerances { get; init; } = (1e-17, 1e-22);
 
     public RowExpression[] Columns => columns;
 
     /// <summary>The point to evaluate next; after convergence, the estimate.</summary>
-    public double[] Coefficients { get; private set; } = start;
+    public double[] Coefficients { get; set; } = start;
 
-    public double Deviance { get; private set; }
+    /// <summary>The last point that reduced the deviance; null before the first step.</summary>
+    public double[]? Accepted { get; set; }
+
+    public double Deviance { get; set; }
+
+    public double FirstDeviance { get; set; }
+
+    public int Steps { get; set; }
 
     /// <summary>The inverse information; null until the fit has converged.</summary>
-    public double[][]? Covariance { get; private set; }
+    public double[][]? Covariance { get; set; }
 
-    /// <summary>The column whose coefficient moved most in the last step. Under separation, it is the one that diverges.</summary>
-    public string Moving { get; private set; } = "";
+    /// <summary>The refusal for a fit that has used up its steps.</summary>
+    public StudyRefusal Divergence => _moving is null ? new($"the fit did not converge in {MaxSteps} rounds") : Diverges(_moving);
 
     /// <summary>Goes halfway back to the last accepted point; false if there is none.</summary>
     public bool Halve()
     {
-        Coefficients = [.. Coefficients.Zip(_accepted ?? Coefficients, (a, b) => (a + b) / 2)];
-        return _accepted is not null;
+        Coefficients = [.. Coefficients.Zip(Accepted ?? Coefficients, (a, b) => (a + b) / 2)];
+        return Accepted is not null;
     }
 
     /// <exception cref="StudyRefusal">The information is singular.</exception>
     public void Step(LikelihoodSums sums)
     {
-        if (sums.Deviance > Deviance + (Rounding * _firstDeviance) && Halve())
+        Steps++;
+        if (sums.Deviance > Deviance + (Rounding * FirstDeviance) && Halve())
         {
             return;
         }
@@ -48,7 +58,7 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
         if (factor.Dependent is [.. var others, var dependent])
         {
             string name = columns[dependent].Name;
-            throw _accepted is not null ? Diverges(name)
+            throw Accepted is not null ? Diverges(name)
             : others is [] ? new StudyRefusal($"'{name}' does not vary among the rows that are compared; leave it out")
             : new StudyRefusal(
                 $"'{name}' is collinear with {string.Join(", ", others.Select(i => $"'{columns[i].Name}'"))}; leave one of them out"
@@ -57,16 +67,16 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
 
         double[] score = [.. sums.Score],
             change = factor.Solve(score);
-        _firstDeviance = _accepted is null ? Math.Abs(sums.Deviance) : _firstDeviance;
-        (_accepted, Deviance) = (Coefficients, sums.Deviance);
+        FirstDeviance = Accepted is null ? Math.Abs(sums.Deviance) : FirstDeviance;
+        (Accepted, Deviance) = (Coefficients, sums.Deviance);
         Coefficients = [.. Coefficients.Zip(change, (a, b) => a + b)];
-        Moving = columns.Zip(change).OrderBy(c => c.First.Fields.IsEmpty ? 0 : Math.Abs(c.Second)).LastOrDefault().First?.Name ?? "";
-        if (score.Zip(change, (a, b) => a * b).Sum() <= (Tolerance * Math.Abs(Deviance)) + (FirstTolerance * _firstDeviance))
+        _moving = columns.Zip(change).OrderBy(c => c.First.Fields.IsEmpty ? 0 : Math.Abs(c.Second)).LastOrDefault().First?.Name;
+        if (score.Zip(change, (a, b) => a * b).Sum() <= (Tolerances.Current * Math.Abs(Deviance)) + (Tolerances.First * FirstDeviance))
         {
             Covariance = factor.Inverse();
         }
     }
 
-    public static StudyRefusal Diverges(string column) =>
+    private static StudyRefusal Diverges(string column) =>
         new($"the fit does not converge: '{column}' separates the outcome perfectly; drop it or merge rare categories");
 }

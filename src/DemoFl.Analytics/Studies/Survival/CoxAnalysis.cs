@@ -34,7 +34,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         double[] predictor = PredictorOf(rows, fit);
         LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
         var stratum = new EfronLikelihood(times, events, WeightsOf(rows), predictor, Array.ConvertAll(fit.Columns, column => rows[column]));
-        return IsDominated(rows, stratum.Risks.DefaultIfEmpty().Max(), stratum.Risks.Sum()) ? null
+        return IsDominated(rows.Count, Question.MinRows, stratum.Risks.DefaultIfEmpty().Max(), stratum.Risks.Sum()) ? null
             : ofResiduals ? stratum.Residuals()
             : stratum.Sums();
     }

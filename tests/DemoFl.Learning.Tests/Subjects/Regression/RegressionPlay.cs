@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Protocol;
 using DemoFl.Sharing;
 using DemoFl.Tables;
@@ -5,12 +6,14 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>Owners with files, and a coordinator that sees nothing but sums.</summary>
-internal sealed class RegressionPlay(TemporaryFolder folder)
+/// <param name="folder">Holds the owners' files.</param>
+/// <param name="isJob">Whether to ask as a job does, rather than through <see cref="RegressionRun"/>.</param>
+internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
 {
-    private readonly RegressionRun _run = new();
     private readonly List<(NodeId Id, RegressionParty Party)> _owners = [];
+    private IRoundSubject _run = new RegressionRun();
 
-    /// <summary>The coordinator's view of each round.</summary>
+    /// <summary>The coordinator's view of each round of <see cref="RegressionRun"/>.</summary>
     public List<(RegressionState State, long[] Sum)> Seen { get; } = [];
 
     /// <summary>An owner whose file has these lines.</summary>
@@ -43,13 +46,14 @@ internal sealed class RegressionPlay(TemporaryFolder folder)
     {
         Seen.Clear();
         var state = RegressionRun.Begin(schema, columns, family, least);
+        _run = isJob ? new RegressionFallback(TargetRegression.QuestionOf(schema, columns, family, least), level: null) : _run;
         int longest = RegressionRun.LongestAnswer(state);
         while (true)
         {
             if (_run.Next(state) is NextStep.End end)
             {
                 return (
-                    end.Succeeded ? DemoFl.Learning.Regression.Of(new RegressionPlan(RegressionState.In(state.Content))) : null,
+                    end.Succeeded ? DemoFl.Learning.Regression.Read(folder.Write("last.state", state.Content.ToArray())) : null,
                     end.Reason
                 );
             }
@@ -83,7 +87,7 @@ internal sealed class RegressionPlay(TemporaryFolder folder)
         }
 
         var received = new RoundSum(_owners.Count, sum, lanes, []);
-        Seen.Add((RegressionState.In(state.Content), received.Integers()));
+        Seen.AddRange(isJob ? [] : [(RegressionState.In(state.Content), received.Integers())]);
         return _run.Take(state, order, received).State;
     }
 

@@ -4,13 +4,13 @@ using DemoFl.Tables;
 namespace DemoFl.Learning.Tests.Subjects.Regression;
 
 /// <summary>Secure aggregation over three owners' datasets gives the pooled fit.</summary>
-public sealed class RegressionTests : FolderTests
+public abstract class RegressionTests : FolderTests
 {
     private static readonly string[] Names = [DemoFl.Learning.Regression.Intercept, "age", "weight", "ward=b", "ward=c", "smoker=yes"];
 
     private readonly RegressionPlay _play;
 
-    public RegressionTests() => _play = new RegressionPlay(Folder);
+    private protected RegressionTests(bool isJob) => _play = new RegressionPlay(Folder, isJob);
 
     /// <summary>
     /// Results of statsmodels 0.13.5, printed by <c>known_answers.py</c>: coefficients, standard errors; deviance, null deviance, AIC,
@@ -216,7 +216,7 @@ public sealed class RegressionTests : FolderTests
     [InlineData("a,a2,y", "'a2' is collinear with 'a'; leave one of them out")]
     [InlineData("a,b,sum,y", "'sum' is collinear with 'a', 'b'; leave one of them out")]
     [InlineData("a,same,y", "no column is left")]
-    [InlineData("a,sign,certain", "the fit does not converge: 'certain' is perfectly separated, mainly by 'a'")]
+    [InlineData("a,sign,certain", "the fit does not converge: 'a' separates the outcome perfectly")]
     public async Task Regression_WithoutOneAnswer_SaysWhichColumnsAreToBlame(string columns, string reason)
     {
         var random = new Random(7);
@@ -266,3 +266,7 @@ public sealed class RegressionTests : FolderTests
         }
     }
 }
+
+public sealed class JobRegressionTests() : RegressionTests(isJob: true);
+
+public sealed class Release3RegressionTests() : RegressionTests(isJob: false);

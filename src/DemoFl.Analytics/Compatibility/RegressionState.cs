@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
@@ -20,7 +21,7 @@ internal enum RegressionStage
     Done,
 }
 
-/// <summary>A regression query and its results so far. Stored and sent as JSON.</summary>
+/// <summary>A regression query of releases 2 and 3, and its results so far. Stored and sent as JSON.</summary>
 /// <param name="Schema">The columns, as <see cref="Tables.TableSchema.ToJson"/> writes them.</param>
 /// <param name="Inputs">The predictors' field indices.</param>
 /// <param name="Family">The distribution family.</param>
@@ -40,24 +41,11 @@ internal sealed record RegressionState(string Schema, int[] Inputs, RegressionFa
     /// <summary>Ids of the parties that answered the first round. All later rounds use exactly these.</summary>
     public string[] Parties { get; init; } = [];
 
-    /// <summary>Answers to <see cref="RegressionStage.Sizes"/>.</summary>
+    /// <summary>This member and the next four are those of <see cref="Screening"/>.</summary>
     public long[] Sizes { get; init; } = [];
-
-    /// <summary>
-    /// Whether rows are being recounted, after the first count changed the row selection or the required disclosure-log entries.
-    /// </summary>
     public bool IsRecount { get; init; }
-
-    /// <summary>
-    /// Whether fewer than m rows, possibly none, are unused. Differencing against sums over all rows would expose them, so the disclosure
-    /// logs must record this.
-    /// </summary>
     public bool AreNearlyAllUsed { get; init; }
-
-    /// <summary>The excluded categories of each input; empty if there are none.</summary>
     public int[][] Barred { get; init; } = [];
-
-    /// <summary>The approximate number of rows in excluded categories.</summary>
     public long BarredRows { get; init; }
 
     /// <summary>Answers to <see cref="RegressionStage.Scales"/>.</summary>
@@ -103,16 +91,59 @@ internal sealed record RegressionState(string Schema, int[] Inputs, RegressionFa
                         Before: not null,
                         Covariance: not null
                     } state
-                && Enum.IsDefined(state.Family)
                 && Enum.IsDefined(state.Stage)
                 ? state
-                : throw new InvalidDataException("The regression query is invalid.");
+                : throw RegressionPlan.Invalid();
         }
         catch (JsonException e)
         {
             throw new InvalidDataException("The regression query is invalid.", e);
         }
     }
+
+    /// <summary>The first state of a question, without a level.</summary>
+    public static RegressionState Of(StudyQuestion question) =>
+        new(
+            question.Schema,
+            Array.ConvertAll(question.Inputs!.Split(','), int.Parse),
+            Enum.Parse<RegressionFamily>(question.Family!, ignoreCase: true),
+            question.MinRows
+        );
+
+    public StudyQuestion ToQuestion() =>
+        new(TargetRegression.Name, Schema, Level != ProtectionLevel.Audited, Least)
+        {
+            Inputs = string.Join(',', Inputs),
+            Family = $"{Family}".ToLowerInvariant(),
+        };
+
+    public Screening ToScreening() =>
+        new(
+            Declarations.Find(QueryLevels.SubjectOf(RegressionRun.Subject, Level))?.Protection ?? throw RegressionPlan.Invalid(),
+            Parties.Length
+        )
+        {
+            Counts = Stage == RegressionStage.Sizes ? [] : Sizes,
+            IsRecount = IsRecount,
+            AreNearlyAllUsed = AreNearlyAllUsed,
+            Barred = Barred,
+            BarredRows = BarredRows,
+        };
+
+    public RegressionState With(Screening screening) =>
+        this with
+        {
+            Stage = screening.Counts is [] ? RegressionStage.Sizes : RegressionStage.Scales,
+            Sizes = screening.Counts,
+            IsRecount = screening.IsRecount,
+            AreNearlyAllUsed = screening.AreNearlyAllUsed,
+            Barred = screening.Barred,
+            BarredRows = screening.BarredRows,
+        };
+
+    public RegressionState Refused(string reason) => this with { Stage = RegressionStage.Done, Refusal = reason };
+
+    public bool AwaitsDryRun() => Parties is [] || NeedsCheck;
 
     public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, RegressionStateJson.Default.RegressionState));
 }

@@ -1,0 +1,53 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Runs a <see cref="TargetRegression"/>, or <see cref="RegressionRun"/> for a stored run and while an earlier node is connected. The first
+/// state keeps the format of release 3, because the job's text has its hash. The length of the first dry run then fixes the engine.
+/// </summary>
+/// <param name="question">The question.</param>
+/// <param name="level">The level that the job names; null for strict with a fallback to release 2.</param>
+internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel? level) : IRoundSubject
+{
+    /// <summary>The length of a first dry run that begins a study.</summary>
+    public const int StudyLength = QueryLevels.DryRunLength + 1;
+
+    private readonly StudyRun _study = new(question with { IsStrict = level != ProtectionLevel.Audited });
+    private readonly RegressionRun _earlier = new();
+
+    public string Name => QueryLevels.SubjectOf(TargetRegression.Name, level);
+
+    public SubjectState Begin { get; } = (RegressionState.Of(question) with { Level = level }).ToState();
+
+    public int LongestAnswer => RegressionRun.LongestAnswer(Begin);
+
+    public NextStep Next(SubjectState state)
+    {
+        if (state.Hash != Begin.Hash)
+        {
+            return EngineOf(state).Next(state);
+        }
+
+        var dryRun = QueryLevels.DryRun(TargetRegression.Name, level, state, Release3Regression.In(state.Content).Round.Words, []);
+        return new NextStep.Ask(
+            dryRun with
+            {
+                Terms = dryRun.Terms with { Length = StudyLength },
+                Release3Terms = dryRun.Terms,
+                Release3Drawback = "the regression runs on the earlier engine",
+            }
+        );
+    }
+
+    public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) =>
+        state.Hash == Begin.Hash && order.Length == StudyLength
+            ? _study.Take(_study.Begin, order, sum)
+            : EngineOf(state).Take(state, order, sum);
+
+    public SubjectReport Show(SubjectState state) => new();
+
+    private IRoundSubject EngineOf(SubjectState state) => StudyState.Find(state.Content) is null ? _earlier : _study;
+}

@@ -1,0 +1,87 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Party side of <see cref="RegressionRun"/>, and of a job without a formula. Reads the dataset once per query and enforces the owner's
+/// disclosure log and minimum row count.
+/// </summary>
+/// <param name="source">The party's dataset.</param>
+/// <param name="least">The minimum number of rows, over all parties, behind any coefficient.</param>
+public sealed class RegressionParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IPartySubject
+{
+    /// <summary>The query's snapshot, with the question that it was read for.</summary>
+    private (StudyQuestion Question, OwnerTable Table, QueryLog Log)? _read;
+
+    private RowSelection? _selection;
+
+    /// <summary>Answers a query that <see cref="RegressionFallback"/> has begun as a study.</summary>
+    private StudyParty _study = new(source, least);
+
+    /// <inheritdoc/>
+    public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"sums are made in 64 bits, and not in {order.RingBits}";
+
+    /// <inheritdoc/>
+    /// <exception cref="NoAnswerException">The owner does not allow it.</exception>
+    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
+    {
+        var bytes = await content.BytesAsync(cancellation);
+        if (StudyState.Find(bytes) is { } study)
+        {
+            return await _study.AnswerAsync(order, study, cancellation);
+        }
+
+        var state = RegressionState.In(bytes);
+        if (
+            state.Parties is []
+            && QueryLevels.Of(order) is not null
+            && order is SubjectOrder { Length: RegressionFallback.StudyLength } first
+        )
+        {
+            _study = new StudyParty(source, least);
+            var dryRun = first with { Terms = first.Terms with { Length = QueryLevels.DryRunLength } };
+            return await _study.AnswerAsync(dryRun, StudyState.Of(state.ToQuestion()), cancellation);
+        }
+
+        return await HeavyWork.OnThreadOfItsOwn(() => Answer(order, state, cancellation));
+    }
+
+    /// <inheritdoc/>
+    public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    private PartyAnswer Answer(RoundOrder order, RegressionState state, CancellationToken cancellation)
+    {
+        bool isFirst = state.Parties is [],
+            isDryRun = state.AwaitsDryRun() && QueryLevels.Of(order) is not null;
+        state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
+        var run = new Release3Regression(state);
+        var (plan, round) = (run.Plan, isDryRun ? StudyRound.DryRun : run.Round);
+        QueryLevels.Require(order, state.Level, round.Words);
+        if (isDryRun || round.IsExact)
+        {
+            ExactGroup.Require(order, isFirst && isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
+        }
+
+        if ((run.Refusal ?? (state.Stage == RegressionStage.Done ? "the question has been answered" : null)) is { } refusal)
+        {
+            throw new NoAnswerException(refusal);
+        }
+
+        if (isFirst || _read is not { } read || read.Question != plan.Question)
+        {
+            (_read, _selection) = (null, null);
+            var log = new QueryLog(source());
+            _read = read = (plan.Question, log.Read(plan.Schema, plan.Fields, cancellation), log);
+        }
+
+        if (state.Stage != RegressionStage.Steps || _selection is null || _selection.Query.Level != state.Level)
+        {
+            var selected = RegressionRows.Select(plan, read.Table, read.Log, order, _selection);
+            _selection = selected with { Query = selected.Query with { Level = state.Level } };
+        }
+
+        return _selection.Answer(order, round, read.Log, cancellation);
+    }
+}

@@ -1,0 +1,96 @@
+using DemoFl.Analytics.Output;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// A generalised linear model of the schema's target, for a job without a formula or cohort. Its counts decide the rows as well as the
+/// columns: it excludes rare categories, and drops rows at random where a cohort would be refused.
+/// </summary>
+internal sealed class TargetRegression(StudyQuestion question) : Analysis(question)
+{
+    public const string Name = "regression";
+
+    /// <summary>The typical number of rounds: two dry runs, counts, moments and six iterations.</summary>
+    public const int Rounds = 10;
+
+    /// <summary>The plan at the point that the replay has reached.</summary>
+    private RegressionPlan _plan = new(question, new Screening(question.IsStrict ? Protection.Strict : Protection.Audited, Sites: 1));
+
+    /// <summary>The model; null until the fit has converged.</summary>
+    public Regression? Fitted { get; private set; }
+
+    public override IEnumerable<RowExpression> Variables => _plan.Fields.Select(index => Scope.Bind(Schema.Fields[index].Name));
+
+    public override long MaxValues => LikelihoodSums.LengthOf(RegressionPlan.MaxCoefficients);
+
+    public override bool CountsOwnRows => true;
+
+    /// <summary>The question at level strict.</summary>
+    /// <exception cref="ArgumentException">The schema, columns and family are incompatible.</exception>
+    public static StudyQuestion QuestionOf(TableSchema schema, IReadOnlyList<string>? columns, RegressionFamily? family, int minRows)
+    {
+        var target = schema.Target is { } index
+            ? schema.Fields[index]
+            : throw new ArgumentException("The schema has no target; name the column that is to be explained by \"target\".");
+        int[] usable = [.. schema.Inputs.Where(field => RegressionTerm.Of(schema, field).Any())];
+        string[] names = Array.ConvertAll(usable, field => schema.Fields[field].Name);
+        if (columns?.Except(names).FirstOrDefault() is { } unknown)
+        {
+            throw new ArgumentException($"'{unknown}' is no input that a regression can use; the schema has {string.Join(", ", names)}.");
+        }
+
+        string inputs = string.Join(',', usable.Where(field => columns?.Contains(schema.Fields[field].Name) ?? true));
+        family ??= target.HasLevels ? RegressionFamily.Binomial : RegressionFamily.Gaussian;
+        var (name, isBinomial) = ($"{family}".ToLowerInvariant(), family == RegressionFamily.Binomial);
+        if (inputs.Length == 0)
+        {
+            throw new ArgumentException("The schema has no input for a regression: numbers, categories, yes or no, parts of dates.");
+        }
+
+        return isBinomial == target.HasLevels && (!isBinomial || target.Levels.Length == 2)
+            ? new StudyQuestion(Name, schema.ToJson(), IsStrict: true, minRows) { Inputs = inputs, Family = name }
+            : throw new ArgumentException(
+                $"The family {name} is for {(isBinomial ? "two categories" : "numbers")}, and the target '{target.Name}' has "
+                    + $"{(target.HasLevels ? $"{target.Levels.Length} categories" : "numbers")}."
+            );
+    }
+
+    public override RowSelection Select(Study study, OwnerTable table, QueryLog log, RoundOrder order, RowSelection? previous) =>
+        previous is not null && study.Next is StudyRound.Reals ? previous : RegressionRows.Select(_plan, table, log, order, previous);
+
+    public override async Task<TaskResult> RunAsync(Study study)
+    {
+        _plan = new RegressionPlan(Question, _plan.Screening with { Sites = study.State.Parties.Length });
+        while (!_plan.IsCounted)
+        {
+            _plan = _plan.After(await study.AskAsync(new RegressionCounts(_plan)));
+        }
+
+        Refuse(_plan.Refusal ?? _plan.RefusalByCounts);
+        if (study.IsStrict)
+        {
+            // The rows are chosen only now, so owners get another chance to refuse before the first exact sum.
+            await study.AskAsync(StudyRound.DryRun);
+        }
+
+        var scales = new RegressionScales(_plan, await study.AskAsync(new RegressionScales.Moments(_plan)));
+        Refuse(scales.Refusal);
+        var fit = scales.Begin();
+        await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
+        (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
+        return RegressionResult.Of(Fitted, study.IsStrict ? ProtectionLevel.Strict : ProtectionLevel.Audited, _plan.Screening.Sites);
+    }
+
+    private static void Refuse(string? reason)
+    {
+        if (reason is not null)
+        {
+            throw new StudyRefusal(reason);
+        }
+    }
+}

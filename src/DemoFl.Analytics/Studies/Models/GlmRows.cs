@@ -1,0 +1,53 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A site's rows in a generalised linear model.</summary>
+/// <param name="Family">The distribution family.</param>
+/// <param name="Outcome">One value per row.</param>
+/// <param name="Columns">The design matrix: each column's value by row.</param>
+/// <param name="Weights">The case weights; null for ones.</param>
+/// <param name="Offsets">The sum of the offsets; null for zeros.</param>
+internal sealed record GlmRows(
+    RegressionFamily Family,
+    double[] Outcome,
+    Func<int, double>[] Columns,
+    double[]? Weights = null,
+    double[]? Offsets = null
+)
+{
+    /// <exception cref="NoAnswerException">A Poisson outcome is negative.</exception>
+    public static void RequireValid(RegressionFamily family, string name, double[] outcome)
+    {
+        if (family == RegressionFamily.Poisson && Array.Exists(outcome, count => count < 0))
+        {
+            throw new NoAnswerException($"'{name}' has negative values, and Poisson regression needs counts; choose another family");
+        }
+    }
+
+    /// <inheritdoc cref="ModelAnalysis.SumsOf" path="/summary"/>
+    public LikelihoodSums? SumsAt(double[] coefficients, int minRows, CancellationToken cancellation, bool ofResiduals = false)
+    {
+        var (sums, x, total, largest) = (new LikelihoodSums(Columns.Length), new double[Columns.Length], 0.0, 0.0);
+        for (int row = 0; row < Outcome.Length; row++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var (predictor, caseWeight) = (0.0, Weights?[row] ?? 1);
+            for (int i = 0; i < x.Length; i++)
+            {
+                x[i] = Columns[i](row);
+                predictor += coefficients[i] * x[i];
+            }
+
+            var (residual, variance, deviance) = RowFit.Of(Family, Outcome[row], predictor + (Offsets?[row] ?? 0));
+            double score = caseWeight * residual,
+                weight = ofResiduals ? score * score : caseWeight * variance;
+            sums.Deviance += caseWeight * deviance;
+            LikelihoodSums.AddTo(sums.Score, score, x);
+            sums.AddOuter(weight, x);
+            (total, largest) = (total + weight, Math.Max(largest, weight));
+        }
+
+        return ModelAnalysis.IsDominated(Outcome.Length, minRows, largest, total) ? null : sums;
+    }
+}

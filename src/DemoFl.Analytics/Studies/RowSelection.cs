@@ -1,0 +1,33 @@
+using DemoFl.Learning;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A site's rows for a question, with their entries in its disclosure log.</summary>
+/// <param name="Rows">The rows.</param>
+/// <param name="Query">The entry for exact answers.</param>
+/// <param name="Digest">The entry for noisy answers: a digest of the question and the data that it reads.</param>
+internal sealed record RowSelection(StudyRows Rows, TableQuery Query, ulong Digest)
+{
+    /// <summary>Logs the round, then answers it. A dry run only checks the log.</summary>
+    public PartyAnswer Answer(RoundOrder order, StudyRound round, QueryLog log, CancellationToken cancellation)
+    {
+        Rows.Cancellation = cancellation;
+        if (round == StudyRound.DryRun)
+        {
+            log.Check(order, Query, Digest);
+            return log.Blank;
+        }
+
+        if (round.IsExact)
+        {
+            log.Record(order, Query);
+        }
+        else
+        {
+            log.RecordNoisy(Digest);
+        }
+
+        return log.Answer(round.Answer(Rows));
+    }
+}

@@ -1,0 +1,202 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using DemoFl.Analytics.Studies;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+/// <summary>
+/// A regression without a formula has the job text, results and disclosure logs of release 3. That release's engine wrote the files in
+/// the folder Release3, so they are never regenerated.
+/// </summary>
+public sealed class TargetRegressionTests : FolderTests
+{
+    /// <summary>The second question lacks two rows of the first. At level strict, their site therefore drops more at random.</summary>
+    private static readonly string[] Columns = ["far,job,flat", "far,job,dose,seen"];
+
+    public static TheoryData<string, string, bool> Cases
+    {
+        get
+        {
+            var cases = new TheoryData<string, string, bool>();
+            foreach (string family in (string[])["gaussian", "binomial", "poisson"])
+            {
+                foreach (string level in (string[])["auto", "strict", "audited"])
+                {
+                    cases.Add(family, level, false);
+                    cases.Add(family, level, true);
+                }
+            }
+
+            return cases;
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public async Task Ask_TwoQuestions_AnswersAndLogsAsRelease3(string family, string level, bool upgradesBetween)
+    {
+        var sites = SitesOf(family);
+        foreach (var (index, columns) in Columns.Index())
+        {
+            sites.HasRelease3Node = upgradesBetween && index == 0;
+            AssertSame(Expected($"{family} {level} {columns}"), await OutcomeAsync(sites, JobOf(family, level, columns)));
+            Assert.Equal(sites.HasRelease3Node, StudyState.Find(sites.Seen[^1].State.Content) is null);
+        }
+    }
+
+    [Fact]
+    public async Task Ask_WithANodeOfRelease2_AnswersAndLogsAsRelease3()
+    {
+        var sites = SitesOf("binomial");
+        sites.HasOldNode = true;
+        foreach (string columns in Columns)
+        {
+            AssertSame(Expected($"binomial release-2 {columns}"), await OutcomeAsync(sites, JobOf("binomial", "auto", columns)));
+        }
+    }
+
+    /// <summary>The states are those before the recount, the second dry run and the third iteration, and the last.</summary>
+    [Fact]
+    public async Task Resume_AStoredRunOfRelease3_EndsWithItsResult()
+    {
+        var sites = SitesOf("binomial");
+        string[] states = File.ReadAllLines(PathOf("states.jsonl"));
+        Assert.Equal(4, states.Length);
+        foreach (string state in states)
+        {
+            var result = await sites.AskAsync(JobOf("binomial", "auto", Columns[0]), stored: new(Encoding.UTF8.GetBytes(state)));
+            AssertSame(Expected($"binomial auto {Columns[0]}")["result"], result.Details);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Read_TheLastStateOfEitherEngine_HasTheResult(bool hasRelease3Node)
+    {
+        var sites = SitesOf("gaussian");
+        sites.HasRelease3Node = hasRelease3Node;
+        var result = await sites.AskAsync(JobOf("gaussian", "auto", Columns[0]));
+
+        Assert.Equal(result.Column("coefficients", "coefficient"), Regression.Read(Folder["last.state"]).Coefficients.Select(c => c.Value));
+        Assert.Throws<InvalidDataException>(() => Regression.Read(Folder.Write("early.state", sites.Seen[^2].State.Content.ToArray())));
+    }
+
+    [Theory]
+    [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates", false)]
+    [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates", true)]
+    [InlineData("1000000001,cook,1,1,2020-01-01,-1", "negative values", false)]
+    [InlineData("1000000001,cook,1,1,2020-01-01,-1", "negative values", true)]
+    public async Task Ask_WithAnUnusableCount_IsRefusedByEitherEngine(string row, string reason, bool hasRelease3Node)
+    {
+        var sites = SitesOf("poisson");
+        sites.HasRelease3Node = hasRelease3Node;
+        sites.Rows[1].Add(row);
+        Assert.Contains(reason, await sites.RefusalAsync(JobOf("poisson", "auto", "far")), StringComparison.Ordinal);
+    }
+
+    private static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Jobs.Tests", "Studies", "Release3", file);
+
+    private static JsonNode Expected(string question) => JsonNode.Parse(File.ReadAllText(PathOf("outcomes.json")))![question]!;
+
+    private static string JobOf(string family, string level, string columns) =>
+        $"regression family={family} columns={columns}{(level == "auto" ? "" : $" level={level}")}";
+
+    private static async Task<JsonObject> OutcomeAsync(Hospitals sites, string job)
+    {
+        var result = await sites.AskAsync(job);
+        return new JsonObject
+        {
+            ["job"] = $"{Hash256.Of(Encoding.UTF8.GetBytes(JobFactory.Make(sites.ValuesOf(job)).Text))}",
+            ["rounds"] = sites.Seen.Count,
+            ["result"] = result.Details,
+            ["text"] = result.ToText().ReplaceLineEndings("\n"),
+            ["logs"] = string.Join(' ', sites.Rows.Select((_, site) => DigestOfLog(sites, site))),
+        };
+    }
+
+    /// <summary>Covers every entry of the disclosure log and of the question log, without their random nonces and times.</summary>
+    private static string DigestOfLog(Hospitals sites, int site)
+    {
+        using var bytes = new MemoryStream();
+        (DisclosureLogFile.Read(sites.SourceOf(site).Book) with { Signer = [], Marks = [] }).Write(bytes);
+        foreach (var question in sites.QuestionsAt(site))
+        {
+            JsonSerializer.Serialize(bytes, question with { Time = default }, QuestionLogJson.Default.LoggedQuestion);
+        }
+
+        return Convert.ToHexStringLower(SHA256.HashData(bytes.ToArray()))[..16];
+    }
+
+    private static void AssertSame(JsonNode? expected, JsonNode? actual)
+    {
+        if (expected is JsonObject fields)
+        {
+            Assert.Equal(fields.Select(field => field.Key), actual!.AsObject().Select(field => field.Key));
+            fields.ToList().ForEach(field => AssertSame(field.Value, actual[field.Key]));
+        }
+        else if (expected is JsonArray items)
+        {
+            Assert.Equal(items.Count, actual!.AsArray().Count);
+            items.Zip(actual.AsArray()).ToList().ForEach(pair => AssertSame(pair.First, pair.Second));
+        }
+        else if (expected?.GetValueKind() == JsonValueKind.Number)
+        {
+            Assert.Equal((double)expected, (double)JsonNode.Parse(actual!.ToJsonString())!, 1e-9 * Math.Abs((double)expected));
+        }
+        else
+        {
+            Assert.Equal(expected?.ToString(), actual?.ToString());
+        }
+    }
+
+    /// <summary>
+    /// Three sites whose logs have fixed keys, and so fixed noise. The column far is narrow and far from zero, job has gaps and a rare and
+    /// an empty category, flat differs in one row per site, dose lacks two values, and seen is a date.
+    /// </summary>
+    private Hospitals SitesOf(string family)
+    {
+        string schema = $$"""
+            {"target": "y", "fields": [
+              {"name": "far", "type": "number"},
+              {"name": "job", "type": "string", "categories": ["mayor", "clerk", "nurse", "cook", "king"]},
+              {"name": "flat", "type": "number"}, {"name": "dose", "type": "integer"},
+              {"name": "seen", "type": "date", "parts": ["weekday", "day"]},
+              {"name": "y", "type": "{{(family == "binomial" ? "boolean" : "number")}}"}]}
+            """;
+        var random = new Random(11);
+        string[] jobs = ["clerk", "nurse", "cook"];
+        var sites = new Hospitals(Folder, schema, [.. Enumerable.Range(0, 3).Select(TableOf)]);
+        for (int site = 0; site < sites.Rows.Count; site++)
+        {
+            using var file = File.Create(sites.SourceOf(site).Book);
+            (DisclosureLogFile.Create() with { Key = SHA256.HashData([(byte)site]) }).Write(file);
+        }
+
+        return sites;
+
+        string[] TableOf(int site) => ["far,job,flat,dose,seen,y", .. Enumerable.Range(0, 200).Select(row => RowOf(site, row))];
+
+        string RowOf(int site, int row)
+        {
+            var (far, dose, seen) = (
+                random.Next(60),
+                random.Next(9),
+                new DateOnly(2020, 1, 1).AddDays(random.Next(4) + (7 * random.Next(50)))
+            );
+            int y = (far + (9 * (row % 3)) + (3 * dose) + random.Next(90)) / 20;
+            string job =
+                row == 5 ? "mayor"
+                : row % 13 == 12 ? ""
+                : jobs[row % 3];
+            string target = family == "binomial" ? (y > 4 ? "true" : "false") : $"{y}";
+            return $"{1_000_000_000 + far},{job},{(row == 7 ? 8 : 1)},{(site == 0 && row < 2 ? "" : dose)},{seen:yyyy-MM-dd},{target}";
+        }
+    }
+}
