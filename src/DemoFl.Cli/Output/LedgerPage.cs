@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Net;
 using DemoFl.Protocol;
-using DemoFl.Reporting;
 
 namespace DemoFl.Cli.Output;
 
