@@ -19,6 +19,7 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
         answer[RegressionPlan.Spared] = rows.Dropped;
         foreach (var (term, range) in Plan.Terms.Zip(Plan.Sizes))
         {
+            rows.Cancellation.ThrowIfCancellationRequested();
             Count(rows, term, answer.AsSpan(range));
         }
 

@@ -56,7 +56,7 @@ internal sealed class StudyRows
     /// <summary>The same with noise.</summary>
     public long NoisyMissing => Missing + Noise.Of(Digest, 1, Digest);
 
-    /// <summary>Cancelled when the current round ends. Checked whenever a column is taken.</summary>
+    /// <summary>Cancelled when the current round ends. Checked whenever a variable is taken.</summary>
     public CancellationToken Cancellation { get; set; }
 
     public double[] this[RowExpression variable]
@@ -71,7 +71,6 @@ internal sealed class StudyRows
     /// <summary>The values of a schema field.</summary>
     public double[] ValuesOf(int field)
     {
-        Cancellation.ThrowIfCancellationRequested();
         double[] values = Table[field];
         return Array.ConvertAll(Used, row => values[row]);
     }

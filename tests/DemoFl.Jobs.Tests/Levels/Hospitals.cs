@@ -121,17 +121,20 @@ internal sealed class Hospitals
     public async Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state)
     {
         var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
+        using var round = new CancellationTokenSource();
         foreach (var party in parties)
         {
             var (vector, answer) = (
                 new RingVector(RingWidth.Bits64, order.Length),
-                await party.AnswerAsync(order, new Broadcast(state), default)
+                await party.AnswerAsync(order, new Broadcast(state), round.Token)
             );
             answer.Write(vector, lanes);
             sum.Add(vector);
             Answers += answer is BlankAnswer ? 0 : 1;
         }
 
+        // A node cancels each round when it ends, so a party must not keep the token.
+        await round.CancelAsync();
         return new RoundSum(Rows.Count, sum, lanes, []);
     }
 
