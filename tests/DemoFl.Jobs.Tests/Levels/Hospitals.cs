@@ -45,6 +45,8 @@ internal sealed class Hospitals
 
     public bool HasOldNode { get; set; }
 
+    public bool HasRelease3Node { get; set; }
+
     public bool KeepsBooks { get; set; } = true;
 
     /// <summary>The last job's rounds: the sum, and the state that the server stores and broadcasts.</summary>
@@ -74,16 +76,21 @@ internal sealed class Hospitals
 
     /// <param name="job">The task, then settings, separated by spaces or else by bars.</param>
     /// <param name="subject">Replaces the name in the round requests.</param>
-    public async Task<TaskResult> AskAsync(string job, string? subject = null)
+    /// <param name="stored">The state to resume from; null to begin.</param>
+    public async Task<TaskResult> AskAsync(string job, string? subject = null, SubjectState? stored = null)
     {
         var values = ValuesOf(job);
         var (made, parties) = (JobFactory.Make(values), Rows.Select((_, site) => HandlersOf(SourceOf(site))).ToArray());
-        var state = made.Begin!;
+        var state = stored ?? made.Begin!;
         Seen.Clear();
         (Answers, _run) = (0, new RunId(_run.Value + 1));
         while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
         {
-            var terms = HasOldNode ? question.LegacyTerms ?? question.Terms : question.Terms;
+            var terms = (
+                HasOldNode ? question.LegacyTerms
+                : HasRelease3Node ? question.Release3Terms
+                : null
+            ) ?? question.Terms;
             var order = OrderOf(terms with { Subject = subject ?? terms.Subject });
             Assert.InRange(order.Length, 1, made.Parameters.Length);
             var sum = await SumAsync(parties.Select(party => party[order.Terms.Subject]), order, state);
@@ -114,17 +121,20 @@ internal sealed class Hospitals
     public async Task<RoundSum> SumAsync(IEnumerable<IPartySubject> parties, SubjectOrder order, SubjectState state)
     {
         var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
+        using var round = new CancellationTokenSource();
         foreach (var party in parties)
         {
             var (vector, answer) = (
                 new RingVector(RingWidth.Bits64, order.Length),
-                await party.AnswerAsync(order, new Broadcast(state), default)
+                await party.AnswerAsync(order, new Broadcast(state), round.Token)
             );
             answer.Write(vector, lanes);
             sum.Add(vector);
             Answers += answer is BlankAnswer ? 0 : 1;
         }
 
+        // A node cancels each round when it ends, so a party must not keep the token.
+        await round.CancelAsync();
         return new RoundSum(Rows.Count, sum, lanes, []);
     }
 
