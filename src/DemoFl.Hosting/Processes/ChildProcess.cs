@@ -18,8 +18,6 @@ internal sealed class ChildProcess : IDisposable
 
     public string Name { get; }
 
-    public int Id => _process.Id;
-
     /// <summary>The exit code, when the process has ended and its output has been read.</summary>
     public Task<int> Completion { get; private set; } = null!;
 

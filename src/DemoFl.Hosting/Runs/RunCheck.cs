@@ -21,12 +21,6 @@ internal sealed class RunCheck
     /// <summary>What the run consists of; null when its data, model or partition are a problem.</summary>
     public IRunPlan? Plan { get; private set; }
 
-    /// <summary>What would keep the run from starting or from its first round.</summary>
-    public IReadOnlyList<string> Problems => _problems;
-
-    /// <summary>What may become a problem.</summary>
-    public IReadOnlyList<string> Warnings => _warnings;
-
     /// <summary>Everything, and what the run would be.</summary>
     public static RunCheck Of(JobValues job, RunOptions options, string? report)
     {
