@@ -127,23 +127,6 @@ internal static class IntegerSimd
     public static Vector512<double> ToDoubles(Vector512<long> values) =>
         (values + Vector512.Create(RoundingBias).AsInt64()).AsDouble() - Vector512.Create(RoundingBias);
 
-    /// <summary>Converts a span of integers to doubles.</summary>
-    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    public static void ToDoubles(ReadOnlySpan<long> numbers, Span<double> to)
-    {
-        var packed = MemoryMarshal.Cast<long, Vector512<long>>(numbers);
-        var results = MemoryMarshal.Cast<double, Vector512<double>>(to);
-        for (int i = 0; i < packed.Length; i++)
-        {
-            results[i] = ToDoubles(packed[i]);
-        }
-
-        for (int i = packed.Length * Vector512<long>.Count; i < numbers.Length; i++)
-        {
-            to[i] = numbers[i];
-        }
-    }
-
     /// <summary>Adds squares by fused multiply-add, so that rounding is the same on any processor.</summary>
     public static Vector512<double> PlusSquare(Vector512<double> sums, Vector512<double> numbers) =>
         Vector512.FusedMultiplyAdd(numbers, numbers, sums);
