@@ -1,15 +1,10 @@
 using DemoFl.Coordinator.Storage;
-using DemoFl.Hosting.Ledgers;
 using DemoFl.Jobs;
-using DemoFl.Ledger;
 
 namespace DemoFl.Hosting.Runs;
 
-/// <summary>
-/// Makes the job for a folder that may hold a run. Release 2 ignored some schema properties that are now part of the job's hash, so its
-/// runs resume without them.
-/// </summary>
-internal static class StoredJob
+/// <summary>Makes the job for a folder that may hold a run.</summary>
+internal static partial class StoredJob
 {
     /// <summary>The run's journal, and the consensus journal of a cluster or an institution.</summary>
     private static readonly string[] Journals = [RunFiles.Journal, "agreement"];
@@ -37,8 +32,8 @@ internal static class StoredJob
     /// <summary>Makes the job without writing to the folder.</summary>
     public static Relay.Job Load(string folder, JobValues values, Func<JobValues, Relay.Job> make)
     {
-        var (job, _, isRelease2) = Match(folder, values, make);
-        if (isRelease2)
+        var (job, _, isReadOtherwise) = Match(folder, values, make);
+        if (isReadOtherwise)
         {
             Warn(folder);
         }
@@ -46,13 +41,17 @@ internal static class StoredJob
         return job;
     }
 
-    /// <summary>The job and its settings: with release 2's schema if only that matches the stored run, otherwise as given.</summary>
-    public static (Relay.Job Job, JobValues Values, bool IsRelease2) Match(string folder, JobValues values, Func<JobValues, Relay.Job> make)
+    /// <summary>The job and its settings: as the stored run read them, or else as given.</summary>
+    public static (Relay.Job Job, JobValues Values, bool IsReadOtherwise) Match(
+        string folder,
+        JobValues values,
+        Func<JobValues, Relay.Job> make
+    )
     {
         if (TextOf(folder) is { } stored)
         {
             values = values.WithInputsIn(folder);
-            foreach (var candidate in (JobValues[])[values, values.WithRelease2Schema()])
+            foreach (var candidate in ReadingsOf(values))
             {
                 if (OrNull(() => make(candidate)) is { } job && job.Text == stored)
                 {
@@ -63,33 +62,6 @@ internal static class StoredJob
 
         return (make(values), values, false);
     }
-
-    /// <summary>A ledger's settings: with release 2's schema if only that matches the stored terms, otherwise as given.</summary>
-    public static JobValues ForLedger(string folder, JobValues values)
-    {
-        var ledger = new LedgerFolder(Path.Combine(folder, LedgerRun.FolderName));
-        if (!values.HasSchema || !ledger.Exists || OrNull(() => ledger.States().First().Terms)?.Table is not { } stored)
-        {
-            return values;
-        }
-
-        var earlier = values.WithRelease2Schema();
-        if (Matches(values) || !Matches(earlier))
-        {
-            return values;
-        }
-
-        Warn(folder);
-        return earlier;
-
-        bool Matches(JobValues candidate) => OrNull(() => LedgerJob.TaskOf(candidate))?.Hash == stored;
-    }
-
-    private static void Warn(string folder) =>
-        Console.Error.WriteLine(
-            $"Warning: the run in {folder} resumes with its schema as release 2 read it, without format, decimalChar, groupChar, "
-                + "exclude, exclusive bounds and further trueValues or falseValues. Start a new run to apply them."
-        );
 
     private static string? TextOf(string folder) =>
         Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(t => t is not null);
