@@ -30,6 +30,8 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
 
     public override bool CountsOwnRows => true;
 
+    public override bool HidesCrossProducts => true;
+
     /// <summary>The question at level strict.</summary>
     /// <exception cref="ArgumentException">The schema, columns and family are incompatible.</exception>
     public static StudyQuestion QuestionOf(TableSchema schema, IReadOnlyList<string>? columns, RegressionFamily? family, int minRows)

@@ -47,6 +47,9 @@ internal abstract class Analysis
     /// <summary>Whether the method screens, counts and reports its rows itself. Otherwise <see cref="Study"/> does.</summary>
     public virtual bool CountsOwnRows => false;
 
+    /// <summary>Whether the state keeps only the iterates of its one model. Cross products of categories are counts, which may be small.</summary>
+    public virtual bool HidesCrossProducts => false;
+
     /// <summary>An upper bound on the numbers that a round asks for.</summary>
     public abstract long MaxValues { get; }
 

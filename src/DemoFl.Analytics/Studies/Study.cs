@@ -116,7 +116,9 @@ internal sealed class Study
             return new TaskCompletionSource<double[]>().Task;
         }
 
-        return State.Sums[_replayed++] is { } sums && (sums.Length == round.Values || (sums is [] && round is StudyRound.Reals))
+        return
+            State.Sums[_replayed++] is { } sums
+            && (sums.Length == round.Values || (round is StudyRound.Reals reals && (sums is [] || reals.Redact is not null)))
             ? Task.FromResult(sums)
             : throw StudyState.Invalid();
     }

@@ -39,6 +39,9 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// </summary>
     public sealed record Reals(int Values, Func<StudyRows, double[]?> Sum) : StudyRound(Values, IsExact: true)
     {
+        /// <summary>Turns the sums into what is stored and sent to the parties, of any length; null to keep them.</summary>
+        public Func<double[], double[]>? Redact { get; init; }
+
         public override int Words => 1 + (Values * ExactSum.Words);
 
         public override long[] Answer(StudyRows rows)
@@ -60,6 +63,7 @@ internal abstract record StudyRound(int Values, bool IsExact)
             return words;
         }
 
-        public override double[] Decode(long[] sum) => sum[0] != 0 ? [] : [.. sum.Skip(1).Chunk(ExactSum.Words).Select(RealOf)];
+        public override double[] Decode(long[] sum) =>
+            sum[0] != 0 ? [] : (Redact ?? (sums => sums))([.. sum.Skip(1).Chunk(ExactSum.Words).Select(RealOf)]);
     }
 }

@@ -88,6 +88,22 @@ public sealed class TargetRegressionTests : FolderTests
         Assert.Throws<InvalidDataException>(() => Regression.Read(Folder.Write("early.state", sites.Seen[^2].State.Content.ToArray())));
     }
 
+    /// <summary>The first cross products are two-way tables, which may have small cells. The state is stored and sent to every party.</summary>
+    [Theory]
+    [InlineData("far,job,seen")]
+    [InlineData("far,job,dose")]
+    public async Task Ask_InAnyIteration_KeepsNoCrossProducts(string columns)
+    {
+        var sites = SitesOf("gaussian");
+        await sites.AskAsync(JobOf("gaussian", "audited", columns));
+
+        // The very last product is a standardised column's square, which equals the number of rows.
+        double[] products = new StudyRound.Reals(0, _ => null).Decode(sites.Seen[^1].Sum)[^3..^1];
+        double[] stored = [.. StudyState.In(sites.Seen[^1].State.Content).Sums.SelectMany(sums => sums)];
+        Assert.NotEmpty(products.Except([0]));
+        Assert.Empty(products.Except([0]).Intersect(stored));
+    }
+
     [Theory]
     [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates", false)]
     [InlineData("1000000900,cook,1,1,2020-01-01,1000000", "dominates", true)]

@@ -1,3 +1,5 @@
+using System.Numerics;
+
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>A model's deviance, score and information at some coefficients, packed into one vector for aggregation.</summary>
@@ -21,7 +23,13 @@ internal sealed class LikelihoodSums(int width, double[]? values = null)
     /// <summary>Adds <paramref name="factor"/> times x to a vector.</summary>
     public static void AddTo(Span<double> sum, double factor, ReadOnlySpan<double> x)
     {
-        for (int i = 0; i < x.Length; i++)
+        int i = 0;
+        for (; i <= x.Length - Vector<double>.Count; i += Vector<double>.Count)
+        {
+            (new Vector<double>(sum[i..]) + (factor * new Vector<double>(x[i..]))).CopyTo(sum[i..]);
+        }
+
+        for (; i < x.Length; i++)
         {
             sum[i] += factor * x[i];
         }
@@ -31,12 +39,12 @@ internal sealed class LikelihoodSums(int width, double[]? values = null)
     public void AddOuter(double factor, ReadOnlySpan<double> x)
     {
         var triangle = Values.AsSpan(1 + width);
-        for (int i = 0, at = 0; i < x.Length; i++)
+        for (int i = 0, at = 0; i < x.Length; at += ++i)
         {
-            double scaled = factor * x[i];
-            for (int j = 0; j <= i; j++)
+            // Most indicators of a row are zero.
+            if (x[i] != 0)
             {
-                triangle[at++] += scaled * x[j];
+                AddTo(triangle[at..], factor * x[i], x[..(i + 1)]);
             }
         }
     }

@@ -80,8 +80,9 @@ internal abstract class ModelAnalysis : Analysis
         var covariance = CreateMatrix.DenseOfRowArrays(full.Covariance!);
         if (Question.Robust)
         {
-            var residuals = await SumAsync(study, [full], (rows, fit) => SumsOf(rows, fit, ofResiduals: true)) ?? throw Dominated;
-            covariance *= CreateMatrix.DenseOfRowArrays(residuals[0].Information) * covariance;
+            double[] sums = await study.AskAsync(RoundOf([full], (rows, fit) => SumsOf(rows, fit, ofResiduals: true)));
+            var residuals = sums is [] ? throw Dominated : new LikelihoodSums(full.Columns.Length, sums);
+            covariance *= CreateMatrix.DenseOfRowArrays(residuals.Information) * covariance;
         }
 
         return new FittedModel(Question, design, full, [.. covariance.Diagonal()], reduced);
@@ -99,18 +100,11 @@ internal abstract class ModelAnalysis : Analysis
         bool wasWithheld = false;
         for (int step = 0; step < NewtonFit.MaxSteps; step++)
         {
-            if (await SumAsync(study, fits, sumsOf) is not { } sums)
+            if (!await StepAsync(study, fits, sumsOf))
             {
                 wasWithheld = Array.TrueForAll(fits, fit => fit.Halve()) ? true : throw Dominated;
-                continue;
             }
-
-            foreach (var (fit, sum) in fits.Zip(sums))
-            {
-                fit.Step(sum);
-            }
-
-            if ((fits = Array.FindAll(fits, fit => fit.Covariance is null)) is [])
+            else if ((fits = Array.FindAll(fits, fit => fit.Covariance is null)) is [])
             {
                 return;
             }
@@ -119,20 +113,35 @@ internal abstract class ModelAnalysis : Analysis
         throw wasWithheld ? Dominated : fits[0].Divergence;
     }
 
-    private static async Task<LikelihoodSums[]?> SumAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf)
+    /// <summary>Takes one step of every fit; false if a site withheld its sums.</summary>
+    private static async Task<bool> StepAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf)
     {
-        double[]? values = await study.TrySumAsync(fits.Sum(fit => LikelihoodSums.LengthOf(fit.Columns.Length)), rows =>
+        var round = RoundOf(fits, sumsOf);
+        if (study.Analysis.HidesCrossProducts)
+        {
+            round = round with { Redact = sums => fits.Single().StepAndSave(new(fits[0].Columns.Length, sums)) };
+        }
+
+        var (values, end) = (await study.AskAsync(round), 0);
+        foreach (var fit in values is [] ? [] : fits)
+        {
+            if (round.Redact is null)
+            {
+                fit.Step(new(fit.Columns.Length, values[end..(end += LikelihoodSums.LengthOf(fit.Columns.Length))]));
+            }
+            else
+            {
+                fit.Restore(values);
+            }
+        }
+
+        return values is not [];
+    }
+
+    private static StudyRound.Reals RoundOf(NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf) =>
+        new(fits.Sum(fit => LikelihoodSums.LengthOf(fit.Columns.Length)), rows =>
         {
             var sums = Array.ConvertAll(fits, fit => sumsOf(rows, fit));
             return sums.All(sum => sum?.Values.All(double.IsFinite) == true) ? [.. sums.SelectMany(sum => sum!.Values)] : null;
         });
-        int end = 0;
-        return values is null
-            ? null
-            :
-            [
-                .. fits.Select(fit => fit.Columns.Length)
-                    .Select(n => new LikelihoodSums(n, values[end..(end += LikelihoodSums.LengthOf(n))])),
-            ];
-    }
 }

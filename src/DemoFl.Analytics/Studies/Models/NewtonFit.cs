@@ -13,7 +13,10 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     private const double Rounding = 1e-10;
 
     /// <summary>The column whose coefficient moved most in the last step. Under separation, it is the one that diverges.</summary>
-    private string? _moving;
+    private int _moving = -1;
+
+    /// <summary>The columns that made the information singular, the dependent one last.</summary>
+    private int[] _dependent = [];
 
     /// <summary>Bounds the Newton decrement, relative to the deviance and, for a near-perfect fit, to its first value.</summary>
     public (double Current, double First) Tolerances { get; init; } = (1e-17, 1e-22);
@@ -36,7 +39,7 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     public double[][]? Covariance { get; set; }
 
     /// <summary>The refusal for a fit that has used up its steps.</summary>
-    public StudyRefusal Divergence => _moving is null ? new($"the fit did not converge in {MaxSteps} rounds") : Diverges(_moving);
+    public StudyRefusal Divergence => _moving < 0 ? new($"the fit did not converge in {MaxSteps} rounds") : Diverges(columns[_moving].Name);
 
     /// <summary>Goes halfway back to the last accepted point; false if there is none.</summary>
     public bool Halve()
@@ -48,14 +51,43 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     /// <exception cref="StudyRefusal">The information is singular.</exception>
     public void Step(LikelihoodSums sums)
     {
-        Steps++;
-        if (sums.Deviance > Deviance + (Rounding * FirstDeviance) && Halve())
+        Advance(sums);
+        RequireRegular();
+    }
+
+    /// <summary>Takes a step, and returns what <see cref="Restore"/> needs to repeat it without the sums.</summary>
+    public double[] StepAndSave(LikelihoodSums sums)
+    {
+        Advance(sums);
+        var rest = _dependent is [] ? Accepted!.Concat(Covariance?.SelectMany(row => row) ?? []) : _dependent.Select(i => (double)i);
+        return [Deviance, FirstDeviance, _moving, _dependent.Length, .. Coefficients, .. rest];
+    }
+
+    /// <exception cref="InvalidDataException">The values are no step of this model.</exception>
+    /// <inheritdoc cref="Step" path="/exception"/>
+    public void Restore(double[] saved)
+    {
+        int width = columns.Length;
+        if (saved is not [var deviance, var first, var moving, var singular, .. var values] || values.Length < width || !(moving < width))
         {
-            return;
+            throw StudyState.Invalid();
         }
 
-        var factor = new CholeskyFactor(sums.Information);
-        if (factor.Dependent is [.. var others, var dependent])
+        double[] rest = values[width..];
+        (Steps, Deviance, FirstDeviance, _moving, Coefficients) = (Steps + 1, deviance, first, (int)moving, values[..width]);
+        if (singular > 0 && rest.Length > 0 && Array.TrueForAll(rest, column => column >= 0 && column < width))
+        {
+            _dependent = Array.ConvertAll(rest, column => (int)column);
+            RequireRegular();
+        }
+
+        Accepted = rest.Length == width || rest.Length == width * (width + 1) ? rest[..width] : throw StudyState.Invalid();
+        Covariance = rest.Length == width ? null : [.. rest[width..].Chunk(width)];
+    }
+
+    private void RequireRegular()
+    {
+        if (_dependent is [.. var others, var dependent])
         {
             string name = columns[dependent].Name;
             throw Accepted is not null ? Diverges(name)
@@ -64,13 +96,28 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
                 $"'{name}' is collinear with {string.Join(", ", others.Select(i => $"'{columns[i].Name}'"))}; leave one of them out"
             );
         }
+    }
+
+    private void Advance(LikelihoodSums sums)
+    {
+        Steps++;
+        if (sums.Deviance > Deviance + (Rounding * FirstDeviance) && Halve())
+        {
+            return;
+        }
+
+        var factor = new CholeskyFactor(sums.Information);
+        if ((_dependent = factor.Dependent) is not [])
+        {
+            return;
+        }
 
         double[] score = [.. sums.Score],
             change = factor.Solve(score);
         FirstDeviance = Accepted is null ? Math.Abs(sums.Deviance) : FirstDeviance;
         (Accepted, Deviance) = (Coefficients, sums.Deviance);
         Coefficients = [.. Coefficients.Zip(change, (a, b) => a + b)];
-        _moving = columns.Zip(change).OrderBy(c => c.First.Fields.IsEmpty ? 0 : Math.Abs(c.Second)).LastOrDefault().First?.Name;
+        _moving = Enumerable.Range(0, columns.Length).OrderBy(i => columns[i].Fields.IsEmpty ? 0 : Math.Abs(change[i])).LastOrDefault(-1);
         if (score.Zip(change, (a, b) => a * b).Sum() <= (Tolerances.Current * Math.Abs(Deviance)) + (Tolerances.First * FirstDeviance))
         {
             Covariance = factor.Inverse();
