@@ -61,6 +61,12 @@ internal static partial class Log
     [LoggerMessage(70, LogLevel.Warning, "The files of job {Job} cannot be used on this server: {Reason}")]
     public static partial void JobFilesUnusable(ILogger logger, uint job, string reason);
 
+    [LoggerMessage(75, LogLevel.Warning, "{Path} is damaged. Job numbers continue after the newest job that still exists")]
+    public static partial void LastNumberDamaged(ILogger logger, string path);
+
+    [LoggerMessage(76, LogLevel.Warning, "{Path} is damaged. This server continues from the other servers' state")]
+    public static partial void Repairing(ILogger logger, string path);
+
     [LoggerMessage(54, LogLevel.Information, "Fetching a missing or corrupt file from the other servers: {Reason}")]
     public static partial void Incomplete(ILogger logger, string reason);
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Relay.Audit;
 using DemoFl.Relay.Backups;
 
 namespace DemoFl.Cli.Commands;
@@ -10,8 +11,8 @@ internal static class BackupCommand
     public static Command Create() => new("backup", """
         Create, verify and restore tar backups of the committed state of a run, or of a server with all its jobs.
 
-        A backup has the journal, the newest checkpoint, the server optimiser's state and the best model. It has no
-        keys, tokens or audit files: keep server.key, or the file that --key names, and rosters and tokens elsewhere.
+        A backup has the journal, the newest checkpoint, the server optimiser's state, the best model, results and the
+        audit log. It has no keys or tokens: keep server.key, or the file that --key names, and rosters and tokens elsewhere.
         A restored run resumes from its committed rounds under a new run id.
         """)
     {
@@ -35,28 +36,45 @@ internal static class BackupCommand
             var (from, path) = (parsed.GetRequiredValue(folder).FullName, parsed.GetRequiredValue(file).FullName);
             if (ServiceBackup.IsOf(from))
             {
-                var jobs = ServiceBackup.Create(from, path);
+                var jobs = Checked(
+                    from, () => ServiceBackup.Create(from, path),
+                    reason => $"The jobs in {from} cannot be backed up: {reason}. Replace the file with an intact copy, or delete its job.");
                 Write(parsed, json, jobs, $"Backed up {Text(jobs)} in {path}.");
                 return;
             }
 
-            var facts = CreateOf(from, path);
+            var facts = Checked(
+                from, () => RunBackup.Create(from, path),
+                reason => $"The run in {from} cannot be backed up: {reason}. Restore an earlier backup, or start another run.");
             Write(parsed, json, facts, $"Backed up {Text(facts)} in {path}, {Bytes.Show(facts.Files.Sum(f => f.Bytes))}.");
         });
         return command;
     }
 
-    private static BackupFacts CreateOf(string folder, string file)
+    /// <summary>Makes a backup, and warns of a damaged audit log, which is saved all the same.</summary>
+    private static T Checked<T>(string folder, Func<T> create, Func<string, string> refusal)
     {
         try
         {
-            return RunBackup.Create(folder, file);
+            var made = create();
+            if (File.Exists(Path.Combine(folder, AuditFile.Name)) && AuditTrail.Verify(folder).Problem is { } problem)
+            {
+                Console.Error.WriteLine(TextTable.Printable($"Warning: the audit log is saved with a broken hash chain: {problem}."));
+            }
+
+            return made;
         }
         catch (InvalidDataException e)
         {
-            throw new CliException(
-                $"The run in {folder} cannot be backed up: {Refusals.Line(e).TrimEnd('.')}. Restore an earlier backup, or start another run.",
-                ExitCode.Usage, e);
+            throw new CliException(refusal(Refusals.Line(e).TrimEnd('.')), ExitCode.Usage, e);
+        }
+    }
+
+    private static void WarnOf(IEnumerable<string> damaged, string folder)
+    {
+        foreach (string name in damaged)
+        {
+            Console.Error.WriteLine(TextTable.Printable($"Warning: {Path.Combine(folder, name)} was missing or damaged when the backup was made."));
         }
     }
 
@@ -103,11 +121,13 @@ internal static class BackupCommand
             if (IsOfService(from))
             {
                 var jobs = ServiceBackup.Restore(from, path);
+                WarnOf(jobs.SelectMany(job => job.Damaged.Select(name => Path.Combine(job.Name, name))), Path.Combine(path, ServiceBackup.Jobs));
                 Write(parsed, json, jobs, $"Restored {Text(jobs)}. Resume with: {ProgramName.Current} server --service ... --folder {path}", ("folder", path));
                 return;
             }
 
             var (facts, run) = RunBackup.Restore(from, path);
+            WarnOf(facts.Damaged, path);
             Write(
                 parsed, json, facts, $"Restored {Text(facts)} as run {run}. Resume with: {ProgramName.Current} server ... --folder {path} --resume",
                 ("newRun", $"{run}"), ("folder", path));

@@ -4,6 +4,7 @@ using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Relay;
+using DemoFl.Relay.Backups;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -125,6 +126,7 @@ internal sealed class ServerOptions
             throw new CliException($"There is no run to resume in {folder}. Start one without --resume.");
         }
 
+        RestoreTarget.RequireComplete(folder);
         RunPlace.Make(folder, "--folder");
         using var key = IdentityKey.LoadOrCreate(parsed.GetValue(_key)?.FullName ?? Path.Combine(folder, "server.key"));
         var events = parsed.GetValue(_json) ? new EventLines(Console.Out) : null;

@@ -10,6 +10,9 @@ namespace DemoFl.Relay.Backups;
 public sealed record BackupFacts(
     RunId Run, Term Term, Round Round, int CommittedRounds, Hash256 Model, IReadOnlyList<(string Name, long Bytes)> Files)
 {
+    /// <summary>The files of a restored backup that were damaged before it was made. Earlier releases did not check them.</summary>
+    internal IReadOnlyList<string> Damaged { get; init; } = [];
+
     internal static BackupFacts Of(RunImage image) => new(
         image.Progress.Run, image.Progress.LastTerm, image.Progress.LastRound, image.Progress.CommittedRounds, image.Progress.ModelHash,
         [.. image.Entries.Select(e => (e.Name, e.Content.Length))]);

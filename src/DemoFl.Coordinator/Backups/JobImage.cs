@@ -1,48 +1,67 @@
 using System.Text;
+using System.Text.Json;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
 using DemoFl.Storage;
 using DemoFl.V1;
-using Google.Protobuf;
 
 namespace DemoFl.Relay.Backups;
 
 /// <summary>
-/// The backup of a job without a run: its record, inputs and results. That is a queued job, or one that this server of a cluster has only
-/// copied from the others.
+/// A job's record, inputs and results in a backup. They are the whole backup of a job without a run: a queued job, or one that this server
+/// of a cluster has only copied from the others.
 /// </summary>
 internal static class JobImage
 {
-    private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
-
     /// <summary>Whether the folder has a run, complete up to the job's results.</summary>
+    /// <exception cref="InvalidDataException">The journal is damaged.</exception>
     public static bool HasRun(string folder)
     {
-        var final = Parse(RunImage.Read(folder, JobFolder.Record).Content)?.Results.FirstOrDefault(f => JobFolder.IsCheckpoint(f.Name));
+        string journal = Path.Combine(folder, RunFiles.Journal);
+        if (!File.Exists(journal))
+        {
+            return false;
+        }
+
+        // The record first: the journal of a job that finishes meanwhile is then no older.
+        var final = RecordIn([RunImage.Read(folder, JobFolder.Record)])?.Results.FirstOrDefault(f => JobFolder.IsCheckpoint(f.Name));
+        var commit = RunProgress.Replay(Journal.Peek(journal).Records, journal).LastCommit;
         return final is null
-            ? File.Exists(Path.Combine(folder, RunFiles.Journal))
-            : JobFolder.ProgressIn(folder)?.LastCommit is { } commit
-                && commit.Checkpoint == Path.GetFileName(final.Name)
-                && (commit.Moments.Length == 0 || File.Exists(Path.Combine(folder, RunFiles.Moments, commit.Moments)));
+            || (
+                commit?.Checkpoint == Path.GetFileName(final.Name)
+                && (commit.Moments.Length == 0 || File.Exists(Path.Combine(folder, RunFiles.Moments, commit.Moments)))
+            );
     }
 
     /// <summary>The record, and then the files that it lists.</summary>
-    /// <exception cref="InvalidDataException">A listed file is missing or damaged.</exception>
+    /// <exception cref="InvalidDataException">One of them is missing or damaged.</exception>
     public static List<ImageEntry> Take(string folder)
     {
-        var record = RunImage.Read(folder, JobFolder.Record);
-        var listed = Parse(record.Content) is { } job ? job.Inputs.Concat(job.Results) : [];
-        return
-        [
-            record,
-            .. listed.Select(file =>
-                JobFolder.IsValidName(file.Name) && JobFolder.Holds(folder, file)
-                    ? RunImage.Read(folder, file.Name)
-                    : throw new InvalidDataException(
-                        $"{Path.Combine(folder, file.Name)} is missing or damaged. Restore it, or delete the job."
-                    )
-            ),
-        ];
+        List<ImageEntry> entries = [RunImage.Read(folder, JobFolder.Record)];
+        var present = Listed(RecordIn(entries)).Where(file => File.Exists(Path.Combine(folder, file.Name)));
+        entries.AddRange([.. present.Select(file => RunImage.Read(folder, file.Name))]);
+        RequireIntact(entries, name => Path.Combine(folder, name));
+        return entries;
+    }
+
+    /// <summary>The files that differ from their hashes in the record, and the records and JSON results that cannot be parsed.</summary>
+    public static IEnumerable<string> Damaged(IReadOnlyList<ImageEntry> entries)
+    {
+        var listed = Listed(RecordIn(entries));
+        var wrong = listed.Where(file => entries.FirstOrDefault(e => e.Name == file.Name)?.Content.Hash.ToString() != file.Sha256);
+        var unlisted = entries.Where(entry => listed.All(file => file.Name != entry.Name));
+        return wrong.Select(file => file.Name).Concat(unlisted.Where(entry => !Parses(entry)).Select(entry => entry.Name));
+    }
+
+    /// <exception cref="InvalidDataException">There are <see cref="Damaged"/> files; the message names them.</exception>
+    public static void RequireIntact(IReadOnlyList<ImageEntry> entries, Func<string, string> placeOf)
+    {
+        string Line(string name) => $"{placeOf(name)} is {(entries.Any(e => e.Name == name) ? "damaged" : "missing")}.";
+        if (string.Join(' ', Damaged(entries).Select(Line)) is { Length: > 0 } message)
+        {
+            throw new InvalidDataException(message);
+        }
     }
 
     /// <exception cref="InvalidDataException">The backup is damaged.</exception>
@@ -53,7 +72,7 @@ internal static class JobImage
 
     public static void Restore(IEnumerable<ImageEntry> entries, string folder)
     {
-        foreach (var entry in entries.Reverse())
+        foreach (var entry in entries)
         {
             string path = Path.Combine(folder, entry.Name);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
@@ -61,29 +80,44 @@ internal static class JobImage
         }
     }
 
-    /// <summary>A restored run's new id changes its best model's hash, so the server must list the results anew.</summary>
-    public static Blob WithoutResults(Blob record)
+    /// <summary>Updates the best model's hash in a restored record, because that file names the run's new id.</summary>
+    public static void RelistBest(IReadOnlyList<ImageEntry> entries, string folder)
     {
-        if (Parse(record) is not { Results.Count: > 0 } job)
+        if (RecordIn(entries) is { } job && job.Results.FirstOrDefault(file => file.Name == RunFiles.Best) is { } best)
         {
-            return record;
+            job.Results[job.Results.IndexOf(best)] = JobFolder.Describe(folder, RunFiles.Best);
+            byte[] record = Encoding.UTF8.GetBytes(JobRecordFile.Format(job));
+            DurableFile.Write(Path.Combine(folder, JobFolder.Record), stream => stream.Write(record));
         }
-
-        job.Results.Clear();
-        return new Blob(Encoding.UTF8.GetBytes(JsonFormatter.Default.Format(job)));
     }
 
-    private static JobEntry? Parse(Blob record)
+    private static JobFileInfo[] Listed(JobEntry? job) => job is null ? [] : [.. job.Inputs, .. job.Results];
+
+    private static JobEntry? RecordIn(IReadOnlyList<ImageEntry> entries) =>
+        entries.FirstOrDefault(e => e.Name == JobFolder.Record) is { } record ? JobRecordFile.Parse(record.Content.ToArray()) : null;
+
+    private static bool Parses(ImageEntry entry)
     {
         try
         {
-            using var text = new StreamReader(new BlobStream(record));
-            return Parser.Parse<JobEntry>(text);
+            if (entry.Name == RunReport.FileName)
+            {
+                RunReport.Parse(entry.Content.Bytes.Span);
+            }
+            else if (entry.Name == JobFolder.Record)
+            {
+                return RecordIn([entry]) is not null;
+            }
+            else if (entry.Name.EndsWith(".json", StringComparison.Ordinal) && !JobFolder.IsInput(entry.Name))
+            {
+                JsonDocument.Parse(entry.Content.Bytes).Dispose();
+            }
+
+            return true;
         }
-        catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException)
+        catch (JsonException)
         {
-            // Copied as it is; the server reports it.
-            return null;
+            return false;
         }
     }
 }

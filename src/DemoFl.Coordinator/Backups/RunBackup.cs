@@ -6,7 +6,7 @@ using DemoFl.Wire;
 namespace DemoFl.Relay.Backups;
 
 /// <summary>
-/// Backups of runs: everything that a run goes on from, in one file, without keys, tokens and the audit file. A restored run goes on from the
+/// Backups of runs: everything that a run goes on from, and its audit log, in one file, without keys and tokens. A restored run goes on from the
 /// committed rounds under an id of its own (DESIGN section 7): its nodes may have seen later terms and rounds of the old one. Thread-safe.
 /// </summary>
 public static class RunBackup
@@ -25,40 +25,25 @@ public static class RunBackup
         }
 
         RequireFree(file);
-        var image = Enumerable.Range(0, Attempts).Select(_ => RunImage.TryTake(folder)).FirstOrDefault(i => i is not null)
-            ?? throw new IOException(
-                $"The server in {folder} commits rounds faster than they can be read. Keep more of them by --keep-checkpoints, and try again.");
-        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!);
-        BackupFile.Write(file, image.Entries);
+        var image = Take(folder);
+        using var partial = new PartialFolder(file);
+        Publish(partial, file, path => BackupFile.Write(path, image.Entries));
         return BackupFacts.Of(image);
     }
 
     /// <summary>Reads a backup to its end and checks all of it.</summary>
     /// <exception cref="InvalidDataException">It is not one, or damaged; the message names the file and the entry.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public static BackupFacts Verify(string file) => BackupFacts.Of(ImageIn(file));
+    public static BackupFacts Verify(string file) => Verify(file, EntryOf(file));
 
-    /// <summary>Makes a run folder of a backup and returns the new run's id. The journal comes last: without it there is no run.</summary>
+    /// <summary>Makes a run folder of a backup and returns the new run's id. No server starts on the folder before it is complete.</summary>
     /// <exception cref="InvalidDataException">The backup is damaged; nothing was made.</exception>
     /// <exception cref="IOException">The folder is not empty or cannot be written; nothing is left in it.</exception>
     public static (BackupFacts From, RunId Run) Restore(string file, string folder)
     {
-        bool there = Directory.Exists(folder);
-        RequireEmpty(folder);
-        var image = ImageIn(file);
-        var run = NewId();
-        try
-        {
-            Directory.CreateDirectory(folder);
-            DurableFile.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(folder))!);
-            Fill(folder, image, run);
-            return (BackupFacts.Of(image), run);
-        }
-        catch
-        {
-            Undo(folder, there);
-            throw;
-        }
+        RestoreTarget.RequireEmpty(folder);
+        var image = ImageIn(file, EntryOf(file));
+        return RestoreTarget.Fill(folder, staging => Fill(staging, image));
     }
 
     /// <summary>
@@ -90,53 +75,55 @@ public static class RunBackup
         return renamed;
     }
 
-    private static RunImage ImageIn(string file) => File.Exists(file)
-        ? RunImage.Of(BackupFile.Read(file), name => $"{file}: its entry {name}")
+    private static Func<string, string> EntryOf(string file) => name => $"{file}: its entry {name}";
+
+    internal static RunImage ImageIn(string file, Func<string, string> placeOf) => File.Exists(file)
+        ? RunImage.Of(BackupFile.Read(file), placeOf)
         : throw new FileNotFoundException($"There is no file {file}. Check the path.", file);
 
-    private static void Fill(string folder, RunImage image, RunId run)
+    internal static (BackupFacts From, RunId Run) Fill(string folder, RunImage image)
     {
-        foreach (var entry in image.Entries.Where(e => e.Name != RunFiles.Journal))
+        var run = NewId();
+        JobImage.Restore(image.Entries.Where(e => e.Name is not (RunFiles.Journal or RunFiles.Best)), folder);
+        if (image.Entries.FirstOrDefault(e => e.Name == RunFiles.Best) is { } best)
         {
-            string path = Path.Combine(folder, entry.Name);
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            if (entry.Name == RunFiles.Best)
-            {
-                var (layout, values, metadata) = CheckpointFile.Load(entry.Content, path);
-                CheckpointFile.Write(path, layout, () => values.Values.Span, BestModel.OfRun(metadata, run));
-            }
-            else
-            {
-                var content = entry.Name == JobFolder.Record ? JobImage.WithoutResults(entry.Content) : entry.Content;
-                DurableFile.WriteNew(path, content.WriteTo);
-            }
+            string path = Path.Combine(folder, best.Name);
+            var (layout, values, metadata) = CheckpointFile.Load(best.Content, path);
+            CheckpointFile.Write(path, layout, () => values.Values.Span, BestModel.OfRun(metadata, run));
+            JobImage.RelistBest(image.Entries, folder);
         }
 
-        DurableFile.SyncDirectory(folder);
         var created = Renamed(image.Records[0], image.Progress.Run, run);
         created.RunCreated.Generation = 0;
         DurableFile.WriteNew(
             Path.Combine(folder, RunFiles.Journal), stream => JournalFrames.Write(stream, [created, JournalSnapshot.Of(image.Progress)]));
+        return (BackupFacts.Of(image) with { Damaged = [.. JobImage.Damaged(image.Entries)] }, run);
     }
 
-    private static void Undo(string folder, bool there)
+    /// <summary>Reads and checks a run folder.</summary>
+    internal static RunImage Take(string folder)
     {
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true);
-            if (there)
-            {
-                Directory.CreateDirectory(folder);
-            }
-        }
+        var image = Enumerable.Range(0, Attempts).Select(_ => RunImage.TryTake(folder)).FirstOrDefault(i => i is not null)
+            ?? throw new IOException(
+                $"The server in {folder} commits rounds faster than they can be read. Keep more of them by --keep-checkpoints, and try again.");
+        JobImage.RequireIntact(image.Entries, name => Path.Combine(folder, name));
+        return image;
     }
 
-    internal static void RequireEmpty(string folder)
+    internal static BackupFacts Verify(string file, Func<string, string> placeOf)
     {
-        if (File.Exists(folder) || (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()))
-        {
-            throw new IOException($"{folder} is not an empty folder, and nothing is overwritten. Name a new one.");
-        }
+        var image = ImageIn(file, placeOf);
+        JobImage.RequireIntact(image.Entries, placeOf);
+        return BackupFacts.Of(image);
+    }
+
+    /// <summary>Has a backup written in the partial folder, and gives it its name.</summary>
+    internal static void Publish(PartialFolder partial, string file, Action<string> write)
+    {
+        string path = Path.Combine(partial.Path, "backup");
+        write(path);
+        File.Move(path, file);
+        DurableFile.SyncDirectory(Path.GetDirectoryName(partial.Path)!);
     }
 
     internal static void RequireFree(string file)

@@ -11,8 +11,8 @@ namespace DemoFl.Relay.Backups;
 /// </summary>
 internal sealed class RunImage
 {
-    /// <summary>What <c>demofl</c> keeps in a run folder for people: taken along where it is there.</summary>
-    private static readonly string[] Papers = ["begun-with.yaml", "report.json", "job.json", "events.jsonl"];
+    /// <summary>What <c>demofl</c> keeps in a run folder for people: taken along where it is there. The record first: its results are final.</summary>
+    private static readonly string[] Papers = ["job.json", "begun-with.yaml", "report.json", "events.jsonl"];
 
     private RunImage(IReadOnlyList<ImageEntry> entries, IReadOnlyList<JournalRecord> records, RunProgress progress) =>
         (Entries, Records, Progress) = (entries, records, progress);
@@ -50,7 +50,7 @@ internal sealed class RunImage
 
         var run = RunProgress.Replay(records, folder).Run;
         entries.AddRange(best is not null && RunOf(best, Path.Combine(folder, best.Name)) == $"{run}" ? [best] : []);
-        return Of([.. entries, .. papers], name => Path.Combine(folder, name));
+        return Of([.. entries, .. papers, .. AuditImage.Take(folder)], name => Path.Combine(folder, name));
     }
 
     /// <summary>Checks that the files belong together and are whole.</summary>
@@ -94,7 +94,7 @@ internal sealed class RunImage
 
     /// <summary>Whether the file is stored as it is, without a check against the journal.</summary>
     private static bool IsPaper(string name) =>
-        Papers.Contains(name) || (JobFolder.IsValidName(name) && !JobFolder.IsCheckpoint(name) && name != RunFiles.Best);
+        Papers.Contains(name) || AuditImage.Names.Contains(name) || (JobFolder.IsValidName(name) && !JobFolder.IsCheckpoint(name) && name != RunFiles.Best);
 
     private static ImageEntry? Find(IReadOnlyList<ImageEntry> entries, string name) => entries.FirstOrDefault(e => e.Name == name);
 

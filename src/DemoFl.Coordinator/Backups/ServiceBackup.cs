@@ -9,11 +9,11 @@ namespace DemoFl.Relay.Backups;
 /// <summary>
 /// Backs up a job service as a tar archive: the checksums in <c>SHA256SUMS</c>, then each job's run backup (<c>jobs/0001.tar</c>), or only
 /// its record (<c>jobs/0002.json</c>), or its <see cref="JobImage"/> (<c>jobs/0003.files</c>). <c>jobs/0004.last</c> keeps the number of
-/// the newest job if that was deleted. Thread-safe.
+/// the newest job if that was deleted. The audit log comes last. Thread-safe.
 /// </summary>
 public static class ServiceBackup
 {
-    private const string Jobs = "jobs";
+    internal const string Jobs = "jobs";
     private const string Record = "job.json";
     private const string RunExtension = ".tar";
     private const string RecordExtension = ".json";
@@ -45,7 +45,7 @@ public static class ServiceBackup
 
     /// <summary>Writes a backup durably. The server may be running.</summary>
     /// <exception cref="IOException">There are no jobs, the file exists already, or something cannot be read or written.</exception>
-    /// <exception cref="InvalidDataException">A job's run is damaged; the message names the file.</exception>
+    /// <exception cref="InvalidDataException">A job's file is damaged; the message names the file.</exception>
     public static IReadOnlyList<JobBackup> Create(string folder, string file)
     {
         string[] jobs =
@@ -61,57 +61,51 @@ public static class ServiceBackup
         }
 
         RunBackup.RequireFree(file);
-        return WithScratchFolder(file, scratch =>
+        using var partial = new PartialFolder(file);
+        string scratch = Directory.CreateDirectory(Path.Combine(partial.Path, Jobs)).FullName;
+        var facts = jobs.Select(job => CreateOf(job, scratch)).OfType<JobBackup>().ToArray();
+        if (JobFolder.LastNumberIn(Path.Combine(folder, Jobs)) is > 0 and var last && !facts.Any(job => job.Name == $"{last:0000}"))
         {
-            var facts = jobs.Select(job => CreateOf(job, scratch)).OfType<JobBackup>().ToArray();
-            if (JobFolder.LastNumberIn(Path.Combine(folder, Jobs)) is > 0 and var last && !facts.Any(job => job.Name == $"{last:0000}"))
-            {
-                File.WriteAllText(Path.Combine(scratch, $"{last:0000}{NumberExtension}"), $"{last}\n");
-            }
+            File.WriteAllText(Path.Combine(scratch, $"{last:0000}{NumberExtension}"), $"{last}\n");
+        }
 
-            string[] parts = [.. Directory.GetFiles(scratch).Order(StringComparer.Ordinal)];
-            byte[] sums = Encoding.UTF8.GetBytes(string.Concat(parts.Select(p => $"{ChecksumOf(p)}  {Jobs}/{Path.GetFileName(p)}\n")));
-            DurableFile.WriteNew(file, stream =>
-            {
-                using var tar = new TarWriter(stream, TarEntryFormat.Pax, leaveOpen: true);
-                tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, SumsName) { DataStream = new MemoryStream(sums) });
-                foreach (string part in parts)
-                {
-                    using var content = File.OpenRead(part);
-                    tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, $"{Jobs}/{Path.GetFileName(part)}") { DataStream = content });
-                }
-            });
-            return facts;
-        });
+        var audit = AuditImage.Take(folder);
+        JobImage.Restore(audit, partial.Path);
+        var ofJobs = Directory.GetFiles(scratch).Order(StringComparer.Ordinal).Select(path => $"{Jobs}/{Path.GetFileName(path)}");
+        string[] parts = [.. ofJobs, .. audit.Select(entry => entry.Name)];
+        RunBackup.Publish(partial, file, path => DurableFile.WriteNew(path, stream => Pack(partial.Path, parts, stream)));
+        return facts;
     }
 
     /// <summary>Reads a backup to its end and checks all of it.</summary>
     /// <exception cref="InvalidDataException">It is damaged; the message names the file and the entry.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public static IReadOnlyList<JobBackup> Verify(string file) => WithScratchFolder(file, scratch => Each(file, scratch, VerifyOf));
+    public static IReadOnlyList<JobBackup> Verify(string file) 
+    {
+        // Beside the file: jobs are too large for memory, and that disk has room.
+        using var partial = new PartialFolder(file);
+        return Each(file, partial.Path, (name, job) => VerifyOf(name, job, EntryOf(file, name)));
+    }
 
     /// <summary>Restores a backup into a server folder. Each run gets a new id, as in <see cref="RunBackup.Restore"/>.</summary>
     /// <exception cref="InvalidDataException">The backup is damaged; nothing is left in the folder.</exception>
     /// <exception cref="IOException">The folder is not empty or cannot be written; nothing is left in it.</exception>
-    public static IReadOnlyList<JobBackup> Restore(string file, string folder)
-    {
-        RunBackup.RequireEmpty(folder);
-        string jobs = Path.Combine(folder, Jobs);
-        Directory.CreateDirectory(folder);
-        try
-        {
-            return WithScratchFolder(Path.Combine(folder, "restored"), scratch =>
-                Each(file, scratch, (name, job) => RestoreOf(name, job, Path.Combine(jobs, name)))
-            );
-        }
-        catch
-        {
-            if (Directory.Exists(jobs))
-            {
-                Directory.Delete(jobs, recursive: true);
-            }
+    public static IReadOnlyList<JobBackup> Restore(string file, string folder) =>
+        RestoreTarget.Fill(folder, staging =>
+            Each(file, staging, (name, job) => RestoreOf(name, job, Path.Combine(staging, Jobs, name), EntryOf(file, name)))
+        );
 
-            throw;
+    private static Func<string, string> EntryOf(string file, string job) => name => $"{file}: its entry {Jobs}/{job}/{name}";
+
+    private static void Pack(string folder, string[] names, Stream stream)
+    {
+        byte[] sums = Encoding.UTF8.GetBytes(string.Concat(names.Select(name => $"{ChecksumOf(Path.Combine(folder, name))}  {name}\n")));
+        using var tar = new TarWriter(stream, TarEntryFormat.Pax, leaveOpen: true);
+        tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, SumsName) { DataStream = new MemoryStream(sums) });
+        foreach (string name in names)
+        {
+            using var content = File.OpenRead(Path.Combine(folder, name));
+            tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content });
         }
     }
 
@@ -120,11 +114,14 @@ public static class ServiceBackup
     {
         string name = Path.GetFileName(job);
         string target = Path.Combine(scratch, name);
+        var recorded = File.GetLastWriteTimeUtc(Path.Combine(job, Record));
         try
         {
             if (JobImage.HasRun(job))
             {
-                return new JobBackup(name, RunBackup.Create(job, target + RunExtension));
+                var image = RunBackup.Take(job);
+                BackupFile.Write(target + RunExtension, image.Entries);
+                return new JobBackup(name, BackupFacts.Of(image));
             }
 
             var entries = JobImage.Take(job);
@@ -143,35 +140,55 @@ public static class ServiceBackup
         {
             return null;
         }
-    }
-
-    private static JobBackup? VerifyOf(string name, string backup)
-    {
-        string kind = Path.GetExtension(backup);
-        if (kind == ImageExtension)
+        catch (InvalidDataException) when (recorded != File.GetLastWriteTimeUtc(Path.Combine(job, Record)))
         {
-            JobImage.Read(backup);
+            // The files were compared with a record that the server has replaced.
+            return CreateOf(job, scratch);
         }
-
-        return kind == NumberExtension ? null : new JobBackup(name, kind == RunExtension ? RunBackup.Verify(backup) : null);
     }
 
-    private static JobBackup? RestoreOf(string name, string backup, string folder)
+    private static JobBackup? VerifyOf(string name, string backup, Func<string, string> placeOf)
     {
         switch (Path.GetExtension(backup))
         {
             case RunExtension:
-                return new JobBackup(name, RunBackup.Restore(backup, folder).From);
+                return new JobBackup(name, RunBackup.Verify(backup, placeOf));
             case NumberExtension:
-                JobImage.Restore([new(JobFolder.LastNumber, File.ReadAllBytes(backup))], Path.GetDirectoryName(folder)!);
                 return null;
-            case var kind:
-                JobImage.Restore(kind == ImageExtension ? JobImage.Read(backup) : [new(Record, File.ReadAllBytes(backup))], folder);
+            default:
+                JobImage.RequireIntact(FilesIn(backup), placeOf);
                 return new JobBackup(name, null);
         }
     }
 
-    /// <summary>Extracts each job's backup to a temporary file, verifies its checksum and passes it to the callback.</summary>
+    private static JobBackup? RestoreOf(string name, string backup, string folder, Func<string, string> placeOf)
+    {
+        switch (Path.GetExtension(backup))
+        {
+            case RunExtension:
+                var run = RunBackup.Fill(Directory.CreateDirectory(folder).FullName, RunBackup.ImageIn(backup, placeOf)).From;
+                return new JobBackup(name, run) { Damaged = run.Damaged };
+            case NumberExtension:
+                JobImage.Restore([new(JobFolder.LastNumber, File.ReadAllBytes(backup))], Path.GetDirectoryName(folder)!);
+                return null;
+            default:
+                var entries = FilesIn(backup);
+                JobImage.Restore(entries, folder);
+                return new JobBackup(name, null) { Damaged = [.. JobImage.Damaged(entries)] };
+        }
+    }
+
+    private static IReadOnlyList<ImageEntry> FilesIn(string backup) =>
+        Path.GetExtension(backup) == ImageExtension ? JobImage.Read(backup) : [new(Record, File.ReadAllBytes(backup))];
+
+    /// <summary>The entry name becomes a path, so it is validated strictly.</summary>
+    private static bool IsJobEntry(string entry) =>
+        Path.GetFileNameWithoutExtension(entry) is { Length: > 0 } name
+        && name.All(char.IsAsciiDigit)
+        && Path.GetExtension(entry) is RunExtension or RecordExtension or ImageExtension or NumberExtension
+        && entry == $"{Jobs}/{name}{Path.GetExtension(entry)}";
+
+    /// <summary>Extracts and verifies each entry. A job's backup goes to the callback and is deleted; the audit log stays.</summary>
     private static List<JobBackup> Each(string file, string scratch, Func<string, string, JobBackup?> take)
     {
         using var stream = File.OpenRead(file);
@@ -184,13 +201,9 @@ public static class ServiceBackup
             var jobs = new List<JobBackup?>();
             foreach (string[] sum in sums.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split("  ", 2)))
             {
-                // The entry name becomes a path, so validate it strictly.
                 if (
                     sum is not [var digest, var entryName]
-                    || Path.GetFileNameWithoutExtension(entryName) is not { Length: > 0 } name
-                    || !name.All(char.IsAsciiDigit)
-                    || Path.GetExtension(entryName) is not (RunExtension or RecordExtension or ImageExtension or NumberExtension)
-                    || entryName != $"{Jobs}/{name}{Path.GetExtension(entryName)}"
+                    || !(IsJobEntry(entryName) || AuditImage.Names.Contains(entryName))
                     || tar.GetNextEntry() is not { DataStream: { } content } entry
                     || entry.Name != entryName
                 )
@@ -202,10 +215,19 @@ public static class ServiceBackup
                 using (var copy = File.Create(job))
                 {
                     content.CopyTo(copy);
+                    copy.Flush(flushToDisk: !IsJobEntry(entryName));
                 }
 
-                jobs.Add(ChecksumOf(job) == digest ? take(name, job) : throw Damaged(file, entryName));
-                File.Delete(job);
+                if (ChecksumOf(job) != digest)
+                {
+                    throw Damaged(file, entryName);
+                }
+
+                if (IsJobEntry(entryName))
+                {
+                    jobs.Add(take(Path.GetFileNameWithoutExtension(entryName), job));
+                    File.Delete(job);
+                }
             }
 
             return [.. jobs.OfType<JobBackup>()];
@@ -224,24 +246,13 @@ public static class ServiceBackup
         using var stream = File.OpenRead(file);
         return Convert.ToHexStringLower(SHA256.HashData(stream));
     }
-
-    /// <summary>Runs the work in a temporary folder next to the file: jobs are too large for memory, and that disk has room.</summary>
-    private static T WithScratchFolder<T>(string file, Func<string, T> work)
-    {
-        string scratch = $"{Path.GetFullPath(file)}.{Guid.NewGuid():N}";
-        Directory.CreateDirectory(scratch);
-        try
-        {
-            return work(scratch);
-        }
-        finally
-        {
-            Directory.Delete(scratch, recursive: true);
-        }
-    }
 }
 
 /// <summary>A job in the backup of a service.</summary>
 /// <param name="Name">The job number, as in its folder name.</param>
 /// <param name="Run">The run's progress; null if the job has not started, or the server has only its results.</param>
-public sealed record JobBackup(string Name, BackupFacts? Run);
+public sealed record JobBackup(string Name, BackupFacts? Run)
+{
+    /// <inheritdoc cref="BackupFacts.Damaged"/>
+    internal IReadOnlyList<string> Damaged { get; init; } = [];
+}

@@ -24,7 +24,16 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
         {
             // Keep the unreadable file for inspection.
             Try(() => File.Move(path, $"{path}.unreadable", overwrite: true));
-            return new RunReport();
+            return new RunReport().WithNotices([$"{RunReport.FileName} is damaged or unreadable, so this report lacks the earlier rounds."]);
+        }
+    }
+
+    /// <summary>Replaces an unreadable report by one that says so.</summary>
+    public void Repair()
+    {
+        if (File.Exists(path) && Read() is var report && !File.Exists(path))
+        {
+            Write(() => report);
         }
     }
 

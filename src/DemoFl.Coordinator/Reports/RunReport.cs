@@ -1,5 +1,7 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Storage;
 
 namespace DemoFl.Coordinator.Reports;
@@ -101,7 +103,8 @@ public sealed record RunReport
     /// <exception cref="JsonException">The JSON is not a run report.</exception>
     public static RunReport Parse(ReadOnlySpan<byte> json)
     {
-        var report = JsonSerializer.Deserialize<RunReport>(json) ?? new RunReport();
+        string text = JsonChecksum.Verify(Encoding.UTF8.GetString(json)) ?? throw new JsonException("It does not match its checksum.");
+        var report = JsonSerializer.Deserialize<RunReport>(text) ?? new RunReport();
 
         // Treat null fields as absent.
         return report with
@@ -124,9 +127,6 @@ public sealed record RunReport
     /// <summary>Replaces the file atomically.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Write access is denied.</exception>
-    public void Write(string path) => DurableFile.WriteShared(path, stream =>
-        {
-            JsonSerializer.Serialize(stream, this, Indented);
-            stream.WriteByte((byte)'\n');
-        });
+    public void Write(string path) =>
+        DurableFile.WriteShared(path, file => file.Write(Encoding.UTF8.GetBytes(JsonChecksum.Add(JsonSerializer.Serialize(this, Indented)) + "\n")));
 }

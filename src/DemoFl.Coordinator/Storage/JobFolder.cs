@@ -84,10 +84,39 @@ internal static partial class JobFolder
     public static bool Holds(string folder, JobFileInfo file) =>
         File.Exists(Path.Combine(folder, file.Name)) && Describe(folder, file.Name).Sha256 == file.Sha256;
 
+    /// <summary>Whether a model or a task's state, which no record lists yet, differs from its digest or from the journal's hash.</summary>
+    public static bool IsDamagedModel(string folder, string name)
+    {
+        try
+        {
+            if (name.EndsWith(CheckpointSeries.States, StringComparison.Ordinal))
+            {
+                return ProgressIn(folder) is { } progress
+                    && progress.Checkpoint == Path.GetFileName(name)
+                    && Describe(folder, name).Sha256 != progress.ModelHash.ToString();
+            }
+
+            if (name == RunFiles.Best || IsCheckpoint(name))
+            {
+                CheckpointFile.Load(Path.Combine(folder, name));
+            }
+
+            return false;
+        }
+        catch (InvalidDataException)
+        {
+            return true;
+        }
+    }
+
     public static FileStream OpenRead(string path) => new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 
-    public static uint LastNumberIn(string jobs) =>
-        Path.Combine(jobs, LastNumber) is var path && File.Exists(path) && uint.TryParse(File.ReadAllText(path), out uint last) ? last : 0;
+    /// <summary>Returns 0 if the file is missing, cut or not a number.</summary>
+    public static uint LastNumberIn(string jobs)
+    {
+        string path = Path.Combine(jobs, LastNumber);
+        return File.Exists(path) && File.ReadAllText(path) is [.. var digits, '\n'] && uint.TryParse(digits, out uint last) ? last : 0;
+    }
 
     [GeneratedRegex(@"\Acheckpoints/round-[0-9]+\.(safetensors|state)\z")]
     private static partial Regex CheckpointName();

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Hosting;
@@ -27,26 +28,16 @@ internal static class NewFolder
     {
         RequireFree(path);
         var target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        var part = $"{target}.{Path.GetRandomFileName()}";
-        if (RunPlace.Unwritable(part) is { } unwritable) throw new CliException($"--out {path} cannot be used: {unwritable}");
-        Directory.CreateDirectory(part);
-        try
-        {
-            await fill(part);
-            if (Directory.Exists(target)) MoveInto(target, part);
-            else Directory.Move(part, target);
-        }
-        catch
-        {
-            Directory.Delete(part, recursive: true);
-            throw;
-        }
+        if (RunPlace.Unwritable(Path.GetDirectoryName(target)!) is { } unwritable) throw new CliException($"--out {path} cannot be used: {unwritable}");
+        using var part = new PartialFolder(target);
+        await fill(part.Path);
+        if (Directory.Exists(target)) MoveInto(target, part.Path);
+        else Directory.Move(part.Path, target);
     }
 
     // An empty folder stays the one that it is: somebody may be in it, or it may be a mount.
     private static void MoveInto(string target, string part)
     {
         foreach (var entry in Directory.GetFileSystemEntries(part)) Directory.Move(entry, Path.Combine(target, Path.GetFileName(entry)));
-        Directory.Delete(part);
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Jobs;
@@ -117,8 +118,9 @@ internal sealed class JobClient(
     }
 
     /// <summary>One of a job's result files as text; null if it has none of that name, or this token may not download.</summary>
+    /// <exception cref="CliException">The file differs from its recorded hash, or is JSON that cannot be parsed.</exception>
     public async Task<string?> ReadAsync(JobEntry job, string name) =>
-        job.Results.All(file => file.Name != name)
+        job.Results.FirstOrDefault(file => file.Name == name) is not { } listed
             ? null
             : await RepeatAsync(
                 async (jobs, options) =>
@@ -138,7 +140,10 @@ internal sealed class JobClient(
                         return null;
                     }
 
-                    return Encoding.UTF8.GetString(content.ToArray());
+                    string text = Encoding.UTF8.GetString(content.ToArray());
+                    return JobFolder.Describe(content, name).Sha256 == listed.Sha256 && (name != RunResults.Json || IsJson(text))
+                        ? text
+                        : throw Damaged(job.Number, name);
                 }
             );
 
@@ -175,6 +180,19 @@ internal sealed class JobClient(
                 return files;
             }
         );
+
+    /// <summary>A restore by release 3 hashed the results as found, so a matching hash does not prove this.</summary>
+    private static bool IsJson(string text)
+    {
+        try
+        {
+            return JsonNode.Parse(text) is not null;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
 
     private static CliException Damaged(uint number, string name)
     {

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Storage;
 using DemoFl.V1;
 using Google.Protobuf;
@@ -77,7 +78,7 @@ internal sealed class TokenStore
             }
 
             var formatter = new JsonFormatter(JsonFormatter.Settings.Default.WithIndentation());
-            byte[] json = Encoding.UTF8.GetBytes(formatter.Format(new AccessTokenList { Tokens = { tokens } }) + "\n");
+            byte[] json = Encoding.UTF8.GetBytes(JsonChecksum.Add(formatter.Format(new AccessTokenList { Tokens = { tokens } })) + "\n");
             DurableFile.Write(_path, file => file.Write(json), UnixFileMode.UserRead | UnixFileMode.UserWrite);
             var before = _entries;
             _entries = [.. tokens.Select(t => Array.Find(before, e => e.Token.Equals(t)) ?? new Entry(t, new()))];
@@ -94,7 +95,8 @@ internal sealed class TokenStore
         try
         {
             var tokens = new List<AccessToken>();
-            foreach (var token in AccessTokenList.Parser.ParseJson(File.ReadAllText(path)).Tokens)
+            string json = JsonChecksum.Verify(File.ReadAllText(path)) ?? throw new FormatException("The checksum does not match.");
+            foreach (var token in AccessTokenList.Parser.ParseJson(json).Tokens)
             {
                 tokens.Add(TokenRules.Error(tokens, token) is { } error ? throw new FormatException(error) : token);
             }

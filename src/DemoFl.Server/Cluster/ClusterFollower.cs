@@ -232,6 +232,8 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
             return;
         }
 
+        RunReplica.SetAsideDamagedJournal(job.Folder, _logger);
+        RunReplica.SetAsideDamagedBest(job.Folder, _logger);
         Copy = RunReplica.Of(job, _shared, _longest, _files, new Retention { OlderCheckpoints = _settings.Server.OlderCheckpoints });
         _files.Unstage();
         foreach (var fact in _shared.Facts.Where(f => f.Admission is null))

@@ -22,7 +22,6 @@ internal sealed class ClusterJobQueue : IClusterWork
     private Listener _listener = null!;
     private JobCatchUp _catchUp = null!;
 
-    /// <exception cref="InvalidDataException">A stored job record is corrupt.</exception>
     public ClusterJobQueue(ClusterSettings settings, IJobDesk desk, TimeProvider clock)
     {
         var staged = new StagedFiles(settings.Server.Folder);
@@ -39,6 +38,7 @@ internal sealed class ClusterJobQueue : IClusterWork
     {
         var logger = listener.Loggers.CreateLogger<ClusterJobQueue>();
         (_listener, _catchUp) = (listener, new JobCatchUp(Store, _catalog, files, others, logger, _clock));
+        Store.WarnOfDamage(logger);
         _loaded.Failed = (job, reason) => Log.JobFilesUnusable(logger, job, reason);
         _loaded.Forget(number => number != _open?.Number);
         _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catchUp));

@@ -52,7 +52,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
             }
 
             store.Reserve(_numbering.Last);
-            foreach (var job in store.All.Where(j => j.Number <= _numbering.Last))
+            foreach (var job in store.Shown.Where(j => j.Number <= _numbering.Last))
             {
                 if (_numbering.IsDeleted(job.Number))
                 {
@@ -91,7 +91,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
             GoesOn = store.LastNumber > 0,
             Numbering = new JobNumbering { Last = store.LastNumber },
         };
-        foreach (uint gone in brought.Numbering.Existing().Except(jobs.Select(j => j.Number)).ToArray())
+        foreach (uint gone in brought.Numbering.Existing().Except(store.Shown.Select(j => j.Number)).ToArray())
         {
             brought.Numbering.Delete(gone);
         }

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Links;
 using DemoFl.Relay.Jobs;
 using DemoFl.Storage;
@@ -8,7 +9,10 @@ using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Cluster;
 
-/// <summary>Fetches the job records and files that were committed while this server was away, or before it lost its disk.</summary>
+/// <summary>
+/// Fetches the job records and files that were committed while this server was away, or that its disk has lost or damaged. Every job's
+/// files are checked after a start, and whenever a client reads them.
+/// </summary>
 internal sealed class JobCatchUp(
     JobStore store,
     JobCatalog catalog,
@@ -44,16 +48,22 @@ internal sealed class JobCatchUp(
         }
     }
 
-    /// <summary>Fetches the missing ones of a job's files, and returns whether all are present. Thread-safe.</summary>
+    /// <summary>Fetches the missing and damaged ones of a job's files, and returns whether all are intact. Thread-safe.</summary>
     public async Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> wanted, CancellationToken cancellation)
     {
         bool hasAll = true;
-        foreach (var file in wanted.Where(f => !File.Exists(Path.Combine(store.FolderOf(job.Number), f.Name))))
+        string folder = store.FolderOf(job.Number);
+        foreach (var file in wanted.Where(f => !JobFolder.Holds(folder, f)))
         {
             if (await files.DownloadAsync(LargeFile.Of(job.Number, file), null).WaitAsync(cancellation) is not { } content)
             {
                 hasAll = false;
                 continue;
+            }
+
+            if (Path.Combine(folder, file.Name) is var damaged && File.Exists(damaged))
+            {
+                Log.Repairing(logger, damaged);
             }
 
             using var scratch = store.NewScratch();
@@ -78,7 +88,7 @@ internal sealed class JobCatchUp(
         _complete.IntersectWith(jobs);
         foreach (var job in jobs.Where(j => !_complete.Contains(j)).OrderBy(JobStore.IsOver).ThenByDescending(j => j.Number))
         {
-            hasAll &= await TryAsync(job.Number, () => FetchAsync(job, JobStore.Listed(job), stop)) && _complete.Add(job);
+            hasAll &= await TryAsync(job.Number, () => RepairAsync(job, stop)) && _complete.Add(job);
         }
 
         LargeFile[] suspended = [.. catalog.SuspendedFiles];
@@ -89,6 +99,17 @@ internal sealed class JobCatchUp(
         }
 
         return hasAll;
+    }
+
+    private Task<bool> RepairAsync(JobEntry job, CancellationToken stop)
+    {
+        if (job.Results.Count > 0)
+        {
+            // The job is then stored as on a server that missed its run.
+            RunReplica.SetAsideDamagedJournal(store.FolderOf(job.Number), logger);
+        }
+
+        return FetchAsync(job, JobStore.Listed(job), stop);
     }
 
     private async Task<bool> TryAsync(uint job, Func<Task<bool>> fetch)

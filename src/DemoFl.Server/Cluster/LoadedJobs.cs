@@ -23,9 +23,9 @@ internal sealed class LoadedJobs(JobStore store, IJobDesk desk, TimeProvider clo
             return (null, "the job is finished");
         }
 
-        if (!entry.Inputs.All(file => File.Exists(Path.Combine(entry.Folder, file.Name))))
+        if (!_loaded.ContainsKey(number) && entry.Inputs.FirstOrDefault(file => store.IsDamaged(entry, file.Name)) is { } lost)
         {
-            return (null, "no reachable server has the job's files");
+            return (null, $"no reachable server has an intact copy of {lost.Name}");
         }
 
         var loaded = _loaded.GetOrAdd(number, _ => new(() => Make(entry))).Value;

@@ -3,6 +3,7 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
 using DemoFl.V1;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Cluster;
 
@@ -33,6 +34,14 @@ internal sealed class RunReplica : IDisposable
         RequireNothingOfItsOwn(job, shared.Progress!, longest);
         return new RunReplica(job, RunFolder.Follow(job.Folder, job.Job, shared.Journal, retention), files);
     }
+
+    /// <summary>Renames a damaged journal. The replicated log has the same records, from which <see cref="Of"/> writes a new one.</summary>
+    public static void SetAsideDamagedJournal(string folder, ILogger logger) =>
+        SetAsideIfDamaged(Path.Combine(folder, RunFiles.Journal), path => Journal.Peek(path), logger);
+
+    /// <summary>Renames a damaged best model, so that the run can be followed without it.</summary>
+    public static void SetAsideDamagedBest(string folder, ILogger logger) =>
+        SetAsideIfDamaged(Path.Combine(folder, RunFiles.Best), path => CheckpointFile.Load(path), logger);
 
     /// <summary>Applies a committed record.</summary>
     public void Take(JournalRecord record)
@@ -88,6 +97,22 @@ internal sealed class RunReplica : IDisposable
     {
         Flush();
         Folder.Dispose();
+    }
+
+    private static void SetAsideIfDamaged(string path, Action<string> read, ILogger logger)
+    {
+        try
+        {
+            if (File.Exists(path))
+            {
+                read(path);
+            }
+        }
+        catch (InvalidDataException)
+        {
+            Log.Repairing(logger, path);
+            File.Move(path, $"{path}.damaged", overwrite: true);
+        }
     }
 
     /// <summary>Refuses to overwrite rounds that this server committed standalone.</summary>

@@ -24,6 +24,6 @@ internal interface IJobReplicator
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
     Task DeleteAsync(uint number);
 
-    /// <summary>Fetches those of a job's files that this server lacks, and returns whether it has them all.</summary>
+    /// <summary>Fetches those of a job's files that are missing or damaged here, and returns whether it has them all.</summary>
     Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> files, CancellationToken cancellation);
 }

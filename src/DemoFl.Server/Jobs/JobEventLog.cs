@@ -6,7 +6,7 @@ using DemoFl.Coordinator.Storage;
 
 namespace DemoFl.Relay.Jobs;
 
-/// <summary>Appends to a job's event log, which has one JSON object per line. Thread-safe.</summary>
+/// <summary>Appends to a job's event log, which has one JSON object with a checksum per line. Thread-safe.</summary>
 internal sealed class JobEventLog : IDisposable
 {
     private const string RoundPrefix = """{"event":"round",""";
@@ -25,14 +25,19 @@ internal sealed class JobEventLog : IDisposable
             end--;
         }
 
+        bool isTorn = end < file.Length;
         file.SetLength(end);
         file.Position = end;
-        Writer = TextWriter.Synchronized(new StreamWriter(file) { AutoFlush = true });
+        Writer = TextWriter.Synchronized(new ChecksumWriter(new StreamWriter(file) { AutoFlush = true }));
+        if (isTorn)
+        {
+            Writer.WriteLine(WarningAt(end));
+        }
     }
 
     public TextWriter Writer { get; }
 
-    /// <summary>The complete lines from a byte offset on, each with the offset after it.</summary>
+    /// <summary>The complete lines from a byte offset on, each with the offset after it. A warning replaces a damaged one.</summary>
     public static IEnumerable<(string Line, long End)> Read(string path, long offset)
     {
         if (!File.Exists(path))
@@ -51,7 +56,8 @@ internal sealed class JobEventLog : IDisposable
                 continue;
             }
 
-            yield return (Encoding.UTF8.GetString(line.GetBuffer(), 0, (int)line.Length).TrimEnd('\r'), file.Position);
+            string? json = JsonChecksum.Verify(Encoding.UTF8.GetString(line.GetBuffer(), 0, (int)line.Length).TrimEnd('\r'));
+            yield return (json is not null && IsJson(json) ? json : WarningAt(file.Position - line.Length - 1), file.Position);
             line.SetLength(0);
         }
     }
@@ -82,4 +88,47 @@ internal sealed class JobEventLog : IDisposable
     }
 
     public void Dispose() => Writer.Dispose();
+
+    private static string WarningAt(long offset) =>
+        $$"""{"event":"warning","reason":"{{JobFolder.Events}} is damaged at byte {{offset}}, so events may be missing here"}""";
+
+    private static bool IsJson(string line)
+    {
+        try
+        {
+            JsonDocument.Parse(line).Dispose();
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Passes on whole lines, each with its checksum.</summary>
+    private sealed class ChecksumWriter(TextWriter file) : TextWriter
+    {
+        private readonly StringBuilder _line = new();
+
+        public override Encoding Encoding => file.Encoding;
+
+        public override void Write(char value)
+        {
+            if (value != '\n')
+            {
+                _line.Append(value);
+                return;
+            }
+
+            string line = _line.ToString().TrimEnd('\r');
+            _line.Clear();
+            file.Write($"{(line.EndsWith('}') ? JsonChecksum.Add(line) : line)}\n");
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            file.Dispose();
+            base.Dispose(disposing);
+        }
+    }
 }

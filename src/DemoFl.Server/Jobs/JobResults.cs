@@ -16,6 +16,19 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
     {
         string folder = Directory.CreateDirectory(store.FolderOf(job.Number)).FullName;
         string? checkpoint = JobFolder.LastCheckpoint(folder, job.RoundsCommitted);
+        new ReportDisk(Path.Combine(folder, RunReport.FileName), TimeProvider.System).Repair();
+        string[] damaged = [.. JobFolder.ResultsIn(folder, checkpoint).Where(name => JobFolder.IsDamagedModel(folder, name))];
+        if (damaged.Length > 0)
+        {
+            // Listing a damaged file would give it a valid hash.
+            checkpoint = damaged.Any(JobFolder.IsCheckpoint) ? null : checkpoint;
+            job = new JobEntry(job)
+            {
+                State = damaged.Any(JobFolder.IsCheckpoint) ? JobState.Failed : job.State,
+                Reason = job.Reason.TrimEnd('.') + string.Concat(damaged.Select(name => $"; {name} is damaged and is not among the results")),
+            };
+        }
+
         var outcome = new JobOutcome(job.State == JobState.Succeeded, job.Reason, checkpoint)
         {
             IsStopped = job.State == JobState.Stopped,
@@ -36,11 +49,11 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
             }
         }
 
-        return WithResults(job, folder, checkpoint);
+        return WithResults(job, folder, checkpoint, damaged);
     }
 
-    private static JobEntry WithResults(JobEntry job, string folder, string? checkpoint) =>
-        new(job) { Results = { JobFolder.ResultsIn(folder, checkpoint).Select(name => JobFolder.Describe(folder, name)) } };
+    private static JobEntry WithResults(JobEntry job, string folder, string? checkpoint, params string[] damaged) =>
+        new(job) { Results = { JobFolder.ResultsIn(folder, checkpoint).Except(damaged).Select(name => JobFolder.Describe(folder, name)) } };
 
     private static void UpdateReport(string path, JobOutcome outcome)
     {

@@ -20,6 +20,7 @@ public sealed class JobServer : IAsyncDisposable
     private JobServer(ServerSettings settings, IJobDesk desk, JobStore book, Listener listener, TimeProvider clock)
     {
         _listener = listener;
+        book.WarnOfDamage(listener.Loggers.CreateLogger<JobServer>());
         listener.Current.Jobs = new JobsView(book, _ => listener.Current.Run?.Rounds, _ => listener.Current.Run?.Progress) { Desk = desk };
         var loop = new JobLoop(settings, book, desk, new StandaloneJobRunner(settings, book, desk, listener, clock), listener, clock);
         Completion = Task.Run(() => loop.RunAsync(_stop.Token));
@@ -40,7 +41,7 @@ public sealed class JobServer : IAsyncDisposable
     /// <param name="logging">Where log lines go.</param>
     /// <param name="clock">For deadlines.</param>
     /// <exception cref="IOException">The folder or the port is not usable; the message says which and what to do.</exception>
-    /// <exception cref="InvalidDataException">What is known of a job is damaged.</exception>
+    /// <exception cref="InvalidDataException">The file of access tokens is damaged.</exception>
     /// <exception cref="ArgumentException">There is no admin token.</exception>
     public static async Task<JobServer> StartAsync(
         ServerSettings settings, IJobDesk desk, Action<ILoggingBuilder> logging, TimeProvider? clock = null)

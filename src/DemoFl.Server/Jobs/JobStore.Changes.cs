@@ -106,7 +106,7 @@ internal sealed partial class JobStore
     public Task<bool> DeleteAsync(uint number) =>
         InTurnAsync(async () =>
         {
-            if (Find(number) is not { } job || !IsOver(job))
+            if ((Find(number) ?? FindDamaged(number)) is not { } job || !IsOver(job))
             {
                 return false;
             }

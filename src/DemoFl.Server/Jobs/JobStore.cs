@@ -2,7 +2,7 @@ using System.Text;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Storage;
 using DemoFl.V1;
-using Google.Protobuf;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Jobs;
 
@@ -17,18 +17,24 @@ internal sealed partial class JobStore
 
     private const string Scratch = ".scratch";
 
-    private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithIndentation());
-    private static readonly JsonParser Parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
-
     private readonly Lock _gate = new();
     private readonly string _folder;
-    private readonly SortedDictionary<uint, JobEntry> _jobs;
+    private readonly SortedDictionary<uint, JobEntry> _jobs = [];
+    private readonly SortedDictionary<uint, JobEntry> _damaged = [];
+    private readonly bool _isNumberDamaged;
     private TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private JobStore(string folder, SortedDictionary<uint, JobEntry> jobs, IJobReplicator? cluster)
+    private JobStore(string folder, IJobReplicator? cluster)
     {
-        (_folder, _jobs, Cluster, LastNumber) = (folder, jobs, cluster, JobFolder.LastNumberIn(folder));
-        Reserve(jobs.Keys.LastOrDefault());
+        (_folder, Cluster, LastNumber) = (folder, cluster, JobFolder.LastNumberIn(folder));
+        string last = Path.Combine(folder, JobFolder.LastNumber);
+        _isNumberDamaged = File.Exists(last) && LastNumber == 0;
+        foreach (string job in Directory.EnumerateDirectories(folder).Where(f => File.Exists(Path.Combine(f, JobFolder.Record))))
+        {
+            Load(job);
+        }
+
+        Reserve(Math.Max(_jobs.Keys.LastOrDefault(), _damaged.Keys.LastOrDefault()));
     }
 
     /// <summary>Null on a standalone server.</summary>
@@ -45,6 +51,30 @@ internal sealed partial class JobStore
             lock (_gate)
             {
                 return [.. _jobs.Values];
+            }
+        }
+    }
+
+    /// <summary>A failed job that names the file, for each record that cannot be read. These are not stored, run or expired.</summary>
+    public JobEntry[] Damaged
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _damaged.Values];
+            }
+        }
+    }
+
+    /// <summary>The jobs that users see, <see cref="Damaged"/> ones included. Oldest first.</summary>
+    public JobEntry[] Shown
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _jobs.Values.Concat(_damaged.Values).OrderBy(job => job.Number)];
             }
         }
     }
@@ -70,13 +100,21 @@ internal sealed partial class JobStore
     /// <param name="folder">The server's folder.</param>
     /// <param name="cluster">Replicates changes; null on a standalone server.</param>
     /// <exception cref="IOException">The folder cannot be read or made.</exception>
-    /// <exception cref="InvalidDataException">A job record is invalid; the message names the file.</exception>
     public static JobStore Open(string folder, IJobReplicator? cluster = null)
     {
         string jobs = Directory.CreateDirectory(Path.Combine(folder, "jobs")).FullName;
         ScratchFolder.Delete(Path.Combine(jobs, Scratch));
-        var found = Directory.EnumerateDirectories(jobs).Select(f => Path.Combine(f, JobFolder.Record)).Where(File.Exists).Select(Read);
-        return new JobStore(jobs, new SortedDictionary<uint, JobEntry>(found.ToDictionary(j => j.Number)), cluster);
+        return new JobStore(jobs, cluster);
+    }
+
+    /// <summary>Logs the damage that <see cref="Open"/> has found.</summary>
+    public void WarnOfDamage(ILogger logger)
+    {
+        Array.ForEach(Damaged, job => Log.JobFilesUnusable(logger, job.Number, job.Reason));
+        if (_isNumberDamaged)
+        {
+            Log.LastNumberDamaged(logger, Path.Combine(_folder, JobFolder.LastNumber));
+        }
     }
 
     /// <summary>The inputs and results in a job's record.</summary>
@@ -89,6 +127,12 @@ internal sealed partial class JobStore
             return _jobs.GetValueOrDefault(number);
         }
     }
+
+    public JobEntry? FindDamaged(uint number) => Array.Find(Damaged, job => job.Number == number);
+
+    /// <summary>Whether the job's record lists this file, and the folder lacks it or has other content.</summary>
+    public bool IsDamaged(JobEntry job, string name) =>
+        Listed(job).Any(file => file.Name == name && !JobFolder.Holds(FolderOf(job.Number), file));
 
     /// <summary>A job's run folder.</summary>
     public string FolderOf(uint number) => Path.Combine(_folder, $"{number:0000}");
@@ -131,7 +175,8 @@ internal sealed partial class JobStore
             }
 
             var kept = new JobEntry(job) { Folder = folder };
-            Write(Path.Combine(folder, JobFolder.Record), Formatter.Format(kept));
+            Write(Path.Combine(folder, JobFolder.Record), JobRecordFile.Format(kept));
+            _damaged.Remove(job.Number);
             _jobs[job.Number] = kept;
             Signal();
         }
@@ -161,6 +206,7 @@ internal sealed partial class JobStore
                 DurableFile.SyncDirectory(_folder);
             }
 
+            _damaged.Remove(number);
             Hide(number);
         }
     }
@@ -200,24 +246,30 @@ internal sealed partial class JobStore
         }
     }
 
-    private static JobEntry Read(string path)
+    private void Load(string folder)
     {
+        string path = Path.Combine(folder, JobFolder.Record);
+        JobEntry? job = null;
+        string problem = "is damaged";
         try
         {
-            var job = Parser.Parse<JobEntry>(File.ReadAllText(path));
-            string folder = Path.GetDirectoryName(path)!;
-
-            // Trust the location over the record: the folder may have been moved or restored from a backup.
-            return new JobEntry(job)
-            {
-                Folder = folder,
-                Number = uint.TryParse(Path.GetFileName(folder), out uint number) ? number : job.Number,
-            };
+            job = JobRecordFile.Parse(File.ReadAllBytes(path));
         }
-        catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException)
+        catch (IOException e)
         {
-            throw new InvalidDataException($"{path} does not describe a job: {e.Message} Move its folder away, or fix the file.", e);
+            problem = $"is unreadable ({e.Message})";
         }
+
+        // Trust the location over the record: the folder may have been moved or restored from a backup.
+        uint number = uint.TryParse(Path.GetFileName(folder), out uint named) ? named : job?.Number ?? 0;
+        if (job is not null)
+        {
+            _jobs.Add(number, new JobEntry(job) { Folder = folder, Number = number });
+            return;
+        }
+
+        string reason = $"{path} {problem}. Replace it with an intact copy and restart the server, or delete the job.";
+        _damaged[number] = new JobEntry { Number = number, Name = "(damaged)", State = JobState.Failed, Reason = reason, Folder = folder };
     }
 
     private void Signal()

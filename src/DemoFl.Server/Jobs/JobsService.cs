@@ -36,7 +36,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     public override async Task<JobList> List(JobListRequest request, ServerCallContext context)
     {
         await RequireCoordinatorAsync(context);
-        var jobs = Array.FindAll(book.All, j => request.Before == 0 || j.Number < request.Before);
+        var jobs = Array.FindAll(book.Shown, j => request.Before == 0 || j.Number < request.Before);
         int room = WireLimits.MaxMessageBytes * 3 / 4;
         int fitting = Enumerable.Reverse(jobs).TakeWhile((job, i) => (room -= job.CalculateSize()) > 0 || i == 0).Count();
         return new JobList { Jobs = { jobs[^fitting..] }, HasOlder = fitting < jobs.Length };
@@ -58,7 +58,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
 
     public override Task<JobEntry> Delete(JobNumber request, ServerCallContext context) => ChangeAsync(context, async caller =>
     {
-        var job = Finished(Own(await RequireAsync(request.Number, context), caller, "delete"));
+        var job = Finished(Own(book.FindDamaged(request.Number) ?? await RequireAsync(request.Number, context), caller, "delete"));
         if (await book.DeleteAsync(job.Number))
         {
             caller.Audit("delete", job);
@@ -76,6 +76,11 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
             var change = book.Change;
             var job = await RequireAsync(request.Number, context);
             await FetchAsync(job, [.. job.Results.Where(file => file.Name == JobFolder.Events)], context);
+            if (book.IsDamaged(job, JobFolder.Events))
+            {
+                throw Refused(StatusCode.NotFound, $"Job {job.Number}: {JobFolder.Events} is damaged on the server. Restore it from a backup.");
+            }
+
             foreach (var (line, end) in JobEventLog.Read(book.EventsOf(job.Number), offset))
             {
                 // A result too large for a message can still be downloaded.
@@ -169,7 +174,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         }
 
         await RequireCoordinatorAsync(context);
-        return book.Find(number) ?? throw Refused(StatusCode.NotFound, $"There is no job {number}. `demofl job list` shows them.");
+        return book.Find(number) ?? throw Refused(StatusCode.NotFound, book.FindDamaged(number)?.Reason ?? $"There is no job {number}. `demofl job list` shows them.");
     }
 
     private async Task<JobEntry> CatchUpAsync(uint number, ServerCallContext context)
@@ -193,7 +198,9 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         {
             if (clock.GetElapsedTime(began) > CatchUp)
             {
-                throw Refused(StatusCode.Unavailable, $"No reachable server has all files of job {job.Number}. Start the other servers.");
+                string names = string.Join(", ", files.Select(file => file.Name).Where(name => book.IsDamaged(job, name)));
+                throw Refused(
+                    StatusCode.Unavailable, $"No reachable server has an intact copy of job {job.Number}'s {names}. Start the other servers.");
             }
 
             await Task.Delay(LookAgain, clock, context.CancellationToken);

@@ -9,7 +9,7 @@ namespace DemoFl.Relay.Pages;
 /// <summary>Reads a job's metrics and results from its folder, so that they survive a restart. Thread-safe.</summary>
 internal sealed class JobDetails
 {
-    private const string ResultFile = "result.json";
+    public const string ResultFile = "result.json";
 
     /// <summary>Keyed by a job's immutable record, so an entry disappears when the job changes or is deleted.</summary>
     private readonly ConditionalWeakTable<JobEntry, CachedSummary> _summaries = [];
@@ -20,7 +20,7 @@ internal sealed class JobDetails
         var written = File.GetLastWriteTimeUtc(Path.Combine(folder, RunReport.FileName));
         if (!_summaries.TryGetValue(job, out var cached) || cached.Written != written)
         {
-            cached = new CachedSummary(written, Summarise(job, JobCurves.Of(ReportIn(folder).Content ?? new RunReport())));
+            cached = new CachedSummary(written, Summarise(job, JobCurves.Of(ReportOf(jobs, job).Content ?? new RunReport())));
             _summaries.AddOrUpdate(job, cached);
         }
 
@@ -30,7 +30,7 @@ internal sealed class JobDetails
     public static JobDetail Of(JobsView jobs, JobEntry job)
     {
         string folder = jobs.Store.FolderOf(job.Number);
-        var (report, result) = (ReportIn(folder), Read(folder, ResultFile, bytes => JsonNode.Parse(bytes)));
+        var (report, result) = (ReportOf(jobs, job), Read(jobs, job, ResultFile, bytes => JsonNode.Parse(bytes)));
         var (curves, files) = (JobCurves.Of(report.Content ?? new RunReport()), jobs.Store.FilesOf(job));
         var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
         return new JobDetail(
@@ -49,20 +49,23 @@ internal sealed class JobDetails
     private static JobSummary Summarise(JobEntry job, IReadOnlyList<JobCurve> curves) =>
         new(job.Number, job.Author, job.Purpose, job.Waiting, curves.ToDictionary(curve => curve.Name, curve => curve.Points[^1][1]));
 
-    private static (RunReport? Content, string? Problem) ReportIn(string folder) =>
-        Read(folder, RunReport.FileName, bytes => RunReport.Parse(bytes));
+    private static (RunReport? Content, string? Problem) ReportOf(JobsView jobs, JobEntry job) =>
+        Read(jobs, job, RunReport.FileName, bytes => RunReport.Parse(bytes));
 
-    private static (T? Content, string? Problem) Read<T>(string folder, string name, Func<byte[], T?> parse)
+    private static (T? Content, string? Problem) Read<T>(JobsView jobs, JobEntry job, string name, Func<byte[], T?> parse)
         where T : class
     {
+        string path = Path.Combine(jobs.Store.FolderOf(job.Number), name);
+        string problem = $"{name} is damaged or unreadable on this server.";
         try
         {
-            string path = Path.Combine(folder, name);
-            return (File.Exists(path) ? parse(File.ReadAllBytes(path)) : null, null);
+            return !File.Exists(path) ? (null, null)
+                : jobs.Store.IsDamaged(job, name) ? (null, problem)
+                : (parse(File.ReadAllBytes(path)), null);
         }
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
-            return (null, $"{name} is damaged or unreadable on this server.");
+            return (null, problem);
         }
     }
 

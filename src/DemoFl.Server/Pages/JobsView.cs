@@ -34,7 +34,7 @@ internal sealed class JobsView
     {
         get
         {
-            var byEnd = _store.All.ToLookup(JobStore.IsOver);
+            var byEnd = _store.Shown.ToLookup(JobStore.IsOver);
             return [.. byEnd[true].TakeLast(MaxOver), .. byEnd[false]];
         }
     }

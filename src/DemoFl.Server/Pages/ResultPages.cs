@@ -2,9 +2,11 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
 using DemoFl.V1;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
@@ -16,6 +18,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
 {
     private const string Overview = "/results.json";
     private const string Jobs = "/jobs/";
+    private const string TreesFile = "model.json";
 
     private readonly JobDetails _details = new();
 
@@ -72,13 +75,31 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
             ]
         );
 
-    private Task JobAsync(HttpContext http, string[] route, Caller? caller)
+    private async Task JobAsync(HttpContext http, string[] route, Caller? caller)
     {
-        if (current.Jobs is not { } jobs || NumberOf(route[0]) is not { } number || jobs.Store.Find((uint)number) is not { } job)
+        uint number = (uint)(NumberOf(route[0]) ?? 0);
+        if (current.Jobs is not { } jobs || jobs.Store.Find(number) is not { } job)
         {
-            return NotFoundAsync(http, "There is no such job. It may have been deleted.");
+            await NotFoundAsync(http, current.Jobs?.Store.FindDamaged(number)?.Reason ?? "There is no such job. It may have been deleted.");
+            return;
         }
 
+        string? wanted = route is [_, "files", var file] ? file : route is [_, "trees", _] ? TreesFile : null;
+        if (jobs.Store.Cluster is { } cluster)
+        {
+            string[] read = wanted is null ? [RunReport.FileName, JobDetails.ResultFile] : [wanted];
+            await cluster.FetchAsync(job, JobStore.Listed(job).Where(f => read.Contains(f.Name)), http.RequestAborted);
+        }
+
+        await (
+            wanted is not null && jobs.Store.IsDamaged(job, wanted)
+                ? NotFoundAsync(http, $"{wanted} is missing or damaged on this server.")
+                : AnswerAsync(http, route, caller, jobs, job)
+        );
+    }
+
+    private static Task AnswerAsync(HttpContext http, string[] route, Caller? caller, JobsView jobs, JobEntry job)
+    {
         string folder = jobs.Store.FolderOf(job.Number);
         return route switch
         {

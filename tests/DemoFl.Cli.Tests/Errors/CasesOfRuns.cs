@@ -69,6 +69,10 @@ internal static class CasesOfRuns
             f => ["backup", "create", Begun(f), f.Write("backup.tar", "")],
         ["The run in {folder} cannot be backed up: {reason}. Restore an earlier backup, or start another run."] =
             f => ["backup", "create", Begun(f, journal: "garbage"), f["backup.tar"]],
+        ["The jobs in {folder} cannot be backed up: {reason}. Replace the file with an intact copy, or delete its job."] =
+            f => ["backup", "create", Holding(f, "jobs/0001/job.json"), f["backup.tar"]],
+        ["The restore into {folder} is incomplete. Run `demofl backup restore` again, with the same folder."] =
+            f => ["server", "--service", "--port", "0", "--folder", Holding(f, "restore-incomplete")],
         ["{file} is not a backup of a run. Name a file that `demofl backup create` made."] =
             f => ["backup", "verify", f.Write("backup.tar", "garbage")],
         ["{file} is damaged in its entry {name}. Use another backup."] =
@@ -84,4 +88,12 @@ internal static class CasesOfRuns
         ["There is no folder {folder}. Make it, or name another by --folder."] =
             f => ["doctor", "--folder", f["none"]],
     };
+
+    /// <summary>A folder with one empty file.</summary>
+    private static string Holding(TemporaryFolder f, string file)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(f["hub", file])!);
+        File.WriteAllText(f["hub", file], "");
+        return f["hub"];
+    }
 }

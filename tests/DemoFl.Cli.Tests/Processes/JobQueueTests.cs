@@ -170,6 +170,8 @@ public sealed class JobQueueTests : IDisposable
             _folder["out"]
         );
         Assert.False(Path.Exists(_folder["out"]));
+        _folder.Write("hub/jobs/0001/events.jsonl", "{}\n");
+        await FailsAsync("Job {n}: events.jsonl is damaged on the server. Restore it from a backup.", "job logs 1");
         await FailsAsync("The server has no copy of job {n}'s {key} file. Submit the job again.", "job retry 1");
 
         await AskAsync("token create ann --role analyst --out", _folder["ann.token"]);

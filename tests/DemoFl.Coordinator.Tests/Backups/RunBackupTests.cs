@@ -31,7 +31,7 @@ public sealed class RunBackupTests(ITestOutputHelper output) : IDisposable
         var facts = RunBackup.Create(RunFolderPath, BackupPath);
         Assert.Equal((2ul, 5ul, 3), (facts.Term.Value, facts.Round.Value, facts.CommittedRounds));
         Assert.Equal(
-            (string[])["begun-with.yaml", StoredRun.Best, StoredRun.Newest, StoredRun.Journal, .. kind == "adam" ? [StoredRun.Moments] : Array.Empty<string>()],
+            (string[])["audit.jsonl", "begun-with.yaml", StoredRun.Best, StoredRun.Newest, StoredRun.Journal, .. kind == "adam" ? [StoredRun.Moments] : Array.Empty<string>()],
             facts.Files.Select(f => f.Name).Order(StringComparer.Ordinal));
         var verified = RunBackup.Verify(BackupPath);
         Assert.Equal((facts.Run, facts.Model), (verified.Run, verified.Model));

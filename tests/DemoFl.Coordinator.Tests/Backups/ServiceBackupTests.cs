@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Tests.Storage;
 using DemoFl.Relay.Backups;
+using Google.Protobuf;
 
 namespace DemoFl.Coordinator.Tests.Backups;
 
@@ -88,6 +89,94 @@ public sealed class ServiceBackupTests : IDisposable
     }
 
     [Fact]
+    public void Restore_OntoANewVolume_HasTheAuditLogAndKeepsLostAndFound()
+    {
+        _folder.Write("hub/audit.1.jsonl", "older\n");
+        _folder.Write("hub/audit.jsonl", "newer\n");
+        ServiceBackup.Create(_folder["hub"], Backup);
+        Directory.CreateDirectory(_folder["volume/lost+found"]);
+
+        ServiceBackup.Restore(Backup, _folder["volume"]);
+
+        Assert.Equal(["audit.1.jsonl", "audit.jsonl", "jobs", "lost+found"], NamesIn("volume"));
+        Assert.Equal("older\nnewer\n", File.ReadAllText(_folder["volume/audit.1.jsonl"]) + File.ReadAllText(_folder["volume/audit.jsonl"]));
+    }
+
+    [Fact]
+    public void Restore_AfterAKilledOne_ReplacesOnlyWhatThatLeft()
+    {
+        ServiceBackup.Create(_folder["hub"], Backup);
+        Directory.CreateDirectory(_folder["again/restore-incomplete.files/jobs/0001"]);
+        _folder.Write("again/restore-incomplete", "audit.jsonl\njobs\n");
+        _folder.Write("again/audit.jsonl", "moved before the kill");
+        _folder.Write("again/server.key", "the operator's");
+        Assert.Throws<IOException>(() => ServiceBackup.Restore(Backup, _folder["again"]));
+        Assert.Contains("restore-incomplete", NamesIn("again"));
+
+        File.Move(_folder["again/server.key"], _folder["server.key"]);
+        Assert.Equal(2, ServiceBackup.Restore(Backup, _folder["again"]).Count);
+        Assert.Equal(["jobs"], NamesIn("again"));
+    }
+
+    [Fact]
+    public void Create_BesideAKilledAndARunningBackup_DeletesOnlyTheKilledOne()
+    {
+        Directory.CreateDirectory(_folder["far/away/.demofl-partial-killed"]);
+        Directory.CreateDirectory(_folder["far/away/.demofl-partial-runs"]);
+        _folder.Write("far/away/.demofl-partial-killed.lock", "");
+        using var running = File.Open(_folder["far/away/.demofl-partial-runs.lock"], FileMode.Create, FileAccess.Write, FileShare.None);
+
+        ServiceBackup.Create(_folder["hub"], Backup);
+
+        Assert.Equal([".demofl-partial-runs", ".demofl-partial-runs.lock", "today.tar"], NamesIn("far/away"));
+    }
+
+    [Theory]
+    [InlineData("0001/result.txt")]
+    [InlineData("0001/report.json")]
+    [InlineData("0001/job.json")]
+    [InlineData("0002/job.json")]
+    public void Create_WithAFileThatIsCut_NamesItAndWritesNothing(string file)
+    {
+        Finish();
+        _folder.Write("hub/jobs/0001/report.json", """{"rounds":[]}""");
+        _folder.Write($"hub/jobs/{file}", File.ReadAllBytes(_folder[$"hub/jobs/{file}"])[..5]);
+
+        var refusal = Assert.Throws<InvalidDataException>(() => ServiceBackup.Create(_folder["hub"], Backup));
+
+        Assert.Contains(_folder[$"hub/jobs/{file}"], refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(NamesIn("far/away"));
+    }
+
+    [Fact]
+    public void Restore_OfAFinishedJob_KeepsItsHashesAndUpdatesThatOfTheBestModel()
+    {
+        Finish();
+        ServiceBackup.Create(_folder["hub"], Backup);
+        ServiceBackup.Restore(Backup, _folder["again"]);
+
+        var parser = new JsonParser(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
+        var results = parser.Parse<V1.JobEntry>(File.ReadAllText(_folder["again/jobs/0001/job.json"])).Results;
+        Assert.Equal(3, results.Count(file => JobFolder.Holds(_folder["again/jobs/0001"], file)));
+    }
+
+    /// <summary>Release 3 copied results without a check. One of them must not cost the other jobs.</summary>
+    [Fact]
+    public void Backup_OfAnEarlierReleaseWithADamagedResult_FailsVerificationAndIsRestored()
+    {
+        Finish();
+        _folder.Write("hub/jobs/0001/result.txt", "the");
+        string[] files = [StoredRun.Journal, StoredRun.Newest, StoredRun.Moments, StoredRun.Best, "job.json", "result.txt"];
+        BackupFile.Write(_folder["0001.tar"], [.. files.Select(name => RunImage.Read(_folder["hub/jobs/0001"], name))]);
+        BackupFile.Write(_folder["old.tar"], [new ImageEntry("jobs/0001.tar", File.ReadAllBytes(_folder["0001.tar"]))]);
+
+        var refusal = Assert.Throws<InvalidDataException>(() => ServiceBackup.Verify(_folder["old.tar"]));
+
+        Assert.StartsWith($"{_folder["old.tar"]}: its entry jobs/0001/result.txt is damaged", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(ServiceBackup.Restore(_folder["old.tar"], _folder["again"]));
+    }
+
+    [Fact]
     public void Create_WithoutJobsOrOverAFile_IsRefused()
     {
         Directory.CreateDirectory(_folder["empty/jobs"]);
@@ -102,5 +191,16 @@ public sealed class ServiceBackupTests : IDisposable
             Assert.Throws<IOException>(() => ServiceBackup.Create(_folder["hub"], Backup)).Message,
             StringComparison.Ordinal
         );
+    }
+
+    private string[] NamesIn(string folder) =>
+        [.. Directory.GetFileSystemEntries(_folder[folder]).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+
+    /// <summary>Lists results in job 1's record.</summary>
+    private void Finish()
+    {
+        _folder.Write("hub/jobs/0001/result.txt", "the result");
+        var results = new[] { "result.txt", StoredRun.Best, StoredRun.Newest }.Select(n => JobFolder.Describe(_folder["hub/jobs/0001"], n));
+        _folder.Write("hub/jobs/0001/job.json", $"{new V1.JobEntry { Number = 1, Results = { results } }}");
     }
 }

@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace DemoFl.Institution.Tests.Servers;
@@ -151,6 +153,49 @@ public sealed class ServiceClusterTests
         await HasAsync(cluster.Servers[restarted], "jobs/0001/checkpoints/round-000003.safetensors");
     }
 
+    [Fact]
+    public async Task Server_WithDamagedFiles_StartsAndRepairsThemFromItsPeers()
+    {
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        await cluster.StartAllAsync();
+        int coordinator = await CoordinatorAsync(cluster);
+        int hurt = (coordinator + 1) % 3;
+        foreach (uint job in (uint[])[1, 2, 3])
+        {
+            await SubmitAsync(cluster, coordinator, "job", rounds: 1);
+            await HasAsync(cluster.Servers[hurt], $"jobs/000{job}/journal");
+            if (job < 3)
+            {
+                await cluster.AskAsync(cluster.Servers[coordinator].Address!, (c, o) => c.StopAsync(new JobNumber { Number = job }, o));
+            }
+        }
+
+        await cluster.Servers[hurt].StopAsync();
+        string PathOf(string file) => Path.Combine(cluster.Servers[hurt].Folder, "jobs", file);
+        byte[] events = await File.ReadAllBytesAsync(PathOf("0001/events.jsonl"));
+        foreach (string file in (string[])["0001/events.jsonl", "0001/journal", "0002/job.json", "0003/journal"])
+        {
+            await File.WriteAllTextAsync(PathOf(file), "{ \"cut");
+        }
+
+        await cluster.StartAsync(hurt);
+
+        await UntilAsync(() => File.ReadAllBytes(PathOf("0001/events.jsonl")).SequenceEqual(events) && !File.Exists(PathOf("0001/journal")));
+        await UntilAsync(() => File.ReadAllText(PathOf("0002/job.json")).Contains("STOPPED", StringComparison.Ordinal));
+        cluster.Join(3);
+        await EndedAsync(cluster, hurt, 3);
+        Assert.Equal(1, RunProgress.Replay(Journal.Peek(PathOf("0003/journal")).Records, "").CommittedRounds);
+
+        // Damage while the server runs is repaired when the file is read.
+        await File.WriteAllTextAsync(PathOf("0001/events.jsonl"), "{}\n");
+        await cluster.AskAsync(cluster.Servers[hurt].Address!, (c, o) =>
+        {
+            var call = c.Follow(new JobNumber { Number = 1 }, o);
+            return new AsyncUnaryCall<bool>(call.ResponseStream.MoveNext(), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+        });
+        Assert.Equal(events, await File.ReadAllBytesAsync(PathOf("0001/events.jsonl")));
+    }
+
     /// <summary>Waits for a coordinator and returns its index.</summary>
     private static async Task<int> CoordinatorAsync(ServerCluster cluster)
     {
@@ -206,7 +251,7 @@ public sealed class ServiceClusterTests
 
     private static JobState StateOf(string folder, int job) =>
         Path.Combine(folder, $"jobs/{job:0000}/job.json") is var path && File.Exists(path)
-            ? JobEntry.Parser.ParseJson(File.ReadAllText(path)).State
+            ? new JsonParser(JsonParser.Settings.Default.WithIgnoreUnknownFields(true)).Parse<JobEntry>(File.ReadAllText(path)).State
             : JobState.Unspecified;
 
     private static async Task UntilAsync(Func<bool> isSo)

@@ -44,13 +44,19 @@ public sealed class JobStoreTests : FolderTests
     }
 
     [Fact]
-    public async Task Open_DamagedRecord_IsRefusedByItsName()
+    public async Task Open_ChangedRecord_HasTheOtherJobsAndKeepsItsNumberUntilItIsDeleted()
     {
+        await AddAsync(JobStore.Open(Folder.Path), "one", "two");
+        string record = Folder["jobs", "0002", "job.json"];
+        File.WriteAllText(record, File.ReadAllText(record).Replace("\"2\"", "\"3\"", StringComparison.Ordinal));
+        File.Delete(Folder["jobs", "last-number"]);
+
         var store = JobStore.Open(Folder.Path);
-        await AddAsync(store, "one");
-        string record = Path.Combine(store.FolderOf(1), "job.json");
-        File.WriteAllText(record, "{ \"number\": ");
-        Assert.Contains(record, Assert.Throws<InvalidDataException>(() => JobStore.Open(Folder.Path)).Message, StringComparison.Ordinal);
+        await AddAsync(store, "three");
+
+        Assert.Equal([1u, 3u], store.All.Select(job => job.Number));
+        Assert.True(await store.DeleteAsync(2));
+        Assert.False(File.Exists(record));
     }
 
     [Fact]
@@ -87,7 +93,9 @@ public sealed class JobStoreTests : FolderTests
         Assert.Equal([("{}", 3L)], JobEventLog.Read(path, 0));
         using var log = new JobEventLog(Folder.Path);
         log.Write("next", []);
-        Assert.Equal("""{"event":"next"}""", Assert.Single(JobEventLog.Read(path, 3)).Line);
+        string[] lines = [.. JobEventLog.Read(path, 3).Select(read => read.Line)];
+        Assert.Contains("events.jsonl is damaged", lines[0], StringComparison.Ordinal);
+        Assert.Equal(["""{"event":"next"}"""], lines[1..]);
     }
 
     private static JobOutcome Ended(string reason) => new(Succeeded: false, reason, Checkpoint: null);
