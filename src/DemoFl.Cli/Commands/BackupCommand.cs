@@ -38,7 +38,7 @@ internal static class BackupCommand
             {
                 var jobs = Checked(
                     from, () => ServiceBackup.Create(from, path),
-                    reason => $"The jobs in {from} cannot be backed up: {reason}. Replace the file with an intact copy, or delete its job.");
+                    why => $"The jobs in {from} cannot be backed up: {why}. Replace the file with an intact copy, or delete its job.");
                 Write(parsed, json, jobs, $"Backed up {Text(jobs)} in {path}.");
                 return;
             }
@@ -74,7 +74,8 @@ internal static class BackupCommand
     {
         foreach (string name in damaged)
         {
-            Console.Error.WriteLine(TextTable.Printable($"Warning: {Path.Combine(folder, name)} was missing or damaged when the backup was made."));
+            string path = TextTable.Printable(Path.Combine(folder, name));
+            Console.Error.WriteLine($"Warning: {path} was missing or damaged when the backup was made.");
         }
     }
 
@@ -121,7 +122,7 @@ internal static class BackupCommand
             if (IsOfService(from))
             {
                 var jobs = ServiceBackup.Restore(from, path);
-                WarnOf(jobs.SelectMany(job => job.Damaged.Select(name => Path.Combine(job.Name, name))), Path.Combine(path, ServiceBackup.Jobs));
+                WarnOf(jobs.SelectMany(job => job.Damaged.Select(name => Path.Combine(ServiceBackup.Jobs, job.Name, name))), path);
                 Write(parsed, json, jobs, $"Restored {Text(jobs)}. Resume with: {ProgramName.Current} server --service ... --folder {path}", ("folder", path));
                 return;
             }

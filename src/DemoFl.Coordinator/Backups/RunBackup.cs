@@ -6,8 +6,9 @@ using DemoFl.Wire;
 namespace DemoFl.Relay.Backups;
 
 /// <summary>
-/// Backups of runs: everything that a run goes on from, and its audit log, in one file, without keys and tokens. A restored run goes on from the
-/// committed rounds under an id of its own (DESIGN section 7): its nodes may have seen later terms and rounds of the old one. Thread-safe.
+/// Backups of runs: everything that a run goes on from, and its audit log, in one file, without keys and tokens. A restored run goes on
+/// from the committed rounds under an id of its own (DESIGN section 7): its nodes may have seen later terms and rounds of the old one.
+/// Thread-safe.
 /// </summary>
 public static class RunBackup
 {
@@ -36,7 +37,7 @@ public static class RunBackup
     /// <exception cref="IOException">It cannot be read.</exception>
     public static BackupFacts Verify(string file) => Verify(file, EntryOf(file));
 
-    /// <summary>Makes a run folder of a backup and returns the new run's id. No server starts on the folder before it is complete.</summary>
+    /// <summary>Makes a run folder of a backup and returns the new run's id. No server starts on it before it is complete.</summary>
     /// <exception cref="InvalidDataException">The backup is damaged; nothing was made.</exception>
     /// <exception cref="IOException">The folder is not empty or cannot be written; nothing is left in it.</exception>
     public static (BackupFacts From, RunId Run) Restore(string file, string folder)
@@ -105,7 +106,8 @@ public static class RunBackup
     {
         var image = Enumerable.Range(0, Attempts).Select(_ => RunImage.TryTake(folder)).FirstOrDefault(i => i is not null)
             ?? throw new IOException(
-                $"The server in {folder} commits rounds faster than they can be read. Keep more of them by --keep-checkpoints, and try again.");
+                $"The server in {folder} commits rounds faster than they can be read. "
+                + "Keep more of them by --keep-checkpoints, and try again.");
         JobImage.RequireIntact(image.Entries, name => Path.Combine(folder, name));
         return image;
     }

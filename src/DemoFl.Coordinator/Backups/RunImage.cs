@@ -11,7 +11,8 @@ namespace DemoFl.Relay.Backups;
 /// </summary>
 internal sealed class RunImage
 {
-    /// <summary>What <c>demofl</c> keeps in a run folder for people: taken along where it is there. The record first: its results are final.</summary>
+    /// <summary>What <c>demofl</c> keeps in a run folder for people: taken along where it is there.</summary>
+    /// <remarks>The record is read first: the results that it lists are final by then.</remarks>
     private static readonly string[] Papers = ["job.json", "begun-with.yaml", "report.json", "events.jsonl"];
 
     private RunImage(IReadOnlyList<ImageEntry> entries, IReadOnlyList<JournalRecord> records, RunProgress progress) =>
@@ -94,7 +95,8 @@ internal sealed class RunImage
 
     /// <summary>Whether the file is stored as it is, without a check against the journal.</summary>
     private static bool IsPaper(string name) =>
-        Papers.Contains(name) || AuditImage.Names.Contains(name) || (JobFolder.IsValidName(name) && !JobFolder.IsCheckpoint(name) && name != RunFiles.Best);
+        Papers.Contains(name) || AuditImage.Names.Contains(name)
+        || (JobFolder.IsValidName(name) && !JobFolder.IsCheckpoint(name) && name != RunFiles.Best);
 
     private static ImageEntry? Find(IReadOnlyList<ImageEntry> entries, string name) => entries.FirstOrDefault(e => e.Name == name);
 

@@ -80,7 +80,7 @@ public static class ServiceBackup
     /// <summary>Reads a backup to its end and checks all of it.</summary>
     /// <exception cref="InvalidDataException">It is damaged; the message names the file and the entry.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
-    public static IReadOnlyList<JobBackup> Verify(string file) 
+    public static IReadOnlyList<JobBackup> Verify(string file)
     {
         // Beside the file: jobs are too large for memory, and that disk has room.
         using var partial = new PartialFolder(file);

@@ -24,7 +24,7 @@ internal sealed class ReportDisk(string path, TimeProvider clock)
         {
             // Keep the unreadable file for inspection.
             Try(() => File.Move(path, $"{path}.unreadable", overwrite: true));
-            return new RunReport().WithNotices([$"{RunReport.FileName} is damaged or unreadable, so this report lacks the earlier rounds."]);
+            return new RunReport().WithNotices([$"{RunReport.FileName} is damaged or unreadable, so earlier rounds are missing."]);
         }
     }
 

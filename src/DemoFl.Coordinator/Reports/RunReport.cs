@@ -127,6 +127,9 @@ public sealed record RunReport
     /// <summary>Replaces the file atomically.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Write access is denied.</exception>
-    public void Write(string path) =>
-        DurableFile.WriteShared(path, file => file.Write(Encoding.UTF8.GetBytes(JsonChecksum.Add(JsonSerializer.Serialize(this, Indented)) + "\n")));
+    public void Write(string path)
+    {
+        string json = JsonChecksum.Add(JsonSerializer.Serialize(this, Indented));
+        DurableFile.WriteShared(path, file => file.Write(Encoding.UTF8.GetBytes(json + "\n")));
+    }
 }

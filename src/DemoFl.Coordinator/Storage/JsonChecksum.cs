@@ -23,7 +23,7 @@ internal static class JsonChecksum
         return $"{covered}{Of(covered)}\"{(isIndented ? "\n" : "")}}}";
     }
 
-    /// <summary>Returns the object without its checksum, or null if that does not match. Text without a checksum is returned as is.</summary>
+    /// <summary>Returns the object without its checksum, or null if that does not match. Text without one is unchanged.</summary>
     public static string? Verify(string text)
     {
         int key = text.LastIndexOf(Key, StringComparison.Ordinal);

@@ -28,7 +28,8 @@ internal static class NewFolder
     {
         RequireFree(path);
         var target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
-        if (RunPlace.Unwritable(Path.GetDirectoryName(target)!) is { } unwritable) throw new CliException($"--out {path} cannot be used: {unwritable}");
+        if (RunPlace.Unwritable(Path.GetDirectoryName(target)!) is { } unwritable)
+            throw new CliException($"--out {path} cannot be used: {unwritable}");
         using var part = new PartialFolder(target);
         await fill(part.Path);
         if (Directory.Exists(target)) MoveInto(target, part.Path);

@@ -25,7 +25,8 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
             job = new JobEntry(job)
             {
                 State = damaged.Any(JobFolder.IsCheckpoint) ? JobState.Failed : job.State,
-                Reason = job.Reason.TrimEnd('.') + string.Concat(damaged.Select(name => $"; {name} is damaged and is not among the results")),
+                Reason =
+                    job.Reason.TrimEnd('.') + string.Concat(damaged.Select(name => $"; {name} is damaged and is not among the results")),
             };
         }
 

@@ -269,7 +269,14 @@ internal sealed partial class JobStore
         }
 
         string reason = $"{path} {problem}. Replace it with an intact copy and restart the server, or delete the job.";
-        _damaged[number] = new JobEntry { Number = number, Name = "(damaged)", State = JobState.Failed, Reason = reason, Folder = folder };
+        _damaged[number] = new JobEntry
+        {
+            Number = number,
+            Name = "(damaged)",
+            State = JobState.Failed,
+            Reason = reason,
+            Folder = folder,
+        };
     }
 
     private void Signal()

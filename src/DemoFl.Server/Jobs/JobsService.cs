@@ -78,7 +78,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
             await FetchAsync(job, [.. job.Results.Where(file => file.Name == JobFolder.Events)], context);
             if (book.IsDamaged(job, JobFolder.Events))
             {
-                throw Refused(StatusCode.NotFound, $"Job {job.Number}: {JobFolder.Events} is damaged on the server. Restore it from a backup.");
+                throw Refused(
+                    StatusCode.NotFound, $"Job {job.Number}: {JobFolder.Events} is damaged on the server. Restore it from a backup.");
             }
 
             foreach (var (line, end) in JobEventLog.Read(book.EventsOf(job.Number), offset))
@@ -174,7 +175,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         }
 
         await RequireCoordinatorAsync(context);
-        return book.Find(number) ?? throw Refused(StatusCode.NotFound, book.FindDamaged(number)?.Reason ?? $"There is no job {number}. `demofl job list` shows them.");
+        return book.Find(number) ?? throw Refused(
+            StatusCode.NotFound, book.FindDamaged(number)?.Reason ?? $"There is no job {number}. `demofl job list` shows them.");
     }
 
     private async Task<JobEntry> CatchUpAsync(uint number, ServerCallContext context)
@@ -200,7 +202,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
             {
                 string names = string.Join(", ", files.Select(file => file.Name).Where(name => book.IsDamaged(job, name)));
                 throw Refused(
-                    StatusCode.Unavailable, $"No reachable server has an intact copy of job {job.Number}'s {names}. Start the other servers.");
+                    StatusCode.Unavailable,
+                    $"No reachable server has an intact copy of job {job.Number}'s {names}. Start the other servers.");
             }
 
             await Task.Delay(LookAgain, clock, context.CancellationToken);

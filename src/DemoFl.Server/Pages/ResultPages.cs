@@ -84,7 +84,10 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
             return;
         }
 
-        string? wanted = route is [_, "files", var file] ? file : route is [_, "trees", _] ? TreesFile : null;
+        string? wanted =
+            route is [_, "files", var file] ? file
+            : route is [_, "trees", _] ? TreesFile
+            : null;
         if (jobs.Store.Cluster is { } cluster)
         {
             string[] read = wanted is null ? [RunReport.FileName, JobDetails.ResultFile] : [wanted];

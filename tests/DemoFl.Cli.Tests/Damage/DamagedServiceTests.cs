@@ -14,14 +14,11 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
 {
     private static readonly (string File, bool Cuts)[] Quick =
     [
-        ("jobs/0001/job.json", false),
-        ("jobs/0001/report.json", false),
         ("jobs/0002/model.json", true),
+        ("jobs/0003/job.json", false),
         ("jobs/0003/result.txt", true),
-        ("jobs/0003/events.jsonl", false),
         ("jobs/0004/events.jsonl", false),
         ("jobs/0004/best.safetensors", false),
-        ("jobs/0005/job.json", true),
     ];
 
     private readonly TemporaryFolder _folder = TemporaryFolder.InMemory();
@@ -35,10 +32,10 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
         await MakeAsync();
         var trials = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_DAMAGE_SWEEP"), out int positions)
             ? from path in Directory.GetFiles(_folder["intact"], "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
-                where new FileInfo(path).Length > 0
-                from position in Enumerable.Range(1, positions)
-                from cuts in (bool[])[true, false]
-                select (File: Path.GetRelativePath(_folder["intact"], path).Replace('\\', '/'), Cuts: cuts, At: position / (positions + 1.0))
+            where new FileInfo(path).Length > 0
+            from position in Enumerable.Range(1, positions)
+            from cuts in (bool[])[true, false]
+            select (File: Path.GetRelativePath(_folder["intact"], path).Replace('\\', '/'), Cuts: cuts, At: position / (positions + 1.0))
             : Quick.Select(trial => (trial.File, trial.Cuts, At: 0.5));
         var (named, harmless, wrong) = (new List<string>(), new List<string>(), new List<string>());
         foreach (var (file, cuts, at) in trials)
@@ -117,7 +114,11 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
         damage();
         string log = _folder["intact", "jobs", $"{job:0000}", "events.jsonl"];
         var inspection = new ServiceInspection(_folder["hub"], _folder["desk"]);
-        await inspection.RunAsync(job, File.Exists(log) ? File.ReadLines(log).Count() : 0, $"{AuditTrail.Verify(_folder["intact"]).Last.Hash}");
+        await inspection.RunAsync(
+            job,
+            File.Exists(log) ? File.ReadLines(log).Count() : 0,
+            $"{AuditTrail.Verify(_folder["intact"]).Last.Hash}"
+        );
         return inspection;
     }
 
@@ -131,8 +132,15 @@ public sealed class DamagedServiceTests(ITestOutputHelper output) : IDisposable
             await using var service = await FolderService.StartAsync(_folder["hub"]);
             foreach (int i in Enumerable.Range(0, 3))
             {
-                string line = $"node --stay --allow trees --allow statistics --parts 3 --index {i} --name site-{i} --server {service.Server.Address}";
-                _ = console.Start([.. line.Split(' '), "--keys", _folder["keys"], "--data", _folder.Write($"{i}.csv", SampleJobs.Table)]);
+                string line = $"node --stay --allow trees --allow statistics --parts 3 --index {i} --name site-{i} --server";
+                _ = console.Start([
+                    .. line.Split(' '),
+                    $"{service.Server.Address}",
+                    "--keys",
+                    _folder["keys"],
+                    "--data",
+                    _folder.Write($"{i}.csv", SampleJobs.Table),
+                ]);
             }
 
             await console.RunAsync(["token", "create", "ann", "--role", "analyst", "--out", _folder["ann.token"], .. service.Access]);

@@ -180,7 +180,9 @@ public sealed class ServiceClusterTests
 
         await cluster.StartAsync(hurt);
 
-        await UntilAsync(() => File.ReadAllBytes(PathOf("0001/events.jsonl")).SequenceEqual(events) && !File.Exists(PathOf("0001/journal")));
+        await UntilAsync(() =>
+            File.ReadAllBytes(PathOf("0001/events.jsonl")).SequenceEqual(events) && !File.Exists(PathOf("0001/journal"))
+        );
         await UntilAsync(() => File.ReadAllText(PathOf("0002/job.json")).Contains("STOPPED", StringComparison.Ordinal));
         cluster.Join(3);
         await EndedAsync(cluster, hurt, 3);
@@ -191,7 +193,13 @@ public sealed class ServiceClusterTests
         await cluster.AskAsync(cluster.Servers[hurt].Address!, (c, o) =>
         {
             var call = c.Follow(new JobNumber { Number = 1 }, o);
-            return new AsyncUnaryCall<bool>(call.ResponseStream.MoveNext(), call.ResponseHeadersAsync, call.GetStatus, call.GetTrailers, call.Dispose);
+            return new AsyncUnaryCall<bool>(
+                call.ResponseStream.MoveNext(),
+                call.ResponseHeadersAsync,
+                call.GetStatus,
+                call.GetTrailers,
+                call.Dispose
+            );
         });
         Assert.Equal(events, await File.ReadAllBytesAsync(PathOf("0001/events.jsonl")));
     }
