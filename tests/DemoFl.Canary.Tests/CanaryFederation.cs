@@ -20,14 +20,16 @@ internal sealed class CanaryFederation : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly List<Recorder> _recorders = [];
     private readonly List<Started> _others = [];
+    private int _committed;
 
-    private CanaryFederation(string layout, int vectorMemory, OtlpReceiver signals)
+    private CanaryFederation(string layout, int vectorMemory, bool clips, OtlpReceiver signals)
     {
         Signals = signals;
+        string[] clipping = clips ? ["max-samples=1000", $"clip={Pattern.Clip.ToString("R", CultureInfo.InvariantCulture)}"] : [];
         string[] settings =
         [
-            $"layout={layout}", "data=generated:train=1,test=1", "model=mlp:16", "parties=3", "leaders=3", "k-min=3", "rounds=2", "max-samples=1000",
-            "election-window=50ms", "evaluate=false", $"clip={Pattern.Clip.ToString("R", CultureInfo.InvariantCulture)}",
+            $"layout={layout}", "data=generated:train=1,test=1", "model=mlp:16", "parties=3", "leaders=3", "k-min=3", "rounds=3",
+            "election-window=50ms", "evaluate=false", .. clipping,
         ];
         Server = Start(TestedProgram.Path,
             [
@@ -53,17 +55,25 @@ internal sealed class CanaryFederation : IAsyncDisposable
     public Recorder Wire => _recorders[0];
 
     /// <summary>Starts everything and waits until the canary's update is made and sent.</summary>
-    public static async Task<(CanaryFederation Federation, Pattern Pattern)> StartAsync(string layout, int vectorMemory)
+    public static async Task<(CanaryFederation Federation, Pattern Pattern)> StartAsync(string layout, int vectorMemory, bool clips)
     {
-        var federation = new CanaryFederation(layout, vectorMemory, await OtlpReceiver.StartAsync());
+        var federation = new CanaryFederation(layout, vectorMemory, clips, await OtlpReceiver.StartAsync());
         try
         {
             string listening = await federation.Server.LineAsync(l => l.Contains("\"listening\"", StringComparison.Ordinal));
             var address = new Uri(JsonNode.Parse(listening)!["address"]!.GetValue<string>());
             federation.Canary = federation.Join(address, PartyProcess.Canary, "canary");
             federation._others.AddRange([federation.Join(address, PartyProcess.Other, "other-1"), federation.Join(address, PartyProcess.Other, "other-2")]);
+            if (!clips)
+            {
+                // Round 1 follows the calibration without a pause, so the canary is in round 2.
+                await federation.CommitAsync();
+            }
+
+            long earlier = federation.Wire.Sent;
+            federation.Canary.Say("train");
             var pattern = Pattern.Parse(await federation.Canary.LineAsync(l => l.Count(c => c == '|') == 2));
-            await federation.Wire.SentAsync(VectorBytes).WaitAsync(Started.Patience);
+            await federation.Wire.SentAsync(earlier + VectorBytes).WaitAsync(Started.Patience);
             return (federation, pattern);
         }
         catch
@@ -77,7 +87,8 @@ internal sealed class CanaryFederation : IAsyncDisposable
     public async Task CommitAsync()
     {
         _others.ForEach(o => o.Say("train"));
-        await Server.LineAsync(l => l.Contains("\"event\":\"round\"", StringComparison.Ordinal));
+        string commit = $"\"event\":\"round\",\"round\":{++_committed},";
+        await Server.LineAsync(l => l.Contains(commit, StringComparison.Ordinal));
     }
 
     public async ValueTask DisposeAsync()

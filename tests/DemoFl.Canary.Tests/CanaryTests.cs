@@ -9,12 +9,12 @@ namespace DemoFl.Canary.Tests;
 public sealed class CanaryTests
 {
     [MemoryTheory]
-    [InlineData("masked", 64)]
-    [InlineData("masked", 0)]
-    [InlineData("rotating", 64)]
-    public async Task Update_Secure_IsNowhereButWithItsOwner(string layout, int vectorMemory)
+    [InlineData("masked", 64, true)]
+    [InlineData("masked", 0, false)]
+    [InlineData("rotating", 64, false)]
+    public async Task Update_Secure_IsNowhereButWithItsOwner(string layout, int vectorMemory, bool clips)
     {
-        var (federation, pattern) = await CanaryFederation.StartAsync(layout, vectorMemory);
+        var (federation, pattern) = await CanaryFederation.StartAsync(layout, vectorMemory, clips);
         await using var _ = federation;
         await AssertUploadIsHeldAsync(federation, layout, vectorMemory);
         Assert.Equal(["delta", "trained", "words"], Memory.Scan(federation.Canary.Id, Needles.Of(pattern)));
@@ -29,7 +29,7 @@ public sealed class CanaryTests
     [InlineData(64)]
     public async Task Update_Plain_IsFoundOnTheWireAndInTheServer(int vectorMemory)
     {
-        var (federation, pattern) = await CanaryFederation.StartAsync("plain", vectorMemory);
+        var (federation, pattern) = await CanaryFederation.StartAsync("plain", vectorMemory, clips: true);
         await using var _ = federation;
         var needles = Needles.Of(pattern);
         Assert.Contains("delta", federation.ScanWires(needles));

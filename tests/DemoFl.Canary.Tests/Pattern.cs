@@ -21,6 +21,8 @@ internal sealed record Pattern(int Start, byte[] Trained, byte[] Delta, byte[] W
     /// </summary>
     public const double Clip = ((1 << 29) - 1) / (double)(1 << 30);
 
+    private const int Draws = 1000;
+
     private const double Units = 1 << 30;
 
     /// <summary>Trained parameters are multiples of 2^-24 up to this: exact as float32, and the change from W_t stays below the clip.</summary>
@@ -30,16 +32,30 @@ internal sealed record Pattern(int Start, byte[] Trained, byte[] Delta, byte[] W
     private const float LeastBefore = 1f / 128, MostBefore = 0.3f;
 
     /// <summary>Writes a random pattern over the first run of parameters that it is exact on.</summary>
-    public static Pattern Write(Span<float> parameters, Random random)
+    public static Pattern Write(Span<float> parameters, Random random) => Write(parameters, random, FirstRun(parameters), Units);
+
+    /// <summary>
+    /// Likewise for exact averaging by three parties, at the start of the first tensor. Its scale is no power of two, so each value is the
+    /// draw that comes nearest to an integer: stochastic rounding then almost never gives another word.
+    /// </summary>
+    /// <param name="parameters">W_t; becomes W_i.</param>
+    /// <param name="random">Draws the values.</param>
+    /// <param name="count">The party's number of examples.</param>
+    /// <param name="limit">The exponent of the first tensor's limit.</param>
+    public static Pattern Write(Span<float> parameters, Random random, long count, int limit) =>
+        Write(parameters, random, start: 0, units: Math.ScaleB(count * (double)(int.MaxValue / 3), -limit));
+
+    private static Pattern Write(Span<float> parameters, Random random, int start, double units)
     {
-        int start = FirstRun(parameters);
         var (trained, delta, words) = (new float[Length], new float[Length], new int[Length]);
         for (int i = 0; i < Length; i++)
         {
             double before = parameters[start + i];
-            trained[i] = (float)(Math.Round((random.NextDouble() - 0.5) * 2 * MostTrained * (1 << 24)) / (1 << 24));
+            trained[i] = Enumerable.Range(0, Draws)
+                .Select(_ => (float)(Math.Round((random.NextDouble() - 0.5) * 2 * MostTrained * (1 << 24)) / (1 << 24)))
+                .MinBy(value => Math.Abs(Math.IEEERemainder((value - before) * units, 1)));
             delta[i] = (float)(trained[i] - before);
-            words[i] = (int)((trained[i] - before) * Units);
+            words[i] = (int)Math.Round((trained[i] - before) * units);
             parameters[start + i] = trained[i];
         }
 

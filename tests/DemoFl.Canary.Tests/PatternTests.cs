@@ -29,6 +29,22 @@ public sealed class PatternTests
     }
 
     [Fact]
+    public void Write_ForExactAveraging_EncodesToItsWords()
+    {
+        var random = new Random(1);
+        float[] before = [.. Enumerable.Range(0, Pattern.Length).Select(_ => (random.NextSingle() - 0.5f) * 0.5f)];
+        float[] after = [.. before];
+        var pattern = Pattern.Write(after, random, count: 1000, limit: 9);
+        var encoding = new ExactEncoding(3, [0..Pattern.Length]);
+        foreach (byte fill in (byte[])[0x08, 0x80, 0xf7])
+        {
+            var (vector, lanes) = (new RingVector(RingWidth.Bits32, Pattern.Length), new RingVector(RingWidth.Bits64, encoding.LaneCount));
+            encoding.Write(before, after, 1000, [9], new Constant(fill), vector, lanes);
+            Assert.Equal(pattern.Words, vector.Bytes.ToArray());
+        }
+    }
+
+    [Fact]
     public void Parse_OfToString_IsTheSameBytes()
     {
         float[] parameters = [.. Enumerable.Repeat(0.1f, 40)];

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace DemoFl.Canary.Tests.Parties;
 
 /// <summary>
-/// A party in a process of its own, with a trainer of its own: <c>canary SERVER NAME</c> carries a pattern in its first update, <c>other SERVER
+/// A party in a process of its own, with a trainer of its own: <c>canary SERVER NAME</c> carries a pattern in one update, <c>other SERVER
 /// NAME</c> waits before each update for a line on standard input. Ends when standard input does.
 /// </summary>
 internal static class PartyProcess
@@ -23,7 +23,7 @@ internal static class PartyProcess
         using var key = IdentityKey.Create();
         using var stop = new CancellationTokenSource();
         using var turns = new SemaphoreSlim(0);
-        ITrainer trainer = role == Canary ? new CanaryTrainer(Console.Out) : new OtherTrainer(turns);
+        ITrainer trainer = role == Canary ? new CanaryTrainer(Console.Out, turns) : new OtherTrainer(turns);
         var options = new NodeOptions
         {
             Server = server, Name = name, Key = key, Trust = new FirstUseTrust(), Trainer = trainer,

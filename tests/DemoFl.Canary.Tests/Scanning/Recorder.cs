@@ -11,6 +11,9 @@ internal sealed class Recorder(Uri server) : LocalWire(server)
     private long _toServer;
     private long _recorded;
 
+    /// <summary>The bytes that went to the server so far.</summary>
+    public long Sent => Interlocked.Read(ref _toServer);
+
     /// <summary>Waits until so many bytes went to the server in all.</summary>
     public Task SentAsync(long bytes)
     {

@@ -24,12 +24,13 @@ public sealed class LargeModelTests
         Assert.InRange(Error(federation.CommittedModel(), rounds: 1), 0, tolerance);
     }
 
+    /// <summary>With the default, exact averaging. Clipped averaging would cap these counts, and so miss the mean.</summary>
     [Fact]
     public async Task Run_ServerCrashesWhileClosing_FinishesThatRoundAndIsBackedUp()
     {
-        await using var federation = await StartAsync(Rules.Of(nodes: 3, rounds: 2));
+        await using var federation = await StartAsync(Rules.Of(nodes: 3, rounds: 2) with { Options = new(Tensors: 1) });
         var struck = federation.StrikeServerAsync(new Round(2), RoundStage.Committing);
-        Join(federation);
+        Join(federation, samples: 3000);
         await struck;
         await federation.ReviveServerAsync();
         await federation.CompleteAsync();
@@ -55,8 +56,8 @@ public sealed class LargeModelTests
             )
         );
 
-    private static void Join(Federation federation) =>
-        federation.JoinAll(Enumerable.Range(1, 3).Select(party => StubTrainer.Moving((_, i) => party * StepAt(i), samples: 30 * party)));
+    private static void Join(Federation federation, int samples = 30) =>
+        federation.JoinAll(Enumerable.Range(1, 3).Select(party => StubTrainer.Moving((_, i) => party * StepAt(i), samples * party)));
 
     /// <summary>The weighted mean of the steps is (1 + 4 + 9) / (1 + 2 + 3).</summary>
     private static double Error(float[] model, int rounds)
