@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
-using DemoFl.Learning;
 using DemoFl.Storage;
 using DemoFl.V1;
 
