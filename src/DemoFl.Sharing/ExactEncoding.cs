@@ -21,6 +21,9 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     /// </summary>
     private const int FloorBits = 18;
 
+    /// <summary>The few double-precision operations of decoding err by less than 2^-50 of their result.</summary>
+    private const int DoubleErrorBits = 50;
+
     /// <summary>
     /// The indices of tensors that are encoded in 64 bits, in the counters before the last <see cref="LaneCount"/>. Their part of the
     /// vector is zero. One scale in 32 bits cannot serve the variances of unscaled features, which span ten orders of magnitude.
@@ -142,14 +145,14 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
             foreach (var (t, from, to) in PartsIn(start, block.Length))
             {
                 var encoding = new Encoding(sum.Ring, parties, limits[t]);
-                FixedPoint.Apply(block, from - start, encoding.Clip / encoding.MaxUnits / count, model[from..to]);
+                Add(block, from - start, encoding.Clip / encoding.MaxUnits / count, model[from..to]);
             }
         }
 
         foreach (var (t, lane) in WideLanes(lanes))
         {
             var encoding = new Encoding(lanes.Ring, parties, limits[t]);
-            FixedPoint.Apply(lanes, lane, encoding.Clip / encoding.MaxUnits / count, model[tensors[t]]);
+            Add(lanes, lane, encoding.Clip / encoding.MaxUnits / count, model[tensors[t]]);
         }
     }
 
@@ -182,6 +185,23 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
             if (before[i] > 0 && words.SignedAt(offset + i) is var units && units < -before[i] * scale)
             {
                 words.SetAt(offset + i, units + 1);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Adds a sum to a part of the model. In 64 bits, a value that every party lowers to zero can have an exact encoding, and the rounding
+    /// error of the double-precision product alone would then make it negative.
+    /// </summary>
+    private static void Add(RingVector words, int offset, double step, Span<float> values)
+    {
+        float[] before = words.Ring == RingWidth.Bits64 ? values.ToArray() : [];
+        FixedPoint.Apply(words, offset, step, values);
+        for (int i = 0; i < before.Length; i++)
+        {
+            if (values[i] < 0 && -values[i] <= Math.ScaleB(before[i], -DoubleErrorBits))
+            {
+                values[i] = 0;
             }
         }
     }
