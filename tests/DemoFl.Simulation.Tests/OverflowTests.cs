@@ -13,7 +13,11 @@ public class OverflowTests
         var calm = Scenarios.Calm(nodes: 8, leaders: 3, layout);
         var scenario = calm with
         {
-            Rules = calm.Rules with { Rounds = 8, Options = new TrainingOptions(LocalUpdate.Tensors.Length) },
+            Rules = calm.Rules with
+            {
+                Rounds = 8,
+                Options = new TrainingOptions(LocalUpdate.Tensors.Length) { Wide = LocalUpdate.Wide },
+            },
             Exact = new ExactPlan(SurgeOdds: 1, Validators: 0),
 
             // Two colluding leaders would withhold their digests from each other, and abort rounds.

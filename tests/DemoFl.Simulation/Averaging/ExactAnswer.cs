@@ -11,11 +11,11 @@ internal sealed class ExactAnswer
         ValidatorLane = 1,
         Counters = 2;
 
-    /// <summary>The counters, the overflow counter, and four words of magnitude for each of two tensors.</summary>
-    public const int LaneCount = Counters + 1 + (4 * 2);
+    /// <summary>The counters, the 64-bit tensor, the overflow counter, and four words of magnitude for each of two tensors.</summary>
+    public const int LaneCount = Counters + LocalUpdate.Variances + 1 + (4 * 2);
 
-    /// <summary>The leading words that an overflow must hide: parameters and counters.</summary>
-    public const int SecretWords = Ring.Dimension + Counters;
+    /// <summary>The leading words that an overflow must hide: parameters, counters and the 64-bit tensor.</summary>
+    public const int SecretWords = Ring.Dimension + Counters + LocalUpdate.Variances;
 
     private readonly RoundSpec _spec;
     private readonly bool[] _isRandom;
@@ -24,16 +24,16 @@ internal sealed class ExactAnswer
     {
         (_spec, Party, Update) = (spec, party, update);
         var (vector, lanes) = (new RingVector((RingWidth)spec.RingBits, Ring.Dimension), new RingVector(RingWidth.Bits64, LaneCount));
-        var encoding = new ExactEncoding(spec.Participants.Length, LocalUpdate.Tensors);
-        var (before, random) = (new float[Ring.Dimension], new RecordedBytes(randomness));
+        var encoding = EncodingOf(spec);
+        var (before, random) = (LocalUpdate.Before, new RecordedBytes(randomness));
         if (spec.Purpose == RoundPurpose.Calibration)
         {
-            encoding.WriteMagnitudes(before, update.Delta, update.Count, lanes);
+            encoding.WriteMagnitudes(before, update.After, update.Count, lanes);
         }
         else
         {
             lanes.AddAt(0, MemoryMarshal.AsBytes<long>([update.Count, update.HasValidationData ? 1 : 0]));
-            encoding.Write(before, update.Delta, update.Count, spec.Details!.Limits, random, vector, lanes);
+            encoding.Write(before, update.After, update.Count, spec.Details!.Limits, random, vector, lanes);
         }
 
         var words = new[] { vector, lanes }.SelectMany(part => Enumerable.Range(0, part.Length).Select(at => (part, at))).ToArray();
@@ -49,6 +49,9 @@ internal sealed class ExactAnswer
 
     public static bool IsAskedBy(RoundSpec spec) => spec is { IsInRing: true, Details.IsExact: true, Purpose: not RoundPurpose.Evaluation };
 
+    public static ExactEncoding EncodingOf(RoundSpec spec) =>
+        new(spec.Participants.Length, LocalUpdate.Tensors) { Wide = spec.Details!.Wide.Indices };
+
     /// <summary>Whether the word is a one-time pad: secret random bytes that no other word uses.</summary>
     public bool IsRandom(int word) => _isRandom[word];
 
@@ -56,7 +59,7 @@ internal sealed class ExactAnswer
     public bool IsInput(int word)
     {
         long value = unchecked((long)Words[word]);
-        if (word >= Ring.Dimension)
+        if (word is >= Ring.Dimension and < Ring.Dimension + Counters)
         {
             return value
                 == (
@@ -66,8 +69,15 @@ internal sealed class ExactAnswer
                 );
         }
 
+        bool isLane = word >= Ring.Dimension;
+        int parameter = isLane ? word - Ring.Dimension - Counters + LocalUpdate.FirstLength : word;
+        if (isLane != LocalUpdate.IsWide(_spec, parameter))
+        {
+            return false;
+        }
+
         // In the 64-bit ring a unit can be finer than a double.
-        double units = Update.Weighted(word) / LocalUpdate.Step(_spec, word);
+        double units = Update.Weighted(parameter) / LocalUpdate.Step(_spec, parameter);
         return Math.Abs(value - units) <= 1 + Math.ScaleB(Math.Abs(units), -48);
     }
 

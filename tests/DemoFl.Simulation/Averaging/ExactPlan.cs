@@ -24,6 +24,11 @@ internal sealed record ExactPlan(int SurgeOdds, int Validators)
             options = options with { EvaluateEvery = draw.Between(0, 2) };
         }
 
+        if (scenario.Rules.Encoding.RingBits == 32 && draw.OneIn(2))
+        {
+            options = options with { Wide = LocalUpdate.Wide };
+        }
+
         return scenario with
         {
             Exact = plan,

@@ -5,7 +5,7 @@ namespace DemoFl.Simulation;
 /// <summary>The sum of <see cref="ExactAnswer"/>s, as the server decodes it with the product's <see cref="ExactEncoding"/>.</summary>
 internal sealed class ExactSum(RoundSpec spec, ulong[] words)
 {
-    private readonly ExactEncoding _encoding = new(spec.Participants.Length, LocalUpdate.Tensors);
+    private readonly ExactEncoding _encoding = ExactAnswer.EncodingOf(spec);
     private readonly RingVector _lanes = Pack(RingWidth.Bits64, words[Ring.Dimension..]);
 
     public bool HoldsUpdate => spec.Purpose == RoundPurpose.Update && _encoding.Overflows(_lanes) == 0;
@@ -19,7 +19,7 @@ internal sealed class ExactSum(RoundSpec spec, ulong[] words)
     {
         try
         {
-            int[] limits = _encoding.NextLimits(_lanes, new float[Ring.Dimension], Count);
+            int[] limits = _encoding.NextLimits(_lanes, LocalUpdate.Before, Count);
             bool isOverflow = spec.Purpose == RoundPurpose.Update && !HoldsUpdate;
             return new ValueList<int>(isOverflow ? limits.Zip(spec.Details!.Limits, Math.Max) : limits);
         }
@@ -29,10 +29,10 @@ internal sealed class ExactSum(RoundSpec spec, ulong[] words)
         }
     }
 
-    /// <summary>The weighted mean of the updates.</summary>
+    /// <summary>The weighted mean of the parties' models.</summary>
     public float[] Mean()
     {
-        var mean = new float[Ring.Dimension];
+        float[] mean = [.. LocalUpdate.Before];
         _encoding.Apply(Pack((RingWidth)spec.RingBits, words[..Ring.Dimension]), _lanes, spec.Details!.Limits, Count, mean);
         return mean;
     }

@@ -8,7 +8,17 @@ internal sealed record LocalUpdate(float[] Delta, int Count, bool HasValidationD
 {
     public static readonly Range[] Tensors = [0..FirstLength, FirstLength..Ring.Dimension];
 
-    private const int FirstLength = 5;
+    /// <summary>The second tensor, for jobs that send it in 64 bits.</summary>
+    public static readonly WideTensors Wide = new(new([1]), Variances);
+
+    /// <summary>
+    /// W_t. The second tensor holds variances, two of which every party lowers to zero. They are a few units large in 32 and in 64 bits,
+    /// so rounding down would make them negative.
+    /// </summary>
+    public static readonly float[] Before = [0, 0, 0, 0, 0, 1e-5f, 1e-14f, 0];
+
+    public const int FirstLength = 5;
+    public const int Variances = Ring.Dimension - FirstLength;
     private const float Surge = 1 << 14;
 
     private static readonly float[] Scales = [1e-3f, 10];
@@ -26,18 +36,31 @@ internal sealed record LocalUpdate(float[] Delta, int Count, bool HasValidationD
         }
 
         return new LocalUpdate(
-            [.. Enumerable.Range(0, Ring.Dimension).Select(i => scales[TensorOf(i)] * own.Between(-1000, 1000) / 1000)],
+            [.. Enumerable.Range(0, Ring.Dimension).Select(i => Change(i, scales[TensorOf(i)] * own.Between(-1000, 1000) / 1000))],
             Randomness.For(scenario.Seed, $"{party.Name} examples").Between(1, 5000),
             plan.HasValidationData(party)
         );
+
+        static float Change(int parameter, float drawn) =>
+            Before[parameter] > 0 ? -Before[parameter]
+            : IsVariance(parameter) ? Math.Abs(drawn)
+            : drawn;
     }
+
+    /// <summary>W_i, without rounding error.</summary>
+    public float[] After => [.. Before.Zip(Delta, (value, change) => value + change)];
+
+    public static bool IsVariance(int parameter) => TensorOf(parameter) == 1;
+
+    /// <summary>Whether the round sends the parameter in a 64-bit lane.</summary>
+    public static bool IsWide(RoundSpec spec, int parameter) => spec.Details!.Wide.Indices.Contains(TensorOf(parameter));
 
     /// <summary>The largest weighted change of a parameter that a round can encode.</summary>
     public static double Limit(RoundSpec spec, int parameter) => Math.ScaleB(1, spec.Details!.Limits[TensorOf(parameter)]);
 
     /// <summary>The value of one fixed-point unit: a limit maps to (2^(k-1) - 1) / n units.</summary>
     public static double Step(RoundSpec spec, int parameter) =>
-        Limit(spec, parameter) / ((long.MaxValue >> (64 - spec.RingBits)) / spec.Participants.Length);
+        Limit(spec, parameter) / ((long.MaxValue >> (IsWide(spec, parameter) ? 0 : 64 - spec.RingBits)) / spec.Participants.Length);
 
     public double Weighted(int parameter) => Count * (double)Delta[parameter];
 

@@ -59,12 +59,13 @@ internal sealed class AveragingPromises(Tally tally)
         for (int i = 0; i < mean.Length; i++)
         {
             // One unit per party, and the rounding of the result to float32.
-            double expected = answers.Sum(answer => answer.Update.Weighted(i)) / count;
+            double expected = LocalUpdate.Before[i] + (answers.Sum(answer => answer.Update.Weighted(i)) / count);
             double bound = (answers.Length * LocalUpdate.Step(spec, i) / count) + Math.ScaleB(Math.Abs(expected), -23);
             Promise.Require(
                 Math.Abs(mean[i] - expected) <= bound,
-                $"C4: round {spec.Round} changes parameter {i} by {mean[i]}, and FedAvg by {expected}"
+                $"C4: round {spec.Round} sets parameter {i} to {mean[i]}, and FedAvg to {expected}"
             );
+            Promise.Require(mean[i] >= 0 || !LocalUpdate.IsVariance(i), $"C4: round {spec.Round} makes variance {i} negative: {mean[i]}");
         }
     }
 
