@@ -9,7 +9,7 @@ namespace DemoFl.Chaos.Oracle;
 /// What the model must be after each round, computed from the grid updates alone and in the plainest way: whole numbers are added up, then
 /// W_{t+1} = W_t + sum * (c / (2^(b-1) - 1) * (C_max / sum C)) in doubles, rounded to float (DESIGN section 6). Not thread-safe.
 /// </summary>
-internal sealed class ExactModel(int dimension)
+internal sealed class ExactModel(int dimension, bool clips = true)
 {
     private const int RingBits = 32;
 
@@ -71,7 +71,22 @@ internal sealed class ExactModel(int dimension)
         return (long)Math.Round(exact);
     }
 
-    private float[] After(ulong round, IReadOnlyCollection<string> parties, int selected)
+    private float[] After(ulong round, IReadOnlyCollection<string> parties, int selected) =>
+        clips ? Clipped(round, parties, selected) : FedAvg(round, parties);
+
+    /// <summary>
+    /// Exact averaging equals float64 FedAvg bit for bit. With n parties, the mean is a fraction of float32 steps whose denominator is odd
+    /// and at most 3n, so it is further from a rounding tie than the fixed-point error reaches.
+    /// </summary>
+    private float[] FedAvg(ulong round, IReadOnlyCollection<string> parties)
+    {
+        (double Count, float[] Delta)[] updates =
+            [.. parties.Select(party => ((double)GridUpdates.SamplesOf(party), GridUpdates.DeltaOf(party, round, _values.Length)))];
+        double samples = updates.Sum(update => update.Count);
+        return [.. _values.Select((value, i) => (float)(value + (updates.Sum(update => update.Count * update.Delta[i]) / samples)))];
+    }
+
+    private float[] Clipped(ulong round, IReadOnlyCollection<string> parties, int selected)
     {
         long maxUnits = MaxUnitsOf(selected);
         var sum = new long[_values.Length];

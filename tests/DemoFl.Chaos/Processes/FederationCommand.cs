@@ -61,6 +61,10 @@ internal static class FederationCommand
         if (plan.Exact)
         {
             (job["model"], job["start"], job["evaluate"]) = ("external", federation.StartFile, "false");
+        }
+
+        if (plan is { Exact: true, Clips: true })
+        {
             (job["clip"], job["clip-min"], job["clip-max"]) = ("0.5", "0.5", "0.5");
             job["max-samples"] = Text((int)Training.GridUpdates.MaxSamples);
         }

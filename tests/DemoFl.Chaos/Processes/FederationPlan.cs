@@ -18,6 +18,9 @@ internal sealed record FederationPlan
     /// <summary>Whether the chaos trainer trains, whose sums are known exactly; else the embedded one does, and <see cref="Job"/> says what.</summary>
     public bool Exact { get; init; } = true;
 
+    /// <summary>Whether the chaos trainer's updates are clipped; otherwise a single server averages them exactly, as by default.</summary>
+    public bool Clips { get; init; } = true;
+
     /// <summary>Job settings above those that the harness chooses.</summary>
     public IReadOnlyDictionary<string, string> Job { get; init; } = new Dictionary<string, string>();
 

@@ -9,7 +9,9 @@ internal sealed class ProcessFederation : ProcessGroup
     public const string Server = "server";
 
     private ProcessFederation(Workshop workshop, FederationPlan plan)
-        : base(workshop, plan, Server) => (Port, Audit) = (plan.Port == 0 ? Tests.ReservedPorts.ForRestarts() : plan.Port, new ModelAudit(plan.Exact ? new ExactModel(plan.Dimension) : null));
+        : base(workshop, plan, Server) => (Port, Audit) = (
+            plan.Port == 0 ? Tests.ReservedPorts.ForRestarts() : plan.Port,
+            new ModelAudit(plan.Exact ? new ExactModel(plan.Dimension, plan.Clips) : null));
 
     /// <summary>What has been seen of the committed rounds so far.</summary>
     public ModelAudit Audit { get; }

@@ -43,7 +43,7 @@ internal sealed class KillAtMoments : IScenario
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
-        var plan = new FederationPlan { Job = new Dictionary<string, string> { ["tenure"] = "1" } };
+        var plan = new FederationPlan { Clips = false, Job = new Dictionary<string, string> { ["tenure"] = "1" } };
         await using var federation = await ProcessFederation.StartAsync(workshop, plan, cancellation);
         await federation.CommitAsync(0, cancellation);
         var results = new List<ChaosResult>();

@@ -13,7 +13,7 @@ internal sealed class KillLeader : IScenario
 
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
-        await using var federation = await ProcessFederation.StartAsync(workshop, new FederationPlan(), cancellation);
+        await using var federation = await ProcessFederation.StartAsync(workshop, new FederationPlan { Clips = false }, cancellation);
         await federation.CommitAsync(0, cancellation);
         ulong round = await federation.HoldTrainingAsync(cancellation);
         string leader = federation.Leaders[0];
