@@ -87,7 +87,7 @@ groups:
           severity: warning
         annotations:
           summary: "A job of {{ $labels.instance }} failed {{ $value | humanizeDuration }} ago"
-          action: "Read the reason in demofl job list or the console, fix it, and run demofl job retry."
+          action: "Read the reason in demofl job list or the console, fix it, and run demofl job resume."
 
       - alert: DemoflJobStalled
         expr: demofl_jobs{demofl_job_state="stalled"} > 0 unless on (instance) demofl_server_coordinates == 0
@@ -95,8 +95,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} jobs of {{ $labels.instance }} have lacked parties for 15 minutes"
-          action: "demofl job show says which nodes are missing, refused or await approval. Contact their owners, or stop the job."
+          summary: "{{ $value }} jobs of {{ $labels.instance }} have been stalled for 15 minutes"
+          action: "demofl status says which nodes are missing, faulty, refused or await approval, or that the server's disk is full. Contact their owners, free space, or stop the job."
 
       - alert: DemoflServerNotVoting
         expr: demofl_server_votes == 0

@@ -81,7 +81,8 @@ public sealed class CoordinatedRun : IDisposable
     /// <exception cref="OperationCanceledException">Another coordinator took over.</exception>
     public async Task<(bool Succeeded, string Reason)> RunAsync(CancellationToken stop, CancellationToken office = default)
     {
-        var running = Loop.RunAsync(stop, office);
+        using var over = CancellationTokenSource.CreateLinkedTokenSource(office);
+        var running = Loop.RunAsync(stop, over.Token);
         var ended = await Task.WhenAny(running, _work.Fatal, Loop.Outdated);
         if (running.IsCompletedSuccessfully)
         {
@@ -90,6 +91,9 @@ public sealed class CoordinatedRun : IDisposable
 
         // Close the sessions so that nodes do not wait for a failed server.
         Sessions.End();
+
+        // The loop must not outlive the run, which a service may open again.
+        await over.CancelAsync();
 
         if (office.IsCancellationRequested)
         {
@@ -108,6 +112,9 @@ public sealed class CoordinatedRun : IDisposable
 
     /// <summary>Requests a graceful stop, giving the open round the specified time to finish.</summary>
     public void Stop(TimeSpan patience) => _ = Loop.PostAsync(new CoordinatorInput.StopRequested(patience)).AsTask();
+
+    /// <inheritdoc cref="RoundWork.Fail"/>
+    internal void Fail(IOException failure) => _work.Fail(failure);
 
     /// <inheritdoc/>
     public void Dispose() => Vectors.Dispose();

@@ -255,7 +255,9 @@ public sealed class CoordinatorLoop(
                 sessions.Find(rejected.Node)?.Close();
                 break;
             case CoordinatorEffect.Report m:
-                Report(_dropped.Record(m.Event));
+                // A job that names its sites reports every round that lacks one, and not only the first.
+                var recorded = _dropped.Record(m.Event);
+                Report(job.Sites.Count > 0 && m.Event is CoordinatorEvent.Dropped ? m.Event : recorded);
                 work.On(m.Event);
                 break;
             case CoordinatorEffect.Finish m:

@@ -17,6 +17,9 @@ internal static class DropReasons
 
     public const string TrainerFailed = "its trainer failed";
 
+    /// <summary>The node cannot write its log or its count of rounds. May follow the name of the work that failed.</summary>
+    public const string Unrecorded = "this node cannot record what it sends";
+
     /// <summary>Follows the name of the work, as in "making the update".</summary>
     public const string Unexpected = "failed with an unexpected error";
 

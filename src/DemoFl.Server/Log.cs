@@ -61,6 +61,12 @@ internal static partial class Log
     [LoggerMessage(70, LogLevel.Warning, "The files of job {Job} cannot be used on this server: {Reason}")]
     public static partial void JobFilesUnusable(ILogger logger, uint job, string reason);
 
+    [LoggerMessage(75, LogLevel.Warning, "The disk is full, and the job queue is paused until there is space: {Reason}")]
+    public static partial void QueuePaused(ILogger logger, string reason);
+
+    [LoggerMessage(76, LogLevel.Information, "The disk has space again, and the job queue continues")]
+    public static partial void QueueResumed(ILogger logger);
+
     [LoggerMessage(54, LogLevel.Information, "Fetching a missing or corrupt file from the other servers: {Reason}")]
     public static partial void Incomplete(ILogger logger, string reason);
 

@@ -79,6 +79,9 @@ public sealed record ServerSettings
     /// <summary>Finished jobs that a service keeps, at least 1; null keeps every one.</summary>
     internal int? KeptJobs { get; init; }
 
+    /// <summary>Whether the server belongs to a local run, which does not wait for a faulty party.</summary>
+    internal bool IsLocalRun { get; init; }
+
     /// <summary>What peers may take of the ports.</summary>
     internal HostLimits Limits { get; init; } = new();
 

@@ -34,7 +34,7 @@ public sealed class ErrorTableTests
         "in the middle of the join", "signing key is not a P-256", "signs with a key that the roster", "The server broke the protocol",
 
         // Needs a server of an earlier release.
-        "cannot download, retry or delete jobs",
+        "cannot download, resume, retry or delete jobs",
 
         // Of a file that was changed while a process runs, which goes on with what it was before.
         "lists nobody any more", "has no certificate that may sign others",

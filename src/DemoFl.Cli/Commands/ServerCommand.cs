@@ -24,6 +24,10 @@ internal static class ServerCommand
     {
         Description = "Wait for all parties on resume too. For use by a parent process that starts them.", Hidden = true,
     };
+    private static readonly Option<bool> LocalRun = new("--local-run")
+    {
+        Description = "Do not wait for a faulty party to recover. For use by a parent process that starts the parties.", Hidden = true,
+    };
     private static readonly ServerOptions Server = new();
 
     public static Command Create()
@@ -40,7 +44,7 @@ internal static class ServerCommand
               demofl server --service --cluster servers.yaml --key server-1.key --admin-token-file operators.token --roster roster.txt
             """)
         {
-            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll,
+            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll, LocalRun,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -70,7 +74,8 @@ internal static class ServerCommand
         using var heap = SmallHeap.Keep();
         return await Server.RunAsync(parsed, service, ready =>
         {
-            ready = ready with { Settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs) } };
+            var settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs), IsLocalRun = parsed.GetValue(LocalRun) };
+            ready = ready with { Settings = settings };
             var servers = cluster is null ? null : new ClusterSettings
             {
                 Server = ready.Settings, Servers = PeersFile.Read(cluster.FullName), Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),

@@ -58,6 +58,11 @@ internal static class StatusCommand
         }
 
         yield return $"accuracy  {StatusFigures.Accuracy(status)}";
+        for (int i = 0; i < status.Waiting.Count; i++)
+        {
+            yield return $"{(i == 0 ? "waiting" : "       ")}   {status.Waiting[i]}";
+        }
+
         for (int i = 0; i < status.Nodes.Count; i++)
         {
             var node = status.Nodes[i];

@@ -61,6 +61,12 @@ public static class EventJson
             {
                 ["missing"] = new JsonArray([.. m.Missing.Select(n => (JsonNode)n.ToString())]),
             },
+            CoordinatorEvent.WaitingForRecovery m => new()
+            {
+                ["nodes"] = new JsonArray([.. m.Faults.Select(fault => (JsonNode)fault.Node.ToString())]),
+                ["seconds"] = m.Pause.TotalSeconds,
+                ["attemptsLeft"] = m.AttemptsLeft,
+            },
             CoordinatorEvent.TurnedAway m => new()
             {
                 ["node"] = m.Node.ToString(),

@@ -26,6 +26,9 @@ public static class EventWords
             "waitingForCandidates" => $"{line["processes"]} processes can lead, {line["needed"]} are needed; one process holds one slot",
             "waitingForParties" =>
                 $"the next round waits for {string.Join(", ", line["missing"]!.AsArray().Select(Name))}: it needs every party of a fixed set",
+            "waitingForRecovery" =>
+                $"the next round waits {Seconds(line)} for {string.Join(", ", line["nodes"]!.AsArray().Select(Name))} to recover"
+                    + (line["attemptsLeft"] is { } left ? $"; attempts left: {left}" : ""),
             "turnedAway" => $"{line["name"]} ({line["node"]}) takes no part: {line["reason"]}",
             "classicalKeys" =>
                 $"{line["name"]} ({line["node"]}) runs the first release, which lacks ML-KEM: its keys are not post-quantum, so recorded messages could be decrypted later. Set `hybrid-keys: true` to reject such nodes",

@@ -36,6 +36,9 @@ public sealed class RoundWork(
     /// <summary>Completes with what makes it impossible to go on; cancelled where another coordinates by now.</summary>
     public Task<Exception> Fatal => _fatal.Task;
 
+    /// <summary>Ends the run because of a write that failed elsewhere.</summary>
+    internal void Fail(IOException failure) => _fatal.TrySetResult(failure);
+
     /// <summary>Judges what the last process of this run committed: it may have died before it did.</summary>
     public void Begin()
     {

@@ -165,8 +165,11 @@ public sealed class Journal : IDisposable
 
     public void Dispose()
     {
-        _file.Dispose();
-        _mark.Dispose();
+        // The lock must go even if the bytes of a failed append fail again.
+        using (_mark)
+        {
+            _file.Dispose();
+        }
     }
 
     /// <summary>To be shared with whoever only reads; that nobody else writes is what the mark is held for.</summary>

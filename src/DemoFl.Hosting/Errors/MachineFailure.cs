@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using DemoFl.Node.Connections;
+using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Hosting;
 
@@ -7,7 +8,6 @@ namespace DemoFl.Hosting;
 internal static class MachineFailure
 {
     // errno of Linux and macOS, and what Windows says of the same; .NET puts either into HResult.
-    private static readonly int[] Full = [28, 69, 122, unchecked((int)0x8007_0070), unchecked((int)0x8007_0027)];
     private static readonly int[] ReadOnly = [30, unchecked((int)0x8007_0013)];
 
     // EWOULDBLOCK of Linux and of macOS, ERROR_SHARING_VIOLATION of Windows.
@@ -19,7 +19,7 @@ internal static class MachineFailure
     /// <summary>Whether the same command may work later, without anybody's having changed it: another process has the port or the folder, or the disk is full.</summary>
     public static bool Passes(Exception failure) => CallFailure.Causes(failure).Any(cause =>
         cause is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse }
-        || (cause is IOException e && (IsLocked(e) || Array.IndexOf(Full, e.HResult) >= 0)));
+        || (cause is IOException e && (IsLocked(e) || FullDisk.Is(e))));
 
     /// <summary>What to do, or null where the message itself must do.</summary>
     public static string? Advice(Exception failure)
@@ -31,7 +31,7 @@ internal static class MachineFailure
                 return "Change its mode or owner, or choose another path.";
             }
 
-            if (cause is IOException && Array.IndexOf(Full, cause.HResult) >= 0)
+            if (FullDisk.Is(cause))
             {
                 return "The disk is full: free some space, or choose a path on another disk.";
             }
@@ -55,7 +55,7 @@ internal static class MachineFailure
     {
         UnauthorizedAccessException => "permission denied",
         SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse } => "another program listens there",
-        IOException when Array.IndexOf(Full, failure.HResult) >= 0 => "the disk is full",
+        IOException when FullDisk.Is(failure) => "the disk is full",
         IOException when Array.IndexOf(ReadOnly, failure.HResult) >= 0 => "the file system is read-only",
         FileNotFoundException or DirectoryNotFoundException => "no file can be made there",
         _ => failure.Message.TrimEnd('.'),

@@ -17,6 +17,7 @@ internal static class EventText
             "nodeDied" => $"the process of {line["node"]} died; the run continues",
             "partyFailed" => $"{line["detail"]}",
             "waiting" => $"waiting: {line["reason"]}",
+            "jobResumed" => "the job had ended, and is resumed from its last commit",
             "suspended" => $"suspended, so that job {line["for"]} can run",
             _ => EventWords.Of(kind, line, names is null ? null : names.Show),
         };

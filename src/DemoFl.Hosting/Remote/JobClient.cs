@@ -52,6 +52,11 @@ internal sealed class JobClient(
     public Task<JobEntry> RetryAsync(uint number) =>
         OnceAsync((jobs, options) => RecentAsync(jobs, options, jobs.RetryAsync(new JobNumber { Number = number }, options).ResponseAsync));
 
+    public Task<JobEntry> ResumeAsync(uint number) =>
+        OnceAsync(
+            (jobs, options) => RecentAsync(jobs, options, jobs.ResumeAsync(new JobNumber { Number = number }, options).ResponseAsync)
+        );
+
     public Task<JobEntry> DeleteAsync(uint number) =>
         OnceAsync(
             (jobs, options) => RecentAsync(jobs, options, jobs.DeleteAsync(new JobNumber { Number = number }, options).ResponseAsync)
@@ -198,7 +203,7 @@ internal sealed class JobClient(
         {
             // A server without a queue fails here, with its own message.
             await jobs.ListAsync(new JobListRequest(), options);
-            throw new CliException("The server's release cannot download, retry or delete jobs. Upgrade the server.", ExitCode.Refused, e);
+            throw new CliException("The server's release cannot download, resume, retry or delete jobs. Upgrade it.", ExitCode.Refused, e);
         }
     }
 

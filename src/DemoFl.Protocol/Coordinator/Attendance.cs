@@ -1,11 +1,14 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Reports the parties that a round ended without. Keeps their names, which the membership forgets when they leave.</summary>
-internal sealed class Attendance(Membership members, bool needsKeys)
+internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyList<string> sites)
 {
     private readonly Dictionary<NodeId, string> _names = [];
     private NodeId[] _disconnected = [];
     private Member[] _unkeyed = [];
+
+    /// <summary>Named sites that have not taken part since this coordinator started, so that their ids are unknown.</summary>
+    private string[] _unseen = [];
 
     public void Open(RoundOrder spec)
     {
@@ -18,6 +21,8 @@ internal sealed class Attendance(Membership members, bool needsKeys)
         {
             _names[member.Node] = member.Name;
         }
+
+        _unseen = sites.Count == 0 ? [] : [.. sites.Except(_names.Values).Except(members.Everyone.Select(m => m.Name))];
     }
 
     public void Close(CoordinatorRound ended, List<CoordinatorEffect> effects)
@@ -35,8 +40,13 @@ internal sealed class Attendance(Membership members, bool needsKeys)
             Report(party, OutCause.Left, "left");
         }
 
-        // A newcomer that has agreed on its keys in the meantime has merely joined late.
-        foreach (var member in _unkeyed.Where(m => _names.ContainsKey(m.Node) || !members.IsKeyed(m.Node)))
+        foreach (string site in _unseen)
+        {
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Dropped(ended.Spec.Round, default, site, OutCause.Left, "left")));
+        }
+
+        // A newcomer that has agreed on its keys in the meantime has merely joined late, unless the job names it.
+        foreach (var member in _unkeyed.Where(m => _names.ContainsKey(m.Node) || !members.IsKeyed(m.Node) || sites.Contains(m.Name)))
         {
             _names[member.Node] = member.Name;
             Report(member.Node, OutCause.Unkeyed, "it had no keys with the leaders");

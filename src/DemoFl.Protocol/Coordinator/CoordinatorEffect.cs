@@ -112,7 +112,8 @@ public abstract partial record CoordinatorEvent
 
     /// <summary>
     /// A round ended without a party that it had selected, or that took part earlier and is disconnected. For
-    /// <see cref="OutCause.Declined"/>, <paramref name="Reason"/> is the party's own.
+    /// <see cref="OutCause.Declined"/>, <paramref name="Reason"/> is the party's own. <paramref name="Node"/> is the default for one of
+    /// <see cref="CoordinatorRules.Sites"/> that has not taken part since the coordinator started.
     /// </summary>
     public sealed record Dropped(Round Round, NodeId Node, string Name, OutCause Cause, string Reason) : CoordinatorEvent
     {
@@ -122,6 +123,12 @@ public abstract partial record CoordinatorEvent
 
     /// <summary>The next round needs exactly these parties, and is not opened without them.</summary>
     public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent;
+
+    /// <summary>A round was aborted because of faults at parties that may recover, and the next one opens after a pause.</summary>
+    /// <param name="Faults">The parties and their reasons.</param>
+    /// <param name="Pause">The time until the next round.</param>
+    /// <param name="AttemptsLeft">The further aborts after which the run fails; null if this one does not count.</param>
+    public sealed record WaitingForRecovery(ImmutableArray<Refused> Faults, TimeSpan Pause, int? AttemptsLeft) : CoordinatorEvent;
 
     /// <summary>A round committed.</summary>
     public sealed record Committed(Round Round, int Selected, int Intersection, RoundTotals Totals, TimeSpan Took) : CoordinatorEvent;

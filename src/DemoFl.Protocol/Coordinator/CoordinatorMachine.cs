@@ -74,7 +74,8 @@ public sealed class CoordinatorMachine
     public TimeSpan? NextDeadline => Phase == CoordinatorPhase.Finished ? null
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
-        : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }.Min();
+        : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
+            .Append(_run.Backoff.Deadline).Min();
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
@@ -85,6 +86,7 @@ public sealed class CoordinatorMachine
         }
 
         _gathering.Wait(now);
+        _run.Backoff.Step(input, now);
         if (_unfinished is { } unfinished)
         {
             _unfinished = null;
@@ -220,6 +222,7 @@ public sealed class CoordinatorMachine
                 AdvanceOpening(_opening!, ticked: input is CoordinatorInput.Tick, now, effects);
                 break;
             case CoordinatorPhase.Held when !_hold:
+            case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null || _hold:
             case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || _run.Missing(IsEligible).IsEmpty:
                 GoOn(now, effects);
                 break;
@@ -276,6 +279,12 @@ public sealed class CoordinatorMachine
         {
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForParties(missing)));
             Enter(CoordinatorPhase.Awaiting);
+            return;
+        }
+
+        if (_run.Backoff.Deadline is not null)
+        {
+            Enter(CoordinatorPhase.BackingOff);
             return;
         }
 

@@ -23,4 +23,7 @@ public enum CoordinatorPhase
 
     /// <summary>The run is over.</summary>
     Finished,
+
+    /// <summary>Between two rounds, because the last one was aborted.</summary>
+    BackingOff,
 }

@@ -70,6 +70,12 @@ public sealed record CoordinatorRules(
     /// <summary>Whether a resumed run also waits for <see cref="MinimumNodes"/>, within <see cref="GatheringPatience"/>.</summary>
     public bool GathersOnResume { get; init; }
 
+    /// <summary>The names of the nodes that the job expects. Each round that opens without one of them reports it as dropped.</summary>
+    public IReadOnlyList<string> Sites { get; init; } = [];
+
+    /// <summary>The pause between aborted rounds; null for none at the machine, and for the default at a server.</summary>
+    public BackoffRules? Backoff { get; init; }
+
     /// <summary>How leaders are watched, replaced and relieved.</summary>
     public LeaderCare Care { get; init; } = LeaderCare.Default;
 

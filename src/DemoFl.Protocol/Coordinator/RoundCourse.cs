@@ -6,7 +6,7 @@ namespace DemoFl.Protocol;
 /// </summary>
 internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Membership members, SplitMix64 randomness)
 {
-    private readonly Attendance _attendance = new(members, needsKeys: rules.EffectiveLeaders > 0);
+    private readonly Attendance _attendance = new(members, needsKeys: rules.EffectiveLeaders > 0, rules.Sites);
     private CoordinatorRound? _round;
     private LeaderReplacement? _reorganisation;
 

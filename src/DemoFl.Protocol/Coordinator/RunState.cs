@@ -26,6 +26,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>The number of the next round. A run's first calibration is round 0, so that training rounds count from 1.</summary>
     public Round NextRound => _isFresh && Calibrates ? default : LastRound.Next;
 
+    public AbortBackoff Backoff { get; } = new(rules);
+
     public Round LastRound { get; private set; } = progress.LastRound;
 
     public int CommittedRounds { get; private set; } = progress.CommittedRounds;
@@ -110,7 +112,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     {
         (LastRound, _isFresh, _absence) = (NextRound, false, new Absence());
         _draw ??= rules.Training.IsRepeatable && Training?.Details is { Index: var index }
-            ? new Round((ulong)index + ((ulong)(_consecutiveAborts / AttemptsPerDraw) << 32))
+            ? new Round((ulong)index + ((ulong)((_consecutiveAborts + Backoff.Outages) / AttemptsPerDraw) << 32))
             : Calibrates ? LastRound.Next : LastRound;
         var named = Question.Exactly;
 
@@ -133,6 +135,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <param name="effects">What follows.</param>
     public void Conclude(CoordinatorRound round, Func<NodeId, bool> isThere, TimeSpan now, List<CoordinatorEffect> effects)
     {
+        bool isOutage = Outcome is null && Training?.IfSkipped is null && Backoff.IsOutage(round, Question);
         if (round.Commit is { } commit)
         {
             Committed(round, commit, now, effects);
@@ -147,7 +150,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             bool isLastAttempt = round is { HadTooFew: true, Culprits.IsEmpty: true }
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
             var skip = Training?.IfSkipped;
-            Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!), counts: Missing(isThere).IsEmpty, effects);
+            Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
+                counts: Missing(isThere).IsEmpty && !isOutage, effects);
             if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
@@ -158,6 +162,27 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         _draw = round.Rescaled is null ? null : _draw;
         _next = Expiry.After(LastRound, _next);
         effects.Add(new CoordinatorEffect.DiscardRound(round.Spec.Round));
+        BackOff(round, isOutage, now, effects);
+    }
+
+    private void BackOff(CoordinatorRound round, bool isOutage, TimeSpan now, List<CoordinatorEffect> effects)
+    {
+        if (Outcome is not null || round.AbortReason is null)
+        {
+            Backoff.Reset();
+        }
+        else if (!isOutage)
+        {
+            Backoff.AfterAbort(round, _consecutiveAborts, now, effects);
+        }
+        else if (Question.Without is { } without && Backoff.HasOutlasted(without, now))
+        {
+            GoOnWith(without.Then);
+        }
+        else
+        {
+            Backoff.AfterOutage(round, Question.Without, now, effects);
+        }
     }
 
     private void Committed(CoordinatorRound round, CoordinatorInput.CommitDone commit, TimeSpan now, List<CoordinatorEffect> effects)

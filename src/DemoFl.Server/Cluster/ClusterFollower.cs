@@ -120,9 +120,11 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         }
 
         _last = index;
-        var (hadBegun, taken) = (HasBegun, ReplicatedRun.Parse(note));
+        var (hadBegun, wasOpen, taken) = (HasBegun, _shared.IsOpen, ReplicatedRun.Parse(note));
         _shared.Take(taken);
-        if ((HasBegun && !hadBegun) || taken.JobBegun is not null)
+
+        // Resuming the latest job reopens its run.
+        if ((HasBegun && !hadBegun) || taken.JobBegun is not null || (_shared.IsOpen && !wasOpen))
         {
             Resume();
         }

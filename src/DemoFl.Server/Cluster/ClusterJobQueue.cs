@@ -41,7 +41,7 @@ internal sealed class ClusterJobQueue : IClusterWork
         (_listener, _catchUp) = (listener, new JobCatchUp(Store, _catalog, files, others, logger, _clock));
         _loaded.Failed = (job, reason) => Log.JobFilesUnusable(logger, job, reason);
         _loaded.Forget(number => number != _open?.Number);
-        _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catchUp));
+        _replicator.Meet(new JobReplicator.Group(loop, others, follower, listener.Current, Store, _catalog, _catchUp));
         listener.Current.Jobs = new JobsView(Store, number => RoundsOf(number, follower), number => ProgressOf(number, follower))
         {
             Desk = _desk,

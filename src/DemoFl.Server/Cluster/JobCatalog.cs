@@ -21,7 +21,9 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
 
     /// <summary>The files that suspended jobs resume from.</summary>
     public IEnumerable<LargeFile> SuspendedFiles =>
-        _jobs.SelectMany(j => LargeFile.Of(j.Job.Number, j.Run.LastOrDefault()?.RunSnapshot?.LastCommit));
+        _jobs
+            .Where(j => !JobStore.IsOver(j.Job))
+            .SelectMany(j => LargeFile.Of(j.Job.Number, j.Run.LastOrDefault()?.RunSnapshot?.LastCommit));
 
     /// <summary>The final states of recent jobs, which servers of release 2 fetch instead of result files.</summary>
     public IEnumerable<LargeFile> FinalStates =>
@@ -32,7 +34,10 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
     /// <summary>Strips the server-local folder from a job for replication.</summary>
     public static JobEntry Shared(JobEntry job) => new(job) { Folder = "" };
 
-    /// <summary>The journal of a suspended job; empty for others.</summary>
+    /// <summary>Orders the records of one job: by resumption, then by whether its results are final.</summary>
+    public static (long Resumed, bool IsFinal) StageOf(JobEntry job) => (job.ResumedUnixMs, job.Results.Count > 0);
+
+    /// <summary>The journal of a suspended, failed or stopped job; empty for others.</summary>
     public IReadOnlyList<JournalRecord> SuspendedRun(uint number) => Array.Find(_jobs, j => j.Job.Number == number)?.Run ?? [];
 
     /// <inheritdoc cref="IClusterWork.IsSettled"/>
@@ -129,8 +134,8 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
             );
         }
 
-        // A restart replays entries that were applied before. They must not reopen a job whose results are final.
-        if (known is null || (!Shared(known).Equals(job) && (known.Results.Count == 0 || job.Results.Count > 0)))
+        // A restart replays entries that were applied before. They must neither reopen a finished job nor end a resumed one.
+        if (known is null || (!Shared(known).Equals(job) && StageOf(job).CompareTo(StageOf(known)) >= 0))
         {
             store.Take(job, file => staged.Find(LargeFile.Of(job.Number, file)));
         }

@@ -104,7 +104,7 @@ internal sealed class JobCatchUp(
         }
     }
 
-    /// <summary>A finished job never changes, so any peer's record is as good as the log's.</summary>
+    /// <summary>A finished job changes only by a resumption, so the peers' latest record stands in for the log's.</summary>
     private async Task<bool> RecallAsync(uint number, CancellationToken stop)
     {
         var records = new List<JobEntry>();
@@ -121,7 +121,7 @@ internal sealed class JobCatchUp(
             }
         }
 
-        if (records.MaxBy(job => job.Results.Count) is { } found)
+        if (records.MaxBy(JobCatalog.StageOf) is { } found)
         {
             catalog.Restore(found);
         }

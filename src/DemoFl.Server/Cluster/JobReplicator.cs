@@ -50,7 +50,7 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
     {
         var (store, whileElected) = (_group!.Store, _whileElected);
         if (
-            store.Find(job.Number) is null
+            (store.Find(job.Number) is not { } known || (JobStore.IsOver(known) && !JobStore.IsOver(job)))
             && store.All.Where(j => !JobStore.IsOver(j)).Append(job).Sum(j => j.CalculateSize()) > ReplicatedRun.MaxJobsBytes / 2
         )
         {
@@ -65,6 +65,8 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
             ? AgreeAsync(new ClusterNote { Job = JobCatalog.Shared(job), Files = { files } })
             : throw new IOException($"{Path.Combine(source, changed.Name)} changed while it was being stored.");
     }
+
+    public bool HasRun(uint number) => _group!.Catalog.SuspendedRun(number).Count > 0;
 
     public Task DeleteAsync(uint number) => AgreeAsync(new ClusterNote { JobDeleted = number });
 
@@ -97,6 +99,7 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
         ClusterFollower Follower,
         CurrentRun Here,
         JobStore Store,
+        JobCatalog Catalog,
         JobCatchUp CatchUp
     );
 }

@@ -220,17 +220,27 @@ internal sealed class ReplicatedRun
     private void Take(JobEntry job)
     {
         var known = _jobs.GetValueOrDefault(job.Number) ?? new SharedJob();
-        var last = job.Number == Job ? Progress?.LastCommit : null;
-        Take(
-            JobStore.IsOver(job)
-                ? new SharedJob
-                {
-                    Job = job,
-                    Round = last?.Round ?? known.Round,
-                    ModelHash = last?.ModelHash ?? known.ModelHash,
-                }
-                : new SharedJob(known) { Job = job }
-        );
+        var latest = job.Number == Job ? Progress : null;
+        if (!JobStore.IsOver(job))
+        {
+            // The latest run's journal is not kept with its job, also after a resumption.
+            Take(latest is null ? new SharedJob(known) { Job = job } : new SharedJob { Job = job });
+            return;
+        }
+
+        var finished = new SharedJob
+        {
+            Job = job,
+            Round = latest?.LastCommit?.Round ?? known.Round,
+            ModelHash = latest?.LastCommit?.ModelHash ?? known.ModelHash,
+        };
+        if (job.State != JobState.Succeeded)
+        {
+            // A server's own copy may lag behind, and a resumed run must not use a round number twice.
+            finished.Run.AddRange(latest is null ? known.Run : [_records[0], JournalSnapshot.Of(latest)]);
+        }
+
+        Take(finished);
     }
 
     private void Take(SharedJob job)

@@ -2,7 +2,7 @@
 
 import { drawChart } from './chart.js'
 import { html, set, svg } from './draw.js'
-import { card, downloads, resultCards, table } from './job-parts.js'
+import { card, downloads, resultCards, resumption, table } from './job-parts.js'
 import { clock, kindOf, metricText, progressText } from './jobs.js'
 import { request } from './session.js'
 import { treeCard } from './tree.js'
@@ -58,6 +58,7 @@ function partsOf(jobs) {
   const two = jobs.length > 1
   const column = detail => html('div', { class: 'stack' },
     ...(two ? [html('h2', { text: nameOf(detail) })] : []),
+    ...(['failed', 'stopped'].includes(detail.job.state) ? [resumption(detail)] : []),
     ...resultCards(detail),
     ...(detail.files.some(file => file.name === 'model.json') ? [treeCard(detail.job.number)] : []),
     downloads(detail))

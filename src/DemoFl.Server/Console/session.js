@@ -17,9 +17,9 @@ let polling = false
 let changed = () => {}
 
 /** Fetches a route with the token. Throws an error whose message is for the user. */
-export async function request(path) {
+export async function request(path, method = 'GET') {
   const sent = token
-  const response = await fetch(path, { headers: sent ? { Authorization: `Bearer ${sent}` } : {} }).catch(() => {
+  const response = await fetch(path, { method, headers: sent ? { Authorization: `Bearer ${sent}` } : {} }).catch(() => {
     throw new Error('The server does not answer.')
   })
   if (response.ok) return response

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using DemoFl.Relay.Cluster;
+using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
 using DemoFl.Relay.Presence;
 using DemoFl.V1;
@@ -78,6 +80,9 @@ internal sealed class CurrentRun
         get => _jobs;
         set => _jobs = value;
     }
+
+    /// <summary>The causes of each job's latest wait. They apply only while the job is stalled.</summary>
+    public ConcurrentDictionary<uint, JobWait[]> Waits { get; } = new();
 
     /// <summary>The status shown to operators.</summary>
     public FederationStatus Status

@@ -52,8 +52,13 @@ internal sealed class LiveRun : IDisposable
             removed.Add(node);
         }
 
+        var backoff = job.Number > 0 ? RunBackoff.Queued : RunBackoff.SingleRun;
+        job = job with { Rules = job.Rules with { Sites = job.Sites } };
         _run = new CoordinatedRun(
-            job,
+            job with
+            {
+                Rules = job.Rules with { Backoff = job.Rules.Backoff ?? (settings.IsLocalRun ? RunBackoff.Local : backoff) },
+            },
             (settings.Name, settings.Key),
             durable,
             progress,
@@ -85,7 +90,7 @@ internal sealed class LiveRun : IDisposable
             sessions,
             loop,
             new HeartbeatPump(loop, traffic, keepAlives, audit, () => new BeatTimer(_meter.BeatTime, clock)),
-            new VectorTransfer(loop, vectors, traffic),
+            new VectorTransfer(loop, vectors, traffic) { DiskIsFull = job.Number > 0 ? _run.Fail : null },
             vectors,
             traffic,
             keepAlives,

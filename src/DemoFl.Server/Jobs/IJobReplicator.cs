@@ -20,6 +20,9 @@ internal interface IJobReplicator
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
     Task CommitAsync(JobEntry job, IReadOnlyList<JobFileInfo> files, string source);
 
+    /// <summary>Whether the committed state has the journal of a failed or stopped job.</summary>
+    bool HasRun(uint number);
+
     /// <summary>Commits a job's deletion, and applies it to the store.</summary>
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
     Task DeleteAsync(uint number);

@@ -10,6 +10,7 @@ namespace DemoFl.Relay.Jobs;
 internal sealed class JobEventLog : IDisposable
 {
     private const string RoundPrefix = """{"event":"round",""";
+    private const string EndPrefix = """{"event":"finished",""";
 
     private readonly string _folder;
 
@@ -60,6 +61,16 @@ internal sealed class JobEventLog : IDisposable
     {
         fields.Insert(0, "event", kind);
         Writer.WriteLine(fields.ToJsonString());
+    }
+
+    /// <summary>Marks the place at which a job continues, if the log ends with its earlier end.</summary>
+    public void AddResumption()
+    {
+        var (last, _) = Read(Path.Combine(_folder, JobFolder.Events), 0).LastOrDefault();
+        if (last?.StartsWith(EndPrefix, StringComparison.Ordinal) == true)
+        {
+            Write("jobResumed", []);
+        }
     }
 
     /// <summary>Adds the rounds that other coordinators ran, from the report, which is replicated.</summary>

@@ -25,9 +25,13 @@ internal sealed class JobLoop(
     private readonly JobSchedule _schedule = new(clock);
     private readonly KnownSites _sites = new(listener.Current.Presence, clock);
     private readonly JobResults _results = new(store, desk);
+    private readonly DiskPause _disk = new(store, listener, clock);
 
     /// <summary>The number of nodes that each suspended job had.</summary>
-    private readonly Dictionary<uint, int> _suspended = [];
+    private readonly Dictionary<(uint Number, long Resumed), int> _suspended = [];
+
+    /// <summary>The start of the outage in which each job was suspended.</summary>
+    private readonly Dictionary<(uint Number, long Resumed), DateTimeOffset?> _outages = [];
 
     /// <summary>Runs until shutdown or failover. The job that this interrupts resumes later.</summary>
     /// <exception cref="IOException">A job's state cannot be stored.</exception>
@@ -41,12 +45,13 @@ internal sealed class JobLoop(
         {
             foreach (var job in jobs[false])
             {
-                await store.ChangeAsync(job.Number, _results.Adopt);
+                await _disk.RepeatAsync(() => store.ChangeAsync(job.Number, _results.Adopt), leaving);
             }
 
             while (true)
             {
-                await TakeTurnAsync(leaving);
+                await _disk.RepeatAsync(() => TakeTurnAsync(leaving), leaving);
+                _disk.Reset();
             }
         }
         catch (OperationCanceledException) when (leaving.IsCancellationRequested)
@@ -55,6 +60,7 @@ internal sealed class JobLoop(
         }
         finally
         {
+            listener.Current.Waits.Clear();
             await ended.CancelAsync();
             await housekeeping.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -77,11 +83,13 @@ internal sealed class JobLoop(
                 return;
             }
 
-            await store.LeaveAsync(entry.Number, state, outcome, clock.GetUtcNow(), state == JobState.Waiting ? null : _results.Conclude);
+            // The outcome is not in the journal, so only this write is repeated on a full disk, and not the turn.
+            Func<JobEntry, JobEntry>? conclude = state == JobState.Waiting ? null : _results.Conclude;
+            await _disk.RepeatAsync(() => store.LeaveAsync(entry.Number, state, outcome, clock.GetUtcNow(), conclude), leaving);
             if (state == JobState.Waiting && stop.IsCancellationRequested && !leaving.IsCancellationRequested)
             {
                 // An operator stopped the job while it was being suspended.
-                await store.StopAsync(entry.Number, clock.GetUtcNow(), _results.Conclude);
+                await _disk.RepeatAsync(() => store.StopAsync(entry.Number, clock.GetUtcNow(), _results.Conclude), leaving);
             }
         }
         finally
@@ -90,11 +98,20 @@ internal sealed class JobLoop(
         }
     }
 
+    /// <summary>The key for state that a job keeps from turn to turn, but not across its end and resumption.</summary>
+    private static (uint Number, long Resumed) TurnsOf(JobEntry job) => (job.Number, job.ResumedUnixMs);
+
     private JobEntry Choose(JobEntry[] unfinished)
     {
-        foreach (uint finished in _suspended.Keys.Where(n => !unfinished.Any(j => j.Number == n)))
+        foreach (var finished in _suspended.Keys.Except(unfinished.Select(TurnsOf)).ToArray())
         {
             _suspended.Remove(finished);
+            _outages.Remove(finished);
+        }
+
+        foreach (uint finished in listener.Current.Waits.Keys.Where(n => !unfinished.Any(j => j.Number == n)))
+        {
+            listener.Current.Waits.TryRemove(finished, out _);
         }
 
         var next = _schedule.Choose(unfinished, _sites.Census);
@@ -103,20 +120,32 @@ internal sealed class JobLoop(
 
     private async Task<(JobState, JobOutcome)> OutcomeAsync(JobEntry entry, CancellationToken stop)
     {
+        Job? job = null;
         try
         {
-            var job = await runner.LoadAsync(entry, stop) with { Number = entry.Number, Name = entry.Name, Author = entry.Author };
+            job = await runner.LoadAsync(entry, stop) with { Number = entry.Number, Name = entry.Name, Author = entry.Author };
+            _disk.Expect(job);
             using var events = new JobEventLog(store.FolderOf(entry.Number));
-            if (!_suspended.TryGetValue(entry.Number, out int nodes))
+            if (!_suspended.TryGetValue(TurnsOf(entry), out int nodes))
             {
+                if (entry.ResumedUnixMs > 0)
+                {
+                    events.AddResumption();
+                    nodes = entry.RoundsCommitted > 0 ? job.Rules.MinimumNodes : 0;
+                }
+
                 events.AddMissedRounds();
             }
-            else if (nodes > 0)
+
+            if (nodes > 0)
             {
                 job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = Rejoining } };
             }
 
-            var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock);
+            var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock)
+            {
+                EarlierOutage = _outages.GetValueOrDefault(TurnsOf(entry)),
+            };
             using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);
             var running = runner.RunAsync(job, turn, abort.Token);
             try
@@ -132,10 +161,25 @@ internal sealed class JobLoop(
             {
                 await abort.CancelAsync();
                 await Task.WhenAny(running);
+                if (turn.HasCommitted)
+                {
+                    _disk.Reset();
+                }
             }
+        }
+        catch (Exception e) when (FullDisk.Caused(e) && stop.IsCancellationRequested)
+        {
+            return (JobState.Stopped, new JobOutcome(Succeeded: false, "stopped on request", Checkpoint: null));
         }
         catch (Exception e) when (JobResults.IsJobFault(e))
         {
+            // Each attempt of a private job may spend a round of its budget, so its limit on aborts holds here too.
+            bool isLastAttempt = job?.Rules is { Noise: not null } rules && _disk.Count + 1 >= rules.MaxConsecutiveAborts;
+            if (FullDisk.Caused(e) && !isLastAttempt)
+            {
+                throw;
+            }
+
             return (JobState.Failed, new JobOutcome(Succeeded: false, e.Message, Checkpoint: null));
         }
     }
@@ -157,6 +201,7 @@ internal sealed class JobLoop(
             var (state, waiting) = turn.Look(run);
             if (waiting.Length > 0 || state.HasAdvanced)
             {
+                listener.Current.Waits[entry.Number] = waiting.Length > 0 ? turn.Waits : [];
                 await ExplainAsync(entry.Number, waiting, events);
             }
 
@@ -173,6 +218,7 @@ internal sealed class JobLoop(
             {
                 await SuspendAsync(entry, run, state, other, running);
                 _schedule.Yield(entry, state, sites);
+                _outages[TurnsOf(entry)] = turn.Outage;
                 if (run.Loop.LastWord?.RunSuspended is not null)
                 {
                     events.Write("suspended", new JsonObject { ["for"] = other.Number });
@@ -197,8 +243,8 @@ internal sealed class JobLoop(
         }
 
         var status = run.Loop.Status;
-        int earlier = state.HasAdvanced || state.IsBlocked ? 0 : _suspended.GetValueOrDefault(entry.Number);
-        _suspended[entry.Number] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent);
+        int earlier = state.HasAdvanced || state.IsBlocked ? 0 : _suspended.GetValueOrDefault(TurnsOf(entry));
+        _suspended[TurnsOf(entry)] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent);
     }
 
     private async Task ExplainAsync(uint number, string waiting, JobEventLog? events) => await store.ChangeAsync(number, job =>

@@ -29,7 +29,7 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
                 UpdateReport(Path.Combine(folder, RunReport.FileName), outcome);
                 desk.Conclude(events.Writer, outcome);
             }
-            catch (Exception e) when (IsJobFault(e))
+            catch (Exception e) when (IsJobFault(e) && !FullDisk.Caused(e))
             {
                 job = new JobEntry(job) { State = JobState.Failed, Reason = $"its results cannot be written: {e.Message}" };
                 desk.Conclude(events.Writer, outcome with { Succeeded = false, Reason = job.Reason, Checkpoint = null });

@@ -42,6 +42,11 @@ internal sealed class JobSchedule(TimeProvider clock)
     /// <summary>The job that the running one should yield to, or null.</summary>
     public JobEntry? Challenger(JobEntry running, TurnState turn, JobEntry[] waiting, SiteCensus sites)
     {
+        if (turn.CountsAborts)
+        {
+            return null;
+        }
+
         if (!running.RunsBetweenRounds && (turn.HasAdvanced || turn.IsBlocked))
         {
             _burstBegan = null;
@@ -89,7 +94,11 @@ internal sealed class JobSchedule(TimeProvider clock)
 /// <param name="Stalled">The time for which it has lacked parties.</param>
 /// <param name="IsBlocked">Whether they are not expected soon.</param>
 /// <param name="Deadline">The time at which it fails without them, or null.</param>
-internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBlocked, DateTimeOffset? Deadline);
+internal sealed record TurnState(bool HasAdvanced, TimeSpan Stalled, bool IsBlocked, DateTimeOffset? Deadline)
+{
+    /// <summary>Whether it backs off between aborts that count towards its limit. A suspension would reset that count.</summary>
+    public bool CountsAborts { get; init; }
+}
 
 /// <summary>The nodes that the server knows to be online.</summary>
 /// <param name="Count">Their number.</param>

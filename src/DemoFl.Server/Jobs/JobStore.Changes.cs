@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using DemoFl.Coordinator.Storage;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Jobs;
@@ -73,6 +74,12 @@ internal sealed partial class JobStore
     ) => ChangeAsync(number, job =>
         {
             _running = null;
+            if (IsOver(job))
+            {
+                // An operator stopped the job after an attempt that failed on a full disk.
+                return null;
+            }
+
             var left = Ended(job, state, outcome.Reason, now);
             if (outcome.Rounds is (var committed, > 0 and var wanted))
             {
@@ -100,6 +107,34 @@ internal sealed partial class JobStore
 
             var stopped = Ended(job, JobState.Stopped, job.StartedUnixMs == 0 ? "taken off the list" : "stopped on request", now);
             return IsOver(job) ? null : conclude?.Invoke(stopped) ?? stopped;
+        });
+
+    /// <summary>Queues a failed or stopped job again, to continue its run; null if there is no such job.</summary>
+    /// <exception cref="JobRefusedException">The job is in another state, or its run is lost.</exception>
+    public Task<JobEntry?> ResumeAsync(uint number, DateTimeOffset now) => ChangeAsync(number, job =>
+        {
+            if (job.State is not (JobState.Failed or JobState.Stopped))
+            {
+                string state = job.State.ToString().ToLowerInvariant();
+                throw new JobRefusedException($"Only a failed or stopped job can be resumed, and the state of job {number} is {state}.");
+            }
+
+            // A new run would lose the committed rounds, and spend a privacy budget again.
+            bool hasBegun = job.StartedUnixMs > 0 || job.RoundsWanted > 0;
+            if (hasBegun && !(Cluster?.HasRun(number) ?? JobFolder.ProgressIn(FolderOf(number))?.CommittedRounds >= job.RoundsCommitted))
+            {
+                throw new JobRefusedException($"The server has no run of job {number} to resume. Use `demofl job retry {number}`.");
+            }
+
+            var resumed = new JobEntry(job)
+            {
+                State = JobState.Waiting,
+                Reason = "",
+                EndedUnixMs = 0,
+                ResumedUnixMs = Math.Max(now.ToUnixTimeMilliseconds(), job.ResumedUnixMs + 1),
+            };
+            resumed.Results.Clear();
+            return resumed;
         });
 
     /// <summary>Deletes a job if it is finished, and returns whether it did.</summary>

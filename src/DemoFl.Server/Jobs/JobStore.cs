@@ -61,10 +61,10 @@ internal sealed partial class JobStore
         }
     }
 
-    /// <summary>Whether an unfinished job lacks parties.</summary>
+    /// <summary>Whether an unfinished job cannot continue, as when it lacks parties.</summary>
     public static bool IsStalled(JobEntry job) => !IsOver(job) && job.Waiting is not ("" or Suspended);
 
-    /// <summary>Whether a job will never run again.</summary>
+    /// <summary>Whether a job has ended. It runs again only if a user resumes it.</summary>
     public static bool IsOver(JobEntry job) => job.State is JobState.Succeeded or JobState.Failed or JobState.Stopped;
 
     /// <param name="folder">The server's folder.</param>
@@ -134,6 +134,19 @@ internal sealed partial class JobStore
             Write(Path.Combine(folder, JobFolder.Record), Formatter.Format(kept));
             _jobs[job.Number] = kept;
             Signal();
+        }
+    }
+
+    /// <summary>Changes the waiting text of every unfinished job in memory only, for a disk that takes no writes.</summary>
+    public void ExplainUnstored(Func<string, string> change)
+    {
+        lock (_gate)
+        {
+            foreach (var job in _jobs.Values.Where(j => !IsOver(j) && change(j.Waiting) != j.Waiting).ToArray())
+            {
+                _jobs[job.Number] = new JobEntry(job) { Waiting = change(job.Waiting) };
+                Signal();
+            }
         }
     }
 

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using DemoFl.Coordinator;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
@@ -19,8 +21,21 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
     private readonly ConcurrentDictionary<string, string> _refusals = new();
     private volatile CoordinatorEvent? _lack;
+    private volatile Fault? _fault;
     private volatile bool _hasAdvanced;
+    private volatile bool _hasCommitted;
     private long _lastProgress = clock.GetTimestamp();
+
+    public bool HasCommitted => _hasCommitted;
+
+    /// <summary>The start of the outage that the job's earlier turns ended in, or null.</summary>
+    public DateTimeOffset? EarlierOutage { get; init; }
+
+    /// <summary>The time of the first fault at a party since the job's last commit, or null.</summary>
+    public DateTimeOffset? Outage => (_hasCommitted ? null : EarlierOutage) ?? _fault?.First;
+
+    /// <summary>The causes of the wait that the last <see cref="Look"/> explained.</summary>
+    public JobWait[] Waits { get; private set; } = [];
 
     /// <summary>Adds the refusals since the last commit to a failure's reason. One that ended the run replaces the reason.</summary>
     public string Explain(string reason)
@@ -37,13 +52,21 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         switch (happened)
         {
             case CoordinatorEvent.RoundStarted or CoordinatorEvent.Held:
-                _hasAdvanced = true;
+                (_hasAdvanced, _fault) = (true, _fault is { } known ? known with { Probed = clock.GetUtcNow() } : null);
+                break;
+            case CoordinatorEvent.WaitingForRecovery recovery:
+                // A round that only probes for a recovery is no progress.
+                (_hasAdvanced, _fault) = (_hasCommitted, new Fault(recovery, _fault?.First ?? clock.GetUtcNow(), clock.GetUtcNow()));
                 break;
             case CoordinatorEvent.WaitingForNodes or CoordinatorEvent.WaitingForCandidates or CoordinatorEvent.WaitingForParties:
                 _lack = happened;
                 break;
             case CoordinatorEvent.Committed:
                 _refusals.Clear();
+                (_hasCommitted, _fault) = (true, null);
+                break;
+            case CoordinatorEvent.Calibrated:
+                _fault = null;
                 break;
             case CoordinatorEvent.Refused refused:
                 _refusals[NameOf(refused.Node)] = $"refused: {refused.Reason}";
@@ -66,12 +89,20 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         if (status.Phase is not (nameof(CoordinatorPhase.Gathering) or nameof(CoordinatorPhase.Awaiting)))
         {
             _lastProgress = clock.GetTimestamp();
+
+            // A probe that does not fail soon has most likely found the parties recovered.
+            bool isPaused = status.Phase == nameof(CoordinatorPhase.BackingOff);
+            bool isHeld = status.Phase == nameof(CoordinatorPhase.Held);
+            if (_fault is { } fault && !isHeld && (isPaused || clock.GetUtcNow() - fault.Probed < JobSchedule.Grace))
+            {
+                return LookAt(fault, isPaused);
+            }
         }
 
         // Training that has committed rounds is worth keeping, however long its parties are away.
         var deadline =
             job.GatherDeadline > TimeSpan.Zero && (job.RunsBetweenRounds || status.RoundsCommitted == 0)
-                ? DateTimeOffset.FromUnixTimeMilliseconds(entry.StartedUnixMs) + job.GatherDeadline
+                ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs)) + job.GatherDeadline
                 : (DateTimeOffset?)null;
         var state = new TurnState(_hasAdvanced, clock.GetElapsedTime(_lastProgress), IsBlocked: false, deadline);
         if (state.Stalled < Noticeable)
@@ -87,6 +118,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         // A resumed run starts by itself when its wait for the previous parties ends.
         bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
         string waiting = Lack(present.Count) + Clauses(absent.ToDictionary(name => name, ReasonOf));
+        Waits = [.. absent.Select(name => new JobWait(name, CauseOf(name)))];
         return (state with { IsBlocked = !expectsMore || state.Stalled >= JobSchedule.Grace }, waiting);
 
         bool MayJoin(string name) =>
@@ -96,6 +128,27 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             holds.TryGetValue(name, out var hold)
                 ? (hold.Kind == HoldKind.Refused ? $"refused: {hold.Reason}" : hold.Reason)
                 : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : "offline");
+
+        string CauseOf(string name) =>
+            holds.GetValueOrDefault(name)?.Kind switch
+            {
+                HoldKind.Approval => JobWait.Approval,
+                HoldKind.Loading => JobWait.Loading,
+                null when !_refusals.ContainsKey(name) => online.Contains(name) ? JobWait.NotJoined : JobWait.Offline,
+                _ => JobWait.Refused,
+            };
+    }
+
+    /// <summary>The job fails or yields only during a pause, so that a probe that succeeds is not cut short.</summary>
+    private (TurnState State, string Waiting) LookAt(Fault fault, bool isPaused)
+    {
+        var reasons = fault.Last.Faults.Select(f => KeyValuePair.Create(NameOf(f.Node), DroppedRow.OfRefusal(f.Reason).Reason)).ToArray();
+        Waits = [.. reasons.Select(r => new JobWait(r.Key, RunBackoff.IsDiskFault(r.Value) ? JobWait.NodeDisk : JobWait.Trainer))];
+        var (stalled, counts) = (clock.GetUtcNow() - fault.First, fault.Last.AttemptsLeft is not null);
+        bool isIdle = isPaused && !counts;
+        var deadline = isIdle && job.GatherDeadline > TimeSpan.Zero ? Outage + job.GatherDeadline : null;
+        var state = new TurnState(_hasAdvanced, stalled, isIdle && stalled >= JobSchedule.Grace, deadline) { CountsAborts = counts };
+        return (state, $"too few parties can answer{Clauses(reasons)}");
     }
 
     private static string Clauses(IEnumerable<KeyValuePair<string, string>> reasons)
@@ -122,4 +175,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             CoordinatorEvent.WaitingForNodes(_, var needed) => $"{present} of {needed} parties joined",
             _ => $"{present} of {job.Rules.MinimumNodes} parties joined",
         };
+
+    /// <param name="Last">The latest abort by a fault at parties.</param>
+    /// <param name="First">The time of the first such abort in this turn, since the last commit.</param>
+    /// <param name="Probed">The time at which the latest round opened or was aborted.</param>
+    private sealed record Fault(CoordinatorEvent.WaitingForRecovery Last, DateTimeOffset First, DateTimeOffset Probed);
 }

@@ -35,7 +35,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
 
     public override async Task<JobList> List(JobListRequest request, ServerCallContext context)
     {
-        await RequireCoordinatorAsync(context);
+        await RequireCoordinatorAsync(context.CancellationToken);
         var jobs = Array.FindAll(book.All, j => request.Before == 0 || j.Number < request.Before);
         int room = WireLimits.MaxMessageBytes * 3 / 4;
         int fitting = Enumerable.Reverse(jobs).TakeWhile((job, i) => (room -= job.CalculateSize()) > 0 || i == 0).Count();
@@ -55,6 +55,20 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
 
         return job;
     });
+
+    public override Task<JobEntry> Resume(JobNumber request, ServerCallContext context) =>
+        ResumeAsync(request.Number, Caller.Of(context), context.CancellationToken);
+
+    /// <summary>Resumes a job, for a gRPC call or the console.</summary>
+    /// <exception cref="RpcException">The request is refused.</exception>
+    public Task<JobEntry> ResumeAsync(uint number, Caller caller, CancellationToken cancellation) =>
+        ChangeAsync(async () =>
+        {
+            Own(book.Find(number) ?? throw NoJob(number), caller, "resume");
+            var job = await book.ResumeAsync(number, clock.GetUtcNow()) ?? throw NoJob(number);
+            caller.Audit("resume", job);
+            return job;
+        }, cancellation);
 
     public override Task<JobEntry> Delete(JobNumber request, ServerCallContext context) => ChangeAsync(context, async caller =>
     {
@@ -139,12 +153,15 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
             return job;
         });
 
-    private async Task<JobEntry> ChangeAsync(ServerCallContext context, Func<Caller, Task<JobEntry>> change)
+    private Task<JobEntry> ChangeAsync(ServerCallContext context, Func<Caller, Task<JobEntry>> change) =>
+        ChangeAsync(() => change(Caller.Of(context)), context.CancellationToken);
+
+    private async Task<JobEntry> ChangeAsync(Func<Task<JobEntry>> change, CancellationToken cancellation)
     {
-        await RequireCoordinatorAsync(context);
+        await RequireCoordinatorAsync(cancellation);
         try
         {
-            return await change(Caller.Of(context));
+            return await change();
         }
         catch (JobRefusedException e)
         {
@@ -154,13 +171,13 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         {
             throw Refused(StatusCode.ResourceExhausted, $"The job cannot be stored: {e.Message}");
         }
-        catch (OperationCanceledException) when (!context.CancellationToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw Refused(StatusCode.Unavailable, "The coordinator changed, and the change may or may not be stored. Check `demofl job list`.");
         }
     }
 
-    /// <summary>Any server answers for a finished job, since that no longer changes. For others, only the coordinator does.</summary>
+    /// <summary>Any server answers for a finished job, which only a resume changes. For others, only the coordinator does.</summary>
     private async Task<JobEntry> RequireAsync(uint number, ServerCallContext context)
     {
         if (book.Find(number) is { } job && JobStore.IsOver(job))
@@ -168,9 +185,12 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
             return job;
         }
 
-        await RequireCoordinatorAsync(context);
-        return book.Find(number) ?? throw Refused(StatusCode.NotFound, $"There is no job {number}. `demofl job list` shows them.");
+        await RequireCoordinatorAsync(context.CancellationToken);
+        return book.Find(number) ?? throw NoJob(number);
     }
+
+    private static RpcException NoJob(uint number) =>
+        Refused(StatusCode.NotFound, $"There is no job {number}. `demofl job list` shows them.");
 
     private async Task<JobEntry> CatchUpAsync(uint number, ServerCallContext context)
     {
@@ -200,7 +220,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
         }
     }
 
-    private Task RequireCoordinatorAsync(ServerCallContext context) => book.Cluster?.RequireCoordinatorAsync(context.CancellationToken) ?? Task.CompletedTask;
+    private Task RequireCoordinatorAsync(CancellationToken cancellation) =>
+        book.Cluster?.RequireCoordinatorAsync(cancellation) ?? Task.CompletedTask;
 
     private static RpcException Refused(StatusCode code, string reason) => new(new Status(code, reason));
 }

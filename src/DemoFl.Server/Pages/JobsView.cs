@@ -11,6 +11,8 @@ internal sealed class JobsView
     /// <summary>Maximum number of finished jobs shown.</summary>
     public const int MaxOver = 100;
 
+    private const int MaxStalled = 10;
+
     private readonly Lock _gate = new();
     private readonly JobStore _store;
     private readonly Func<uint, (int Committed, int Wanted)?> _rounds;
@@ -38,6 +40,9 @@ internal sealed class JobsView
             return [.. byEnd[true].TakeLast(MaxOver), .. byEnd[false]];
         }
     }
+
+    /// <summary>The oldest stalled jobs, each as a line with its reason.</summary>
+    public IEnumerable<string> Stalled => _store.All.Where(JobStore.IsStalled).Take(MaxStalled).Select(j => $"job {j.Number}: {j.Waiting}");
 
     /// <summary>Sequence number of the latest change to any job.</summary>
     public long LastChange => Since(long.MaxValue).Last;

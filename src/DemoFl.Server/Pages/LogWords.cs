@@ -18,6 +18,7 @@ internal static class LogWords
             CoordinatorEvent.Aborted or CoordinatorEvent.LeaderLost => "bad",
             CoordinatorEvent.Refused
             or CoordinatorEvent.WaitingForParties
+            or CoordinatorEvent.WaitingForRecovery
             or CoordinatorEvent.TurnedAway
             or CoordinatorEvent.ClassicalKeys
             or CoordinatorEvent.StatisticsClipped

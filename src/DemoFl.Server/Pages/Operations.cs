@@ -1,8 +1,11 @@
+using System.Globalization;
 using System.Net;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Peers;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 
 namespace DemoFl.Relay.Pages;
@@ -11,10 +14,11 @@ namespace DemoFl.Relay.Pages;
 /// What operators can have the server do: POST without a body, the admin token in the Authorization header. There are no cookies, so no other page can have a
 /// browser ask for it. Every request is audited.
 /// </summary>
-internal sealed class Operations(CurrentRun current, ServerSettings settings, AuditLog audit, Authenticator users)
+internal sealed class Operations(CurrentRun current, ServerSettings settings, AuditLog audit, Authenticator users, JobsService? jobs = null)
 {
     private const string Root = "/operate/";
     private const string Removal = Root + "remove/";
+    private const string Resumption = Root + "resume/";
 
     /// <summary>Whether this is for here; without an admin token nothing is.</summary>
     public bool Takes(HttpRequest request) =>
@@ -25,10 +29,22 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
     {
         string path = http.Request.Path.Value!;
         var caller = users.Identify(http, out _);
-        if (Refusal(http, caller) is { } refusal)
+        bool resumes = path.StartsWith(Resumption, StringComparison.Ordinal);
+        if (Refusal(http, caller, resumes ? V1.AccessRole.Analyst : V1.AccessRole.Administrator) is { } refusal)
         {
             audit.Record(new AuditEvent(AuditKind.MessageRefused, connection.Peer, null, path, refusal.Line), connection.Address);
             return refusal;
+        }
+
+        if (resumes)
+        {
+            var answer = await ResumeAsync(path[Resumption.Length..], caller!, http.RequestAborted);
+            if (answer.Status == StatusCodes.Status403Forbidden)
+            {
+                audit.Record(new AuditEvent(AuditKind.MessageRefused, connection.Peer, null, path, answer.Line), connection.Address);
+            }
+
+            return answer;
         }
 
         if (current.Run is not { Window: var run })
@@ -43,6 +59,31 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
 
         caller!.Audit(path[Root.Length..].Split('/')[0], done);
         return (StatusCodes.Status202Accepted, done);
+    }
+
+    private async Task<(int Status, string Line)> ResumeAsync(string text, Caller caller, CancellationToken cancellation)
+    {
+        if (jobs is null || !uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out uint number))
+        {
+            return (StatusCodes.Status404NotFound, "There is no such job.");
+        }
+
+        try
+        {
+            await jobs.ResumeAsync(number, caller, cancellation);
+            return (StatusCodes.Status202Accepted, $"Job {number} is resumed.");
+        }
+        catch (RpcException e)
+        {
+            int status = e.StatusCode switch
+            {
+                StatusCode.NotFound => StatusCodes.Status404NotFound,
+                StatusCode.PermissionDenied => StatusCodes.Status403Forbidden,
+                StatusCode.InvalidArgument => StatusCodes.Status409Conflict,
+                _ => StatusCodes.Status503ServiceUnavailable,
+            };
+            return (status, e.Status.Detail);
+        }
     }
 
     private static async Task<string?> DoAsync(RunWindow run, string path)
@@ -64,7 +105,7 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
     }
 
     /// <summary>The pages have no TLS of their own, and a token is for the server alone.</summary>
-    private (int Status, string Line)? Refusal(HttpContext http, Caller? caller)
+    private (int Status, string Line)? Refusal(HttpContext http, Caller? caller, V1.AccessRole needed)
     {
         if (!settings.Insecure && !IPAddress.IsLoopback(http.Connection.RemoteIpAddress!))
         {
@@ -73,7 +114,7 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
 
         if (caller is not null)
         {
-            return caller.Lacks(V1.AccessRole.Administrator) is { } refusal ? (StatusCodes.Status403Forbidden, refusal) : null;
+            return caller.Lacks(needed) is { } refusal ? (StatusCodes.Status403Forbidden, refusal) : null;
         }
 
         http.Response.Headers.WWWAuthenticate = "Bearer";

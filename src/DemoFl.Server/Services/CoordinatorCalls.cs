@@ -57,6 +57,7 @@ internal sealed class CoordinatorCalls(CurrentRun current, StandByService standB
 
         var status = current.Status.Clone();
         status.Nodes.Add(current.Nodes);
+        status.Waiting.Add(current.Jobs?.Stalled ?? []);
         return Task.FromResult(status);
     }
 }

@@ -14,6 +14,9 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
 {
     private readonly DownloadThrottle _turns = new(Environment.ProcessorCount, TimeProvider.System);
 
+    /// <summary>Told that the disk has no space for a vector; null if only that upload fails.</summary>
+    public Action<IOException>? DiskIsFull { get; init; }
+
     public async Task SendModelAsync(Round round, Hash256? known, IServerStreamWriter<VectorFrame> responses, CancellationToken cancellation)
     {
         ModelSnapshot model = loop.ModelOf(round)
@@ -45,6 +48,19 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
     }
 
     public async Task<VectorReceipt> ReceiveAsync(Session session, IAsyncStreamReader<VectorFrame> requests, CancellationToken cancellation)
+    {
+        try
+        {
+            return await StoreAsync(session, requests, cancellation);
+        }
+        catch (IOException e) when (Jobs.FullDisk.Is(e))
+        {
+            DiskIsFull?.Invoke(e);
+            throw;
+        }
+    }
+
+    private async Task<VectorReceipt> StoreAsync(Session session, IAsyncStreamReader<VectorFrame> requests, CancellationToken cancellation)
     {
         if (!await requests.MoveNextInTimeAsync(cancellation) || requests.Current.Header is not { } header)
         {

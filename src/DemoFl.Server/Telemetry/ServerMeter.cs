@@ -34,7 +34,13 @@ internal sealed class ServerMeter : IDisposable
             "demofl.jobs",
             () => ByState(current.Jobs?.Store.All),
             "{job}",
-            "Stored jobs by state. A stalled job lacks parties; a waiting one only waits for its turn."
+            "Stored jobs by state. A stalled job cannot continue; a waiting one only waits for its turn."
+        );
+        _meter.CreateObservableGauge(
+            "demofl.job.waits",
+            () => Waits(current),
+            "{wait}",
+            "1 for each site that a stalled job waits for, with the cause; only at the coordinator."
         );
         _meter.CreateObservableGauge(
             "demofl.job.failure.age",
@@ -68,6 +74,12 @@ internal sealed class ServerMeter : IDisposable
                 new KeyValuePair<string, object?>("demofl.job.state", state)
             ))
             : [];
+
+    private static IEnumerable<Measurement<int>> Waits(CurrentRun current) =>
+        from job in current.Jobs?.Store.All ?? []
+        where JobStore.IsStalled(job)
+        from wait in current.Waits.GetValueOrDefault(job.Number, []).Take(JobWait.MaxPerJob)
+        select new Measurement<int>(1, new("demofl.job", (long)job.Number), new("demofl.site", wait.Site), new("demofl.cause", wait.Cause));
 
     private static Measurement<double>[] FailureAge(JobEntry[] jobs, TimeProvider clock) =>
         jobs.Where(job => job.State == JobState.Failed).MaxBy(job => job.EndedUnixMs) is { } last

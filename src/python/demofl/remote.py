@@ -176,6 +176,10 @@ class RemoteJob:
         """Ends the job, and keeps its committed rounds."""
         self._ask("stop")
 
+    def resume(self) -> None:
+        """Continues a failed or stopped job from its last committed round."""
+        self._ask("resume")
+
     def retry(self) -> RemoteJob:
         """Runs a finished job again, under a new number."""
         return RemoteJob(self._client, self._ask("retry")["number"])

@@ -162,7 +162,15 @@ public sealed class JobQueueTests : IDisposable
         await AskAsync("job submit --set", schema);
         await FailsAsync("Job {n} is not finished. Wait with `demofl job logs {n}`, or stop it.", "job delete 1");
         await FailsAsync("{option} applies only {with} --server. Leave it out.", "stats histogram --column x --port 0");
+        await FailsAsync("Only a failed or stopped job can be resumed, and the state of job {n} is {state}.", "job resume 1");
+        await Keep(Demofl.Start("job logs 1 --json", Access)).EventAsync("waiting");
         await AskAsync("job stop 1");
+        await RunAsync("job logs 1");
+        Assert.StartsWith("Job 1 is resumed.", await AskAsync("job resume 1"), StringComparison.Ordinal);
+        await AskAsync("job stop 1");
+        await RunAsync("job logs 1");
+        File.Delete(_folder["hub/jobs/0001/journal"]);
+        await FailsAsync("The server has no run of job {n} to resume. Use `demofl job retry {n}`.", "job resume 1");
         _folder.Write("hub/jobs/0001/inputs/schema.json", Schema.Replace('x', 'y'));
         await FailsAsync(
             "Job {n}: {file} is damaged on the server. Download from another server, or restore a backup.",
@@ -175,6 +183,7 @@ public sealed class JobQueueTests : IDisposable
         await AskAsync("token create ann --role analyst --out", _folder["ann.token"]);
         _token = _folder["ann.token"];
         await FailsAsync("Only its author or an administrator may {verb} job {n}.", "job delete 1");
+        await FailsAsync("Only its author or an administrator may {verb} job {n}.", "job resume 1");
         await FailsAsync(
             "{key}: {file} was not uploaded. Name a file on your machine.",
             "job submit --set",

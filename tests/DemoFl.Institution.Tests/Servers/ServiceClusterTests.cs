@@ -151,6 +151,51 @@ public sealed class ServiceClusterTests
         await HasAsync(cluster.Servers[restarted], "jobs/0001/checkpoints/round-000003.safetensors");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Resume_AtTheNextCoordinator_ContinuesFromTheLastCommit(bool afterAnotherJob)
+    {
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        await cluster.StartAllAsync();
+        int first = await CoordinatorAsync(cluster);
+        await SubmitAsync(cluster, first, "stopped", rounds: 3);
+        var third = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        cluster.Join(3, () => new StubTrainer(
+                async (spec, _, cancellation) =>
+                {
+                    if (spec.Round.Value == 3)
+                    {
+                        third.TrySetResult();
+                        await Task.Delay(Timeout.Infinite, cancellation);
+                    }
+
+                    return StubTrainer.Result(100);
+                }
+            ));
+        await third.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        await cluster.AskAsync(cluster.Servers[first].Address!, (c, o) => c.StopAsync(new JobNumber { Number = 1 }, o));
+        await UntilAsync(() => cluster.Servers.All(server => StateOf(server.Folder, 1) == JobState.Stopped));
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StopAsync()));
+        if (afterAnotherJob)
+        {
+            await SubmitAsync(cluster, first, "other", rounds: 1);
+            cluster.Join(3);
+            await EndedAsync(cluster, first, 2);
+        }
+
+        await cluster.Servers[first].StopAsync();
+        int next = await CoordinatorAsync(cluster);
+        await cluster.AskAsync(cluster.Servers[next].Address!, (c, o) => c.ResumeAsync(new JobNumber { Number = 1 }, o));
+        cluster.Join(3);
+        await EndedAsync(cluster, next, 1);
+        await cluster.StartAsync(first);
+        await EndedAsync(cluster, first, 1);
+        await Task.WhenAll(cluster.Servers.Select(server => HasAsync(server, "jobs/0001/checkpoints/round-000004.safetensors")));
+        var report = RunReport.Read(Path.Combine(cluster.Servers[next].Folder, "jobs/0001/report.json"))!;
+        Assert.Equal((true, 4ul), (report.Succeeded, report.Rounds[^1].Round));
+    }
+
     /// <summary>Waits for a coordinator and returns its index.</summary>
     private static async Task<int> CoordinatorAsync(ServerCluster cluster)
     {

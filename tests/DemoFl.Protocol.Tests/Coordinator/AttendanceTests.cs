@@ -47,6 +47,26 @@ public class AttendanceTests
         Assert.Equal(agreesOnKeys ? [] : [(4, OutCause.Unkeyed)], DroppedIn(_coordinator.CommitOpenRound()));
     }
 
+    [Fact]
+    public void Site_ThatThisCoordinatorHasNotSeen_IsNamedInEveryRoundUntilItTakesPart()
+    {
+        var coordinator = new CoordinatorUnderTest(Some.Rules(rounds: 100) with { Sites = ["node-00", "node-04"] });
+        coordinator.ToUploading();
+        Assert.Equal(["node-04"], NamesInNextCommit());
+        coordinator.Arrive(4);
+        Assert.Equal(["node-04"], NamesInNextCommit());
+        coordinator.Keyed(4);
+        Assert.Equal(["node-04"], NamesInNextCommit());
+        Assert.Empty(NamesInNextCommit());
+
+        string[] NamesInNextCommit() =>
+            [
+                .. from report in coordinator.CommitOpenRound().OfType<CoordinatorEffect.Report>()
+                where report.Event is CoordinatorEvent.Dropped
+                select ((CoordinatorEvent.Dropped)report.Event).Name,
+            ];
+    }
+
     private static IEnumerable<(int, OutCause)> DroppedIn(List<CoordinatorEffect> effects) =>
         effects
             .OfType<CoordinatorEffect.Report>()

@@ -21,6 +21,7 @@ internal static class JobCommand
         JobStop.Create(),
         JobLogs.Create(),
         JobDownload.Create(),
+        JobResume.Create(),
         JobRetry.Create(),
         JobDelete.Create(),
     };

@@ -26,7 +26,7 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
         }
 
         await Output.WriteLineAsync(
-            json ? JobText.JsonOf(job) : $"Job {job.Number} is submitted. Follow it with `demofl job logs {job.Number}`."
+            json ? JobText.JsonOf(job) : $"Job {job.Number} is {VerbOf(job)}. Follow it with `demofl job logs {job.Number}`."
         );
         return ExitCode.Success;
     }
@@ -34,7 +34,7 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
     /// <summary>Waits for a job's end. For a query or JSON, standard output has the result alone.</summary>
     public async Task<JobEntry> WaitAsync(JobEntry job)
     {
-        await Error.WriteLineAsync($"Job {job.Number} is submitted. Waiting for it; Ctrl-C does not stop the job.");
+        await Error.WriteLineAsync($"Job {job.Number} is {VerbOf(job)}. Waiting for it; Ctrl-C does not stop the job.");
         if (!json && job.HasModel)
         {
             return await LogAsync(job.Number);
@@ -106,6 +106,8 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
 
         await WriteJsonAsync(job);
     }
+
+    private static string VerbOf(JobEntry queued) => queued.ResumedUnixMs > 0 ? "resumed" : "submitted";
 
     private async Task WriteJsonAsync(JobEntry job, string moreFields = "")
     {

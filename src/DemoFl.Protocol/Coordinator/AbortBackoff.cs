@@ -1,0 +1,108 @@
+using System.Collections.Immutable;
+
+namespace DemoFl.Protocol;
+
+/// <summary>
+/// Exponential backoff between aborted rounds. A party does not announce its recovery, so the round after each pause is the probe. The
+/// pauses between aborts that count towards the run's limit double up to a fixed last one: their sum does not depend on that limit.
+/// </summary>
+internal sealed class AbortBackoff(CoordinatorRules rules)
+{
+    private const int MaxDoublings = 20;
+
+    /// <summary>A shorter pause is skipped.</summary>
+    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LastWithoutFault = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan FirstAfterFault = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LastAfterFault = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongestInOutage = TimeSpan.FromMinutes(5);
+
+    private ImmutableArray<CoordinatorEvent.Refused> _faults = [];
+    private TimeSpan? _outageSince;
+
+    /// <summary>The end of the current pause; null if a round may open.</summary>
+    public TimeSpan? Deadline { get; private set; }
+
+    /// <summary>The aborts that did not count, since the run last made progress.</summary>
+    public int Outages { get; private set; }
+
+    /// <summary>Ends the pause on time, or when a faulty party's node has restarted.</summary>
+    public void Step(CoordinatorInput input, TimeSpan now)
+    {
+        if (Deadline <= now || (input is CoordinatorInput.NodeArrived arrived && _faults.Any(fault => fault.Node == arrived.Node)))
+        {
+            Deadline = null;
+        }
+    }
+
+    /// <summary>
+    /// Whether an abort is exempt from the limit. Such a round lacked k_min, so no leader was asked for its sum and nothing was revealed.
+    /// </summary>
+    public bool IsOutage(CoordinatorRound round, Question question) =>
+        rules.Backoff is { WaitsForOutages: true }
+        && rules.Noise is null
+        && round.Spec.Noise is null
+        && question.Until is null
+        && question.Without?.Then is not NextStep.Ask
+        && !FaultsOf(round, DeclineKind.Outage).IsEmpty;
+
+    /// <summary>Whether the outage has lasted as long as a required party may be absent.</summary>
+    public bool HasOutlasted(Abandonment without, TimeSpan now) => now - _outageSince >= without.Patience;
+
+    /// <summary>Pauses after an abort for which <see cref="IsOutage"/> holds.</summary>
+    public void AfterOutage(CoordinatorRound round, Abandonment? without, TimeSpan now, List<CoordinatorEffect> effects)
+    {
+        var since = _outageSince ??= now;
+        var pause = Min(FirstAfterFault * (1 << Math.Min(Outages++, MaxDoublings)), LongestInOutage);
+        pause = without is null ? pause : Min(pause, since + without.Patience - now);
+        (_faults, Deadline) = (FaultsOf(round, DeclineKind.Outage), now + pause);
+        effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForRecovery(_faults, pause, AttemptsLeft: null)));
+    }
+
+    /// <summary>Pauses after any other abort, which is the <paramref name="aborts"/>th in a row.</summary>
+    public void AfterAbort(CoordinatorRound round, int aborts, TimeSpan now, List<CoordinatorEffect> effects)
+    {
+        if (rules.Backoff is null || aborts == 0)
+        {
+            return;
+        }
+
+        int left = rules.MaxConsecutiveAborts - aborts;
+        _faults = FaultsOf(round, DeclineKind.Failure);
+        var pause = (_faults.IsEmpty ? LastWithoutFault : LastAfterFault) / (1 << Math.Min(left - 1, MaxDoublings));
+        if (!_faults.IsEmpty)
+        {
+            pause = pause < FirstAfterFault ? FirstAfterFault : pause;
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForRecovery(_faults, pause, left)));
+        }
+
+        // A single abort, such as by a lost leader, is repeated at once.
+        Deadline = !_faults.IsEmpty || (aborts > 1 && pause >= Shortest) ? now + pause : null;
+    }
+
+    /// <summary>Starts afresh, because the run has made progress.</summary>
+    public void Reset() => (_faults, _outageSince, Deadline, Outages) = ([], null, null, 0);
+
+    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
+    /// <summary>The declines of at least this kind, if the round lacked k_min and would reach it once they end; otherwise none.</summary>
+    private ImmutableArray<CoordinatorEvent.Refused> FaultsOf(CoordinatorRound round, DeclineKind least)
+    {
+        var faults = ImmutableArray.CreateBuilder<CoordinatorEvent.Refused>();
+        int hopeful = round.Spec.Participants.Length;
+        foreach (var party in round.HadTooFew ? round.Spec.Participants : [])
+        {
+            switch (round.AbsenceOf(party))
+            {
+                case (OutCause.Declined, var reason) when rules.Backoff!.KindOf(reason) >= least:
+                    faults.Add(new CoordinatorEvent.Refused(round.Spec.Round, party, reason));
+                    break;
+                case (OutCause.Declined or OutCause.Late, _):
+                    hopeful--;
+                    break;
+            }
+        }
+
+        return hopeful >= round.Spec.KMin ? faults.ToImmutable() : [];
+    }
+}

@@ -1,0 +1,19 @@
+namespace DemoFl.Relay.Jobs;
+
+/// <summary>One reason for which a job makes no progress, for the metrics.</summary>
+/// <param name="Site">The node's name; empty if the cause is not at a known node.</param>
+/// <param name="Cause">One of the constants.</param>
+internal sealed record JobWait(string Site, string Cause)
+{
+    public const string Offline = "offline";
+    public const string NotJoined = "not_joined";
+    public const string Refused = "refused";
+    public const string Approval = "approval";
+    public const string Loading = "loading";
+    public const string Trainer = "trainer";
+    public const string NodeDisk = "node_disk";
+    public const string ServerDisk = "server_disk";
+
+    /// <summary>Bounds the number of time series.</summary>
+    public const int MaxPerJob = 100;
+}
