@@ -67,6 +67,12 @@ internal static partial class Log
     [LoggerMessage(76, LogLevel.Warning, "{Path} is damaged. This server continues from the other servers' state")]
     public static partial void Repairing(ILogger logger, string path);
 
+    [LoggerMessage(77, LogLevel.Warning, "The disk is full, and the job queue is paused until there is space: {Reason}")]
+    public static partial void QueuePaused(ILogger logger, string reason);
+
+    [LoggerMessage(78, LogLevel.Information, "The disk has space again, and the job queue continues")]
+    public static partial void QueueResumed(ILogger logger);
+
     [LoggerMessage(54, LogLevel.Information, "Fetching a missing or corrupt file from the other servers: {Reason}")]
     public static partial void Incomplete(ILogger logger, string reason);
 
