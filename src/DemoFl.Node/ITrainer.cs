@@ -46,7 +46,7 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
 /// <summary>Trains one party's update. One call at a time.</summary>
 public interface ITrainer
 {
-    /// <summary>Says what keeps this trainer from doing the job, or null. Asked at every join, before the first round of that membership.</summary>
+    /// <summary>Says what keeps this trainer from doing the job, or null. Asked at every join, unless it is training for that job.</summary>
     Task<string?> ObjectionAsync(JobTerms job, CancellationToken cancellation);
 
     /// <summary>

@@ -218,7 +218,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     {
         here = here with { Certificate = here.CertificateNow?.Invoke() ?? here.Certificate };
         _server.Refresh();
-        using var session = await ServerSession.JoinAsync(here, looks, _server, memories.HeadOf, _clock, cancellation);
+        using var session = await ServerSession.JoinAsync(here, looks, _server, memories, _clock, cancellation);
         Log.Connected(logger, here.Name, here.Server);
         if (here.Servers is not null)
         {
@@ -235,10 +235,13 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     /// </summary>
     private async Task<(bool Succeeded, string Reason)?> StayAsync(NodeOptions here, ServerSession session, RunMemories memories, CancellationToken cancellation)
     {
-        using var loop = new NodeLoop(here, session, await memories.RecallAsync(session.Run), new NodeSignals(observer), _clock, logger);
+        var earlier = await memories.RecallAsync(session.Run);
+        using var loop = new NodeLoop(here, session, earlier, memories.Training, new NodeSignals(observer), _clock, logger);
         try
         {
-            return await loop.RunAsync(cancellation);
+            var outcome = await loop.RunAsync(cancellation);
+            await (outcome is null ? Task.CompletedTask : memories.Training.CancelAsync(session.Run));
+            return outcome;
         }
         finally
         {

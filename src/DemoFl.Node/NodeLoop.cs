@@ -40,7 +40,9 @@ internal sealed class NodeLoop : IDisposable
     private (bool Succeeded, string Reason)? _outcome;
     private bool _suspended;
 
-    public NodeLoop(NodeOptions options, ServerSession session, Recollection earlier, INodeObserver observer, TimeProvider clock, ILogger logger)
+    public NodeLoop(
+        NodeOptions options, ServerSession session, Recollection earlier, KeptTraining kept, INodeObserver observer, TimeProvider clock,
+        ILogger logger)
     {
         (_options, _session, _observer, _logger, _inbox) = (options, session, observer, logger, new NodeInbox(clock));
         var gate = DisclosureGate.Of(options);
@@ -66,7 +68,8 @@ internal sealed class NodeLoop : IDisposable
             hybridOnly: session.Job.HybridOnly || options.Owner?.Policy.HybridKeys == true);
         _unsettled = new UnsettledEffects(_channels.Awaits);
         _rounds = new RoundTasks(
-            options, session, _channels, new BackgroundWork(options.Name, _inbox.PostAsync, logger), times, spares, _subjects, logger, earlier.Held);
+            options, session, _channels, new BackgroundWork(options.Name, _inbox.PostAsync, logger), times, spares, _subjects,
+            kept, logger, earlier.Held);
         _mail = new PeerMail(options.Name, session, _channels, _rounds, options.Books, logger);
         _record = options.Record is { } record ? new EffectRecord(record, options.Name, logger) : null;
         (Recollection, _head) = (earlier, earlier.Head);
@@ -268,6 +271,7 @@ internal sealed class NodeLoop : IDisposable
                 _channels.CloseRound(m.Round);
                 break;
             case NodeEffect.ObserveTotals m:
+                _rounds.Committed(m.Commit.ModelHash);
                 _subjects.Of(m.Spec)?.Committed(m.Spec, m.Commit.Parties, m.Commit.Totals);
                 break;
             case NodeEffect.Report m:

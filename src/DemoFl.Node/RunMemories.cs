@@ -4,7 +4,7 @@ namespace DemoFl.Node;
 
 /// <summary>
 /// What a process knows of the runs it has taken part in, whoever coordinates them: a node that forgot would let a round or a term be played twice. For one node at
-/// a time. Disposing clears what is held for a sum.
+/// a time. Disposing clears what is held for a sum, and cancels the training.
 /// </summary>
 public sealed class RunMemories : IAsyncDisposable
 {
@@ -12,6 +12,9 @@ public sealed class RunMemories : IAsyncDisposable
     private const int MaxRuns = 1_000;
 
     private readonly Dictionary<RunId, Recollection> _memories = [];
+
+    /// <summary>The node's training, of whichever run asked for it last.</summary>
+    internal KeptTraining Training { get; } = new();
 
     /// <summary>Whether it has taken part in none.</summary>
     internal bool IsEmpty => _memories.Count == 0;
@@ -40,6 +43,7 @@ public sealed class RunMemories : IAsyncDisposable
     /// <summary>Forgets a run that has ended, and those in which no term was opened.</summary>
     internal async Task ForgetAsync(RunId run)
     {
+        await Training.CancelAsync(run);
         foreach (var (other, left) in _memories.Where(m => m.Key == run || (m.Value.Head is null && m.Value.Memory == default)).ToArray())
         {
             _memories.Remove(other);
@@ -50,6 +54,7 @@ public sealed class RunMemories : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        await Training.CancelAsync(run: null);
         foreach (var (run, left) in _memories.ToArray())
         {
             _memories[run] = await left.ClearedAsync();

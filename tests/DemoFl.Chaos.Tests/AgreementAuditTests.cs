@@ -104,7 +104,7 @@ public sealed class AgreementAuditTests : FolderTests
 
     private LogEntry Commit(ulong index, ulong round, string[] parties)
     {
-        _model.Commit(round, parties, Names.Length);
+        _model.Commit(parties, Names.Length);
         foreach (string name in parties)
         {
             FolderOf(name);

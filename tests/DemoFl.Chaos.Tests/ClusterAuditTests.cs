@@ -88,7 +88,7 @@ public sealed class ClusterAuditTests : FolderTests
     {
         Save(Servers, Commit(1, Nodes));
         Look();
-        _model.Commit(2, Nodes, Nodes.Length);
+        _model.Commit(Nodes, Nodes.Length);
         Safetensors.Write(
             Path.Combine(FolderOf("server-2"), "checkpoints", "round-1"),
             GridUpdates.LayoutOf(Dimension),
@@ -141,7 +141,7 @@ public sealed class ClusterAuditTests : FolderTests
 
     private JournalRecord Commit(ulong round, string[] parties)
     {
-        _model.Commit(round, parties, Nodes.Length);
+        _model.Commit(parties, Nodes.Length);
         foreach (string server in Servers)
         {
             Safetensors.Write(

@@ -23,11 +23,11 @@ public sealed class ExactModelTests
             var sum = new RingVector(RingWidth.Bits32, Dimension);
             foreach (string party in Parties)
             {
-                sum.Add(Encoded(party, round, model, encoding));
+                sum.Add(Encoded(party, model, encoding));
             }
 
             FixedPoint.Apply(sum, encoding, (ulong)Parties.Sum(GridUpdates.SamplesOf), model);
-            oracle.Commit(round, Parties, selected);
+            oracle.Commit(Parties, selected);
 
             Assert.Equal(model, oracle.Values.ToArray());
         }
@@ -38,8 +38,8 @@ public sealed class ExactModelTests
     {
         var (all, less) = (new ExactModel(Dimension), new ExactModel(Dimension));
 
-        all.Commit(1, Parties, 5);
-        less.Commit(1, Parties[..4], 5);
+        all.Commit(Parties, 5);
+        less.Commit(Parties[..4], 5);
 
         Assert.NotEqual(all.Hash, less.Hash);
     }
@@ -59,7 +59,7 @@ public sealed class ExactModelTests
 
         for (ulong round = 1; round <= 1000; round++)
         {
-            oracle.Commit(round, Parties, 5);
+            oracle.Commit(Parties, 5);
         }
 
         Assert.All(oracle.Values.ToArray(), v => Assert.InRange(v, 1.1f, 1.9f));
@@ -73,9 +73,9 @@ public sealed class ExactModelTests
     [InlineData(9, (1L << 27) - 1)]
     public void MaxUnitsOf_Selected_IsTheRingsShare(int selected, long units) => Assert.Equal(units, ExactModel.MaxUnitsOf(selected));
 
-    private static RingVector Encoded(string party, ulong round, float[] model, Encoding encoding)
+    private static RingVector Encoded(string party, float[] model, Encoding encoding)
     {
-        float[] trained = [.. model.Zip(GridUpdates.DeltaOf(party, round, Dimension), (w, d) => w + d)];
+        float[] trained = [.. model.Zip(GridUpdates.DeltaOf(party, GridUpdates.RoundOf(model), Dimension), (w, d) => w + d)];
         var vector = new RingVector(RingWidth.Bits32, Dimension);
         using var rounding = new SecureRounding();
         var result = FixedPoint.EncodeDelta(model, trained, encoding.Weight(GridUpdates.SamplesOf(party)), encoding, rounding, vector);

@@ -53,7 +53,7 @@ public sealed class ModelAuditTests : FolderTests
 
     private CommittedRound Commit(ulong round, string[] parties)
     {
-        _model.Commit(round, parties, Parties.Length);
+        _model.Commit(parties, Parties.Length);
         return new CommittedRound(round, parties, Parties.Length, _model.Hash, $"round-{round}.safetensors");
     }
 

@@ -20,7 +20,7 @@ public class CoverageTests
         "second nonces announced",
         "early closings of all parties", "early closings with absent parties", "early sums released to an evil server",
         "closings in attempt 2 after an early one", "closings in attempt 3 after an early one",
-        "calibrations in round 0", "calibrations in later rounds", "leaders replaced in round 0", "fallbacks for legacy nodes",
+        "updates kept from an earlier round", "calibrations in round 0", "calibrations in later rounds", "leaders replaced in round 0", "fallbacks for legacy nodes",
         "overflows", "overflows with an evil server", "commits after an overflow", "views of an overflow and its repeat",
         "evaluations", "final evaluations skipped",
         "seeds that gave up, as they must or may", "seeds that succeeded", "seeds with an evil server", "views with a sum", "views beyond c + R",

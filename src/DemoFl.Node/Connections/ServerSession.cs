@@ -4,7 +4,6 @@ using DemoFl.Node.Standby;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Grpc.Core;
-using RunHead = DemoFl.V1.RunHead;
 
 namespace DemoFl.Node.Connections;
 
@@ -69,7 +68,7 @@ internal sealed class ServerSession : IDisposable
     /// <param name="options">Of the node.</param>
     /// <param name="looks">Whether only to see the job, where it trains: the table is to be read first, and a node that joined would be waited for.</param>
     /// <param name="connection">To the server.</param>
-    /// <param name="headOf">What is known of a run.</param>
+    /// <param name="memories">The runs that the process knows, and its training.</param>
     /// <param name="clock">For waits.</param>
     /// <param name="cancellation">Gives up.</param>
     /// <exception cref="UnreadTableException">The node knows the job now, and is to join again when it has read its table.</exception>
@@ -77,7 +76,7 @@ internal sealed class ServerSession : IDisposable
     /// <exception cref="RpcException">The server is not reachable now.</exception>
     /// <exception cref="RecordException">The owner's record cannot be written, so nothing was sent.</exception>
     public static async Task<ServerSession> JoinAsync(
-        NodeOptions options, bool looks, ServerConnection connection, Func<RunId, RunHead?> headOf, TimeProvider clock, CancellationToken cancellation)
+        NodeOptions options, bool looks, ServerConnection connection, RunMemories memories, TimeProvider clock, CancellationToken cancellation)
     {
         using var turn = await connection.Joins.TakeTurnAsync(clock, cancellation);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, turn.Late);
@@ -86,7 +85,7 @@ internal sealed class ServerSession : IDisposable
         var control = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Channel)).Attend(cancellationToken: cancellation);
         try
         {
-            var (run, accepted) = await ProveAsync(options, looks, bound, control, headOf, turn.Answered, either.Token);
+            var (run, accepted) = await ProveAsync(options, looks, bound, control, memories, turn.Answered, either.Token);
             var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
             var server = TrustedServer(options, accepted);
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job"));
@@ -104,7 +103,8 @@ internal sealed class ServerSession : IDisposable
                 throw new UnreadTableException(table, job) { Run = run };
             }
 
-            if (job.HasWeights && await options.Trainer.ObjectionAsync(job, either.Token) is { } objection)
+            Task<string?> AskTrainerAsync() => options.Trainer.ObjectionAsync(job, either.Token);
+            if (job.HasWeights && await memories.Training.CheckAsync(run, accepted.Job, AskTrainerAsync, either.Token) is { } objection)
             {
                 throw Holdup.Unfit.ToException(options.Name, objection);
             }
@@ -152,7 +152,7 @@ internal sealed class ServerSession : IDisposable
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         late.CancelAfter(TimedStreams.Patience);
         options.Record?.Require(RecordNote.Join(options.Server, new NodeId(new Hash256(options.Key.Id.Span))));
-        var (_, accepted) = await ProveAsync(options, looks: false, bound, call, _ => null, () => { }, late.Token);
+        var (_, accepted) = await ProveAsync(options, looks: false, bound, call, memories: null, () => { }, late.Token);
         return TrustedServer(options, accepted);
     }
 
@@ -200,7 +200,7 @@ internal sealed class ServerSession : IDisposable
     }
 
     private static async Task<(RunId Run, JoinAccepted Accepted)> ProveAsync(
-        NodeOptions options, bool looks, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, Func<RunId, RunHead?> headOf,
+        NodeOptions options, bool looks, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, RunMemories? memories,
         Action answered, CancellationToken cancellation)
     {
         try
@@ -215,7 +215,7 @@ internal sealed class ServerSession : IDisposable
                 JoinStatement.CurrentVersion, run, Field.Hash(challenge.Challenge, "challenge"), bound.Binding,
                 new NodeId(new Hash256(options.Key.Id.Span)), options.Incarnation);
             byte[] signature = options.Key.Sign(JoinStatement.Domain, statement.Statement());
-            var proof = new NodeFrame { Proof = new JoinProof { Signature = Field.Of(signature), Head = headOf(run) } };
+            var proof = new NodeFrame { Proof = new JoinProof { Signature = Field.Of(signature), Head = memories?.HeadOf(run) } };
             proof.Proof.Preview = options.Jobs?.Previews(run) ?? false;
             options.Record?.Count(proof);
             await control.RequestStream.SayInTimeAsync(proof, cancellation);

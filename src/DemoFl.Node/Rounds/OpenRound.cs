@@ -32,6 +32,9 @@ internal sealed class OpenRound(RoundOrder spec, SpareVectors spares) : IAsyncDi
     /// <summary>What this party has to say, once it has.</summary>
     public OwnAnswer? Answer { get; set; }
 
+    /// <summary>Completes when the answer may leave. A trained update is spent from then on.</summary>
+    public TaskCompletionSource Submitted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     /// <summary>The end of masking it.</summary>
     public Task Masking { get; set; } = Task.CompletedTask;
 

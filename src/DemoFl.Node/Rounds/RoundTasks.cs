@@ -16,11 +16,11 @@ namespace DemoFl.Node.Rounds;
 
 /// <summary>
 /// The long work of the open round, beside the node's loop: fetching, training, masking, sending, summing. Everything that touches a channel is
-/// called from the loop; what runs in the background has its seeds already. Closing a round cancels its work and clears its bytes.
+/// called from the loop; what runs in the background has its seeds already. Closing a round cancels its work and clears its bytes;
+/// only the training continues (<see cref="KeptTraining"/>).
 /// </summary>
 internal sealed class RoundTasks(
-    NodeOptions options, ServerSession session, NodeChannels channels, BackgroundWork background, RoundTimes times, SpareVectors spares, TaskHandlers subjects,
-    ILogger logger, OpenRound? kept = null)
+    NodeOptions options, ServerSession session, NodeChannels channels, BackgroundWork background, RoundTimes times, SpareVectors spares, TaskHandlers subjects, KeptTraining training, ILogger logger, OpenRound? kept = null)
     : IAsyncDisposable
 {
     private const int JointLeaders = 3;
@@ -47,7 +47,14 @@ internal sealed class RoundTasks(
     /// <inheritdoc cref="OwnAnswer.RefusalAfter"/>
     public string? RefusalAfter(BookHead seen) => _open?.Answer?.RefusalAfter(seen);
 
-    public void Open(RoundOrder spec) => _open = new OpenRound(spec, spares);
+    public void Open(RoundOrder spec)
+    {
+        _open = new OpenRound(spec, spares);
+        training.Observe(spec.Run, spec.Content);
+    }
+
+    /// <summary>The open round has committed this state.</summary>
+    public void Committed(Hash256 content) => training.Observe(session.Run, content);
 
     public void Prepare(RoundOrder spec)
     {
@@ -66,7 +73,7 @@ internal sealed class RoundTasks(
             // A subject takes one call at a time, and one that was cancelled may be slow to notice.
             await earlier;
             cancellation.ThrowIfCancellationRequested();
-            var answer = await subjects.Of(spec)!.AnswerAsync(spec, content, cancellation);
+            var answer = await training.AnswerAsync(subjects.Of(spec)!, spec, content, cancellation);
             cancellation.ThrowIfCancellationRequested();
             round.Answer = new OwnAnswer(spec, answer, spares, _gate.Charge(spec, answer));
             return new NodeInput.UpdatePrepared(spec.Round, round.Answer.Nonce);
@@ -75,6 +82,7 @@ internal sealed class RoundTasks(
 
     /// <summary>
     /// Encodes and masks, and hashes for the owner's record, while the announcements are on their way: the vector can leave as soon as they have arrived.
+    /// Encoding consumes a trained update, so that waits for the acknowledgements: a silent leader then costs no training.
     /// </summary>
     public void Mask(NodeEffect.MaskUpdate effect)
     {
@@ -89,6 +97,7 @@ internal sealed class RoundTasks(
         {
             try
             {
+                await (spec.AsksForTraining ? round.Submitted.Task.WaitAsync(cancellation) : Task.CompletedTask);
                 round.Update = await times.OfAsync("mask", spec, () => HeavyWork.RunAsync(() => Masked(round.Answer!, seeds), cancellation));
                 return null;
             }
@@ -102,6 +111,9 @@ internal sealed class RoundTasks(
     public void Submit(NodeEffect.SubmitVector effect)
     {
         var (spec, round) = (effect.Spec, _open!);
+
+        training.Send(spec);
+        round.Submitted.TrySetResult();
 
         // The round after a calibration reuses its update, and an institution has the model already.
         if (session.OffersPrefetch && spec is not RoundSpec { Purpose: RoundPurpose.Calibration } && options.KnownModel is null)

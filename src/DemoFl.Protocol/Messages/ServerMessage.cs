@@ -71,7 +71,7 @@ public abstract record ServerMessage
     /// <summary>The round is committed and durable.</summary>
     public sealed record RoundCommitted(Round Round, Hash256 ModelHash, int Parties, RoundTotals Totals) : ServerMessage;
 
-    /// <summary>The round changed nothing; the next one opens with fresh updates.</summary>
+    /// <summary>The round changed nothing. Parties whose vectors had begun to leave train again for the next one.</summary>
     public sealed record RoundAborted(Round Round, string Reason) : ServerMessage;
 
     /// <summary>The run is over.</summary>

@@ -50,6 +50,9 @@ public abstract record RoundOrder
     /// <summary>The noise that each leader adds to its sum; null for none.</summary>
     public virtual NoiseTerms? Noise => null;
 
+    /// <summary>Whether a party answers by training locally, which may outlast the round: see <see cref="UnsentUpdate{T}"/>.</summary>
+    public bool AsksForTraining => this is RoundSpec { Purpose: not RoundPurpose.Evaluation } || Noise is { Plan: not null };
+
     /// <summary>The signature's domain separator.</summary>
     public abstract string SignatureDomain { get; }
 

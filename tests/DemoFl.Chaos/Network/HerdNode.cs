@@ -51,7 +51,7 @@ internal sealed class HerdNode : INodeObserver, ITrainer, ILogger<Node.Node>, ID
 
     public Task<TrainingResult> TrainAsync(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation)
     {
-        float[] delta = GridUpdates.DeltaOf(Name, spec.Round.Value, parameters.Length);
+        float[] delta = GridUpdates.DeltaOf(Name, GridUpdates.RoundOf(parameters.Span), parameters.Length);
         for (int i = 0; i < delta.Length; i++)
         {
             parameters.Span[i] += delta[i];

@@ -80,7 +80,7 @@ internal sealed class AgreementAudit(int dimension, IReadOnlyList<string> instit
         }
 
         _rounds.Add(commit);
-        if (IsRight && !_model.TryCommit(commit.Round, institutions, (int)commit.Parties, HashOf(commit)))
+        if (IsRight && !_model.TryCommit(institutions, (int)commit.Parties, HashOf(commit)))
         {
             _wrong.Add($"round {commit.Round}: the model is not the sum of any {commit.Parties} of them");
         }

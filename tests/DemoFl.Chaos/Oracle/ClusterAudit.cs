@@ -101,7 +101,7 @@ internal sealed class ClusterAudit(int dimension, IReadOnlyList<string> nodes, I
     {
         foreach (var commit in _committed.Values.Where(c => c.Round > _compared && _wrong.Count == 0).ToArray())
         {
-            if (!_model.TryCommit(commit.Round, nodes, (int)commit.Parties, HashOf(commit)))
+            if (!_model.TryCommit(nodes, (int)commit.Parties, HashOf(commit)))
             {
                 _wrong.Add($"round {commit.Round}: the model is not that of round {_compared} and the sum of any {commit.Parties} nodes");
             }

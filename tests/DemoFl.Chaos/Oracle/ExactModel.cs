@@ -24,24 +24,22 @@ internal sealed class ExactModel(int dimension)
     public static string HashOf(ReadOnlySpan<float> values) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(values)));
 
     /// <summary>Takes one round's sum.</summary>
-    /// <param name="round">Its number.</param>
     /// <param name="parties">B, by name; at least one.</param>
     /// <param name="selected">n_max, the parties that were selected: it sets b.</param>
-    public void Commit(ulong round, IReadOnlyCollection<string> parties, int selected) => _values = After(round, parties, selected);
+    public void Commit(IReadOnlyCollection<string> parties, int selected) => _values = After(parties, selected);
 
     /// <summary>Takes the sum of a round of which only is known how many are in it, and what came of it. False, and no change, when that is nobody's sum.</summary>
-    /// <param name="round">Its number.</param>
     /// <param name="among">All that may be in it, a few.</param>
     /// <param name="count">So many are.</param>
     /// <param name="hash">Of the model after it.</param>
-    public bool TryCommit(ulong round, IReadOnlyList<string> among, int count, string hash)
+    public bool TryCommit(IReadOnlyList<string> among, int count, string hash)
     {
         for (int selected = among.Count; selected >= count; selected--)
         {
             for (uint chosen = 0; chosen < 1u << among.Count; chosen++)
             {
                 if (BitOperations.PopCount(chosen) == count
-                    && After(round, [.. among.Where((_, i) => (chosen >> i & 1) == 1)], selected) is var values && HashOf(values) == hash)
+                    && After([.. among.Where((_, i) => (chosen >> i & 1) == 1)], selected) is var values && HashOf(values) == hash)
                 {
                     _values = values;
                     return true;
@@ -71,9 +69,10 @@ internal sealed class ExactModel(int dimension)
         return (long)Math.Round(exact);
     }
 
-    private float[] After(ulong round, IReadOnlyCollection<string> parties, int selected)
+    private float[] After(IReadOnlyCollection<string> parties, int selected)
     {
         long maxUnits = MaxUnitsOf(selected);
+        ulong round = GridUpdates.RoundOf(_values);
         var sum = new long[_values.Length];
         long samples = 0;
         foreach (string party in parties)

@@ -49,7 +49,7 @@ internal sealed class ModelAudit(ExactModel? model)
             return;
         }
 
-        oracle.Commit(commit.Round, commit.Parties, selected);
+        oracle.Commit(commit.Parties, selected);
         if (oracle.Hash != commit.ModelHash)
         {
             _wrong.Add($"round {commit.Round}: the model is not the sum of {string.Join(", ", commit.Parties)}");

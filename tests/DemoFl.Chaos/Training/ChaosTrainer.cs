@@ -153,7 +153,7 @@ internal sealed class ChaosTrainer : V1.Trainer.TrainerBase, IAsyncDisposable
     private static byte[] Trained(TrainHeader header, byte[] model)
     {
         var values = MemoryMarshal.Cast<byte, float>(model.AsSpan());
-        float[] delta = GridUpdates.DeltaOf(header.Party, header.Round, values.Length);
+        float[] delta = GridUpdates.DeltaOf(header.Party, GridUpdates.RoundOf(values), values.Length);
         for (int i = 0; i < values.Length; i++)
         {
             values[i] += delta[i];

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using DemoFl.Learning;
@@ -6,7 +7,7 @@ using DemoFl.Learning;
 namespace DemoFl.Chaos.Training;
 
 /// <summary>
-/// The updates of the chaos trainer: known functions of (party, round, place) whose fixed-point values are whole numbers, so that stochastic rounding has
+/// The updates of the chaos trainer: known functions of (party, model, place) whose fixed-point values are whole numbers, so that stochastic rounding has
 /// nothing to decide and the sum of any set of parties is known to the bit. Thread-safe.
 /// </summary>
 /// <remarks>
@@ -41,6 +42,10 @@ internal static class GridUpdates
 
     /// <summary>C_i: 1,024, 2,048 or 3,072, by the party's name.</summary>
     public static long SamplesOf(string party) => SampleUnit * (1 + (HashOf(party, 0)[0] % 3));
+
+    /// <summary>Stands for the round that trains from this model. The number would not do: an update may outlive an aborted round.</summary>
+    public static ulong RoundOf(ReadOnlySpan<float> model) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(MemoryMarshal.AsBytes(model)));
 
     /// <summary>Delta, d values: <see cref="StepsOf"/> in units of 2^-11.</summary>
     public static float[] DeltaOf(string party, ulong round, int dimension) => [.. StepsOf(party, round, dimension).Select(s => s * Step)];

@@ -29,7 +29,7 @@ public sealed class ServerSessionTests
             {
                 refusals.Add(
                     await Assert.ThrowsAsync<RpcException>(() =>
-                        ServerSession.JoinAsync(options, looks: false, connection, _ => null, TimeProvider.System, CancellationToken.None)
+                        ServerSession.JoinAsync(options, looks: false, connection, new RunMemories(), TimeProvider.System, CancellationToken.None)
                     )
                 );
             }

@@ -59,7 +59,7 @@ public sealed partial class SecrecyTests
         using var key = IdentityKey.Create();
         using var connection = new ServerConnection(federation.Address, null);
         var options = federation.Members[0].Options with { Name = "spy", Key = key, Incarnation = Member.NewIncarnation(), CanLead = false };
-        using var membership = await ServerSession.JoinAsync(options, looks: false, connection, _ => null, TimeProvider.System, CancellationToken.None);
+        using var membership = await ServerSession.JoinAsync(options, looks: false, connection, new RunMemories(), TimeProvider.System, CancellationToken.None);
         string token = membership.Call(CancellationToken.None).Headers!.Single(h => h.Key == "demofl-session").Value;
         Assert.Equal(64, token.Length);
 

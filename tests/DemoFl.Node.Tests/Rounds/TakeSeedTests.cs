@@ -23,7 +23,7 @@ public sealed class TakeSeedTests : IAsyncDisposable
         var background = new BackgroundWork("dan", _ => ValueTask.CompletedTask, NullLogger.Instance);
         _tasks = new RoundTasks(
             _circle.NewHolder.Options, null!, _circle.NewHolder.Book, background, new RoundTimes("dan", _circle.NewHolder.Id, TimeProvider.System), new SpareVectors(),
-            null!, NullLogger.Instance);
+            null!, new KeptTraining(), NullLogger.Instance);
         _tasks.Open(Spec(Layout.Masked));
     }
 

@@ -57,6 +57,50 @@ public sealed class PrivateTrainerTests : FolderTests
     }
 
     [Fact]
+    public async Task Run_RoundAbortsWhileAllTrain_KeepsTheTrainingAndChargesTheOneAnswer()
+    {
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously),
+            finish = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        int calls = 0;
+        await using var fake = await new FakeTrainer(
+            async (_, model, replies, _) =>
+            {
+                if (Interlocked.Increment(ref calls) == 3)
+                {
+                    started.SetResult();
+                }
+
+                await finish.Task;
+                await FakeTrainer.ReplyAsync(replies, model, FakeTrainer.GoodSummary());
+            }
+        ).StartAsync();
+        var budget = new PrivacyBudget(1, 1e-5);
+        var noise = GaussianRounds.Calibrate(budget, rounds: 2)! with { Unit = PrivacyUnit.Owner, Plan = PerOwner.Plan };
+        var rules = Rules.Of(nodes: 3, noise.Rounds) with { Noise = noise, Training = Rules.PlanOf(Dimension) with { Model = "external" } };
+        await using var federation = await Federation.StartAsync(new Job("private", Tensors, new float[Dimension], rules));
+        await using var wire = new Federations.Wire(federation.Address);
+        var trainers = Enumerable.Range(0, 3).Select(i => fake.Trainer($"n-{i}")).ToList();
+        federation.JoinAll(trainers, (o, i) =>
+            o with
+            {
+                Server = i == 0 ? wire.Address : o.Server,
+                Spending = new(Folder[$"{o.Name}.book"], budget),
+            }
+        );
+        await started.Task;
+
+        wire.Cut();
+        await federation.Events.WhenAsync<CoordinatorEvent.RoundStarted>(e => e.Spec.Round == new Round(2));
+        finish.SetResult();
+        await federation.CompleteAsync();
+
+        trainers.ForEach(t => t.Dispose());
+        Assert.Equal(3, calls);
+        double oneRound = PrivacyLoss.Of([GaussianRounds.Cost(noise, 1)]).EpsilonAt(1e-5);
+        Assert.Equal(oneRound, OwnerBook.Open(Folder["n-0.book"]).Loss().EpsilonAt(1e-5), 1e-9);
+    }
+
+    [Fact]
     public async Task Run_PerRecord_GradientsAreNotFinite_TellsTheServerNoCause()
     {
         var summary = new TrainSummary { SampleCount = 100, PerExample = true };

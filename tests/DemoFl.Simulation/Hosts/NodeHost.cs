@@ -35,7 +35,7 @@ internal sealed class NodeHost
             new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory), randomness.Next());
         _seals = new Seals(federation.Scenario.Rules.Run, resident.Id, incarnation, new Keyring(resident.Id, randomness, federation.Signatures));
         _unsettled = new UnsettledEffects(slot => Channels.ToHolder(slot) is { IsSettled: false });
-        _work = new NodeWork(this, federation, _seals.Book, randomness, federation.NewLink($"{resident.Name} uploads {session}"));
+        _work = new NodeWork(this, federation, _seals.Book, randomness, federation.NewLink($"{resident.Name} uploads {session}"), held);
         if (memory.Agreed is { } agreed)
         {
             _work.Vectors.Inherit(held!, agreed.Spec.Round);
@@ -76,6 +76,7 @@ internal sealed class NodeHost
     {
         IsAlive = false;
         _work.Uploads.Cut();
+        _work.EndRound();
         _alarm.Set(null);
         _inbox.Clear();
     }

@@ -11,6 +11,9 @@ internal sealed class NodeVectors(ChannelBook<PairKeys> book, SplitMix64 randomn
     /// <summary>The round this session takes part in, or null.</summary>
     public RoundOrder? Open { get; private set; }
 
+    /// <summary>The party's training; it belongs to the process, and passes from session to session.</summary>
+    public required UnsentUpdate<LocalTraining> Unsent { get; init; }
+
     public void Join(RoundOrder spec) => Open = spec;
 
     /// <summary>Takes over what an earlier session of the process holds as a leader of a round that it may still be asked about.</summary>

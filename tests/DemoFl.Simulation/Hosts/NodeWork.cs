@@ -1,13 +1,26 @@
 namespace DemoFl.Simulation;
 
 /// <summary>What a node does beside its loop: training, masking, sending vectors and sums.</summary>
-internal sealed class NodeWork(NodeHost host, Federation federation, ChannelBook<PairKeys> book, SplitMix64 randomness, Link uploads)
+internal sealed class NodeWork(
+    NodeHost host, Federation federation, ChannelBook<PairKeys> book, SplitMix64 randomness, Link uploads, NodeVectors? earlier)
 {
     private static readonly TimeSpan LongestTraining = TimeSpan.FromMilliseconds(800);
 
     public Link Uploads => uploads;
 
-    public NodeVectors Vectors { get; } = new(book, randomness);
+    public NodeVectors Vectors { get; } = new(book, randomness)
+    {
+        Unsent = earlier?.Unsent ?? new UnsentUpdate<LocalTraining>(training => training.Cancel(federation.Events.Now)),
+    };
+
+    /// <summary>The round or the session is over. A node of an earlier release loses its training with it.</summary>
+    public void EndRound()
+    {
+        if (!federation.Scenario.KeepsTraining || host.IsLegacy)
+        {
+            Vectors.Unsent.Cancel();
+        }
+    }
 
     public void Do(NodeEffect effect)
     {
@@ -15,6 +28,10 @@ internal sealed class NodeWork(NodeHost host, Federation federation, ChannelBook
         {
             case NodeEffect.OpenRound m:
                 Vectors.Join(m.Spec);
+                Vectors.Unsent.Observe(m.Spec.Run, m.Spec.Content);
+                break;
+            case NodeEffect.ObserveTotals m:
+                Vectors.Unsent.Observe(m.Spec.Run, m.Commit.ModelHash);
                 break;
             case NodeEffect.PrepareUpdate m:
                 Train(m.Spec);
@@ -37,6 +54,7 @@ internal sealed class NodeWork(NodeHost host, Federation federation, ChannelBook
             case NodeEffect.CloseRound m:
                 Vectors.Forget(m.Round);
                 book.CloseRound(m.Round);
+                EndRound();
                 break;
         }
     }
@@ -55,6 +73,10 @@ internal sealed class NodeWork(NodeHost host, Federation federation, ChannelBook
         {
             ulong[] update = Ring.Draw(randomness);
             var nonce = new Nonce(randomness.Next256());
+            var length = habit == Habit.Late ? (2 * spec.UploadDeadline) + prompt : prompt;
+            var call = Begin(new LocalTraining(spec, update, federation.Events.Now, length));
+            federation.Promises.Training.OnAnswered(host, nonce, call);
+            update = call.Words;
             if (spec is RoundSpec training && ExactAnswer.IsAskedBy(training))
             {
                 var trained = LocalUpdate.Of(federation.Scenario, host.Resident, spec.Content);
@@ -66,12 +88,30 @@ internal sealed class NodeWork(NodeHost host, Federation federation, ChannelBook
             Vectors.Prepare(spec.Round, update);
             federation.Promises.OnTrained(host, spec, update, nonce);
             host.After(
-                habit == Habit.Late ? (2 * spec.UploadDeadline) + prompt : prompt, () => host.Step(new NodeInput.UpdatePrepared(spec.Round, nonce)));
+                call.Ends > federation.Events.Now ? call.Ends - federation.Events.Now : TimeSpan.Zero, () => host.Step(new NodeInput.UpdatePrepared(spec.Round, nonce)));
         }
+    }
+
+    /// <summary>The kept training, or else this one. A late party's trainer is cancelled at the deadline, so it has nothing to keep.</summary>
+    private LocalTraining Begin(LocalTraining fresh)
+    {
+        if (!fresh.Request.AsksForTraining || host.Resident.Habit == Habit.Late)
+        {
+            return fresh;
+        }
+
+        if (Vectors.Unsent.For(fresh.Request) is { } kept)
+        {
+            return kept;
+        }
+
+        Vectors.Unsent.Keep(fresh.Request, fresh);
+        return fresh;
     }
 
     private void Submit(NodeEffect.SubmitVector submit)
     {
+        Vectors.Unsent.Send(submit.Spec);
         var (server, round) = (federation.Server, submit.Spec.Round);
         if (Vectors.Masked(round) is not var (words, masks))
         {

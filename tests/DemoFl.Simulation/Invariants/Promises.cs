@@ -30,8 +30,11 @@ internal sealed class Promises
         _sums = new SumPromises(federation.Scenario, words, federation.Tally);
         _times = new TimePromises(federation);
         _averaging = new AveragingPromises(federation.Tally);
+        Training = new TrainingPromises(federation.Tally);
         _views = federation.Scenario.Evil is null ? null : new RoundViews(federation);
     }
+
+    public TrainingPromises Training { get; }
 
     private bool IsHonest => _federation.Scenario.Evil is null;
 
@@ -126,6 +129,7 @@ internal sealed class Promises
         if (!party.Resident.IsCorrupt)
         {
             _parties.OnSubmitted(party, submit, masks);
+            Training.OnSubmitted(party, submit);
             _views?.OnSubmitted(party, submit, masks);
         }
     }
@@ -147,6 +151,7 @@ internal sealed class Promises
         {
             _sums.OnCommit(commit, total);
             _averaging.OnCommit(commit, total);
+            Training.OnCommit(commit);
         }
     }
 

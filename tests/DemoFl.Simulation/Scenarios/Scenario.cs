@@ -52,6 +52,9 @@ internal sealed record Scenario(
     /// <summary>The server passes on classical offers alone. Drawn apart from everything else, which stays as it was.</summary>
     public bool KeepsHybridOffersBack { get; } = Randomness.For(Seed, "hybrid offers").OneIn(8);
 
+    /// <summary>Whether training outlives its round; nodes of earlier releases cancel it. Drawn apart from everything else.</summary>
+    public bool KeepsTraining { get; init; } = Randomness.For(Seed, "kept training").OneIn(2);
+
     /// <summary>The indices of the nodes that do not sign early, like those of older releases.</summary>
     public ImmutableArray<int> OlderNodes { get; init; } = [];
 
@@ -98,6 +101,7 @@ internal sealed record Scenario(
         + $"on loss {Rules.Care.OnLoss}, tenure {Rules.Care.Tenure}{(Rules.Care.LeadersIntersect ? ", leaders intersect" : "")}{(KeepsHybridOffersBack ? ", classical offers" : "")}, "
         + $"habits [{string.Join(' ', Habits.Where(h => h != Habit.Diligent))}]\n  faults {Swarm.Faults} until {Swarm.HealedAt.TotalSeconds:0.0} s, troubles "
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
+        + (KeepsTraining ? "\n  training is kept" : "")
         + (OlderNodes.IsEmpty ? "" : $"\n  nodes [{string.Join(' ', OlderNodes)}] do not sign early")
         + (Exact is null ? "" : $"\n  {Exact}, evaluate every {Rules.Options!.EvaluateEvery}");
 }

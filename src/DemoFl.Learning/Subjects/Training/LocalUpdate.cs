@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using DemoFl.Sharing;
 
 namespace DemoFl.Learning;
 
@@ -24,14 +23,4 @@ internal sealed class LocalUpdate
 
     /// <summary>The array of W_t; null if it is shared.</summary>
     public float[]? OwnBefore => OwnsBefore && MemoryMarshal.TryGetArray(Before, out var array) ? array.Array : null;
-
-    /// <summary>Returns the arrays of an update that will not be sent to the pool.</summary>
-    public void Discard(SpareVectors spares)
-    {
-        spares.Return(After);
-        if (OwnBefore is { } before)
-        {
-            spares.Return(before);
-        }
-    }
 }

@@ -12,12 +12,9 @@ public sealed class TrainingParty(
     Func<Memory<float>, RoundSpec, CancellationToken, Task<TrainingResult>> train,
     TrainingWatch watch,
     SpareVectors spares
-) : IPartySubject
+) : IPartySubject, ITrainingSubject
 {
     private readonly ErrorFeedback _feedback = new();
-
-    /// <summary>The update behind the last calibration, and the round that it was trained for.</summary>
-    private (RoundSpec For, LocalUpdate Update)? _calibrated;
 
     /// <summary>The model's tensors; required for rounds with <see cref="RoundDetails"/>.</summary>
     public ParameterLayout? Tensors { get; init; }
@@ -34,34 +31,14 @@ public sealed class TrainingParty(
     /// <inheritdoc/>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
-        // An update is sent at most once: two sums with the same update in them could be subtracted.
-        var (spec, kept) = ((RoundSpec)order, _calibrated);
-        _calibrated = null;
-        if (kept is var (planned, unused) && !IsSameTraining(planned, spec))
+        if (!order.AsksForTraining)
         {
-            unused.Discard(spares);
-            kept = null;
+            return await EvaluateAsync((RoundSpec)order, content, cancellation);
         }
 
-        switch (spec.Purpose)
-        {
-            case RoundPurpose.Evaluation:
-                return await EvaluateAsync(spec, content, cancellation);
-            case RoundPurpose.Calibration:
-                var next = spec with { Round = spec.Round.Next, Details = spec.Details! with { Purpose = RoundPurpose.Update } };
-                var update = await TrainAsync(next, content, cancellation);
-                var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
-                new ExactEncoding(spec.Participants.Length, update.Tensors).WriteMagnitudes(
-                    update.Before.Span,
-                    update.After,
-                    update.Result.SampleCount,
-                    lanes
-                );
-                _calibrated = (next, update);
-                return new LanesAnswer(lanes);
-            default:
-                return new TrainedUpdate(spec, kept?.Update ?? await TrainAsync(spec, content, cancellation), spares, _feedback);
-        }
+        ITrainingSubject steps = this;
+        var training = await steps.FetchAsync(order, content, cancellation);
+        return steps.AnswerOf(order, await training(cancellation));
     }
 
     /// <inheritdoc/>
@@ -74,11 +51,36 @@ public sealed class TrainingParty(
         }
     }
 
-    /// <summary>A server could otherwise tell parties different things in the calibration, and then sum what they trained.</summary>
-    private static bool IsSameTraining(RoundSpec planned, RoundSpec asked) =>
-        (planned.Round, planned.ModelHash, planned.Training) == (asked.Round, asked.ModelHash, asked.Training)
-        && asked.Details is { } details
-        && planned.Details == details with { Limits = default };
+    async Task<Func<CancellationToken, Task<LocalUpdate>>> ITrainingSubject.FetchAsync(
+        RoundOrder order,
+        IRoundContent content,
+        CancellationToken cancellation
+    )
+    {
+        var spec = (RoundSpec)order;
+        if (spec.Purpose == RoundPurpose.Calibration)
+        {
+            // A calibration trains for the next round.
+            spec = spec with { Round = spec.Round.Next, Details = spec.Details! with { Purpose = RoundPurpose.Update } };
+        }
+
+        var (model, isSpare) = await content.ValuesAsync(cancellation);
+        return stop => TrainAsync(spec, model, isSpare, stop);
+    }
+
+    PartyAnswer ITrainingSubject.AnswerOf(RoundOrder order, LocalUpdate update)
+    {
+        var spec = (RoundSpec)order;
+        if (spec.Purpose != RoundPurpose.Calibration)
+        {
+            return new TrainedUpdate(spec, update, spares, _feedback);
+        }
+
+        var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
+        var encoding = new ExactEncoding(spec.Participants.Length, update.Tensors);
+        encoding.WriteMagnitudes(update.Before.Span, update.After, update.Result.SampleCount, lanes);
+        return new LanesAnswer(lanes);
+    }
 
     private string? DetailsObjection(RoundSpec spec)
     {
@@ -104,9 +106,8 @@ public sealed class TrainingParty(
         wide.Indices.Distinct().Count(t => t < Tensors?.Tensors.Count) == wide.Indices.Count
         && wide.Indices.Sum(t => (long)Tensors!.Tensors[t].Length) == wide.Values;
 
-    private async Task<LocalUpdate> TrainAsync(RoundSpec spec, IRoundContent content, CancellationToken cancellation)
+    private async Task<LocalUpdate> TrainAsync(RoundSpec spec, ReadOnlyMemory<float> model, bool isSpare, CancellationToken cancellation)
     {
-        var (model, isSpare) = await content.ValuesAsync(cancellation);
         float[] trained = spares.TakeParameters(model.Length);
         model.CopyTo(trained);
 

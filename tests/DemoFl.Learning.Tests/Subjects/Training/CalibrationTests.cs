@@ -28,7 +28,6 @@ public sealed class CalibrationTests : IRoundContent
     };
 
     private readonly TrainingParty _party;
-    private int _trainings;
 
     public CalibrationTests() =>
         _party = new TrainingParty(Train, new TrainingWatch(), new SpareVectors())
@@ -57,49 +56,6 @@ public sealed class CalibrationTests : IRoundContent
     }
 
     [Fact]
-    public async Task Answer_AfterCalibration_SendsTheKeptUpdateOnlyOnce()
-    {
-        await AnswerAsync(Calibration);
-        await AnswerAsync(First);
-        Assert.Equal(1, _trainings);
-
-        await AnswerAsync(First);
-        Assert.Equal(2, _trainings);
-    }
-
-    [Fact]
-    public async Task Answer_OtherTrainingThanCalibrated_TrainsAgain()
-    {
-        RoundSpec[] others =
-        [
-            First with
-            {
-                ModelHash = Hash256.Of([1]),
-            },
-            First with
-            {
-                Training = First.Training with { LearningRate = 0 },
-            },
-            First with
-            {
-                Details = First.Details! with { Config = "{}" },
-            },
-            First with
-            {
-                Details = First.Details! with { Index = 2 },
-            },
-        ];
-        foreach (var other in others)
-        {
-            await AnswerAsync(Calibration);
-            await AnswerAsync(other);
-            Assert.NotEqual(First.Digest, other.Digest);
-        }
-
-        Assert.Equal(2 * others.Length, _trainings);
-    }
-
-    [Fact]
     public void Objection_OtherNumberOfTensors_Refuses()
     {
         Assert.Null(_party.Objection(Calibration));
@@ -115,7 +71,6 @@ public sealed class CalibrationTests : IRoundContent
 
     private Task<TrainingResult> Train(Memory<float> parameters, RoundSpec spec, CancellationToken cancellation)
     {
-        _trainings++;
         parameters.Span[0] = 3;
         return Task.FromResult(new TrainingResult(7, 1, 1, 7) { Metrics = new([new MetricSum("dice", 1, 2)]) });
     }
