@@ -129,6 +129,7 @@ public sealed class CoordinatorLoop(
                 HybridOnly = job.Rules.HybridKeys,
                 AveragingKeys = { job.AveragingKeys },
                 ExtendedFigures = true,
+                LeastUploadMs = job.Rules.DeadlineCap is null ? 0 : (ulong)job.Rules.UploadDeadline.TotalMilliseconds,
                 Brief = session.ChoosesDataset ? JobBriefs.Of(job, session.WantsSettings) : null,
                 Tensors = { job.Parameters.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
             },

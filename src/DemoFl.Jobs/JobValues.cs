@@ -193,6 +193,9 @@ public sealed partial class JobValues
     /// <summary>Time limit from the end of uploads to the commit.</summary>
     public TimeSpan CloseDeadline => Get(DeadlineKeys.Close);
 
+    /// <summary>The longest wait for training and transfers; null for fixed deadlines.</summary>
+    internal TimeSpan? DeadlineCap => Get(DeadlineKeys.Cap) is { Ticks: > 0 } cap ? cap : null;
+
     /// <summary>Differential privacy epsilon of the whole job, per row or owner; 0 to disable.</summary>
     public double Epsilon => Get(PrivateJob.Epsilon);
 

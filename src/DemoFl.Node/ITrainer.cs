@@ -41,6 +41,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
 
     /// <summary>Whether the server reads an accuracy's remainder, and training figures of the received model.</summary>
     internal bool ReadsExtendedFigures { get; init; }
+
+    /// <summary>If deadlines follow progress, the least time that uploads get; null for fixed deadlines.</summary>
+    internal TimeSpan? LeastUploadTime { get; init; }
 }
 
 /// <summary>Trains one party's update. One call at a time.</summary>

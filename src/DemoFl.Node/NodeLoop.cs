@@ -59,7 +59,7 @@ internal sealed class NodeLoop : IDisposable
         var settings = new NodeSettings(session.Run, self, options.Incarnation, options.CanLead, options.Policy, earlier.Memory)
         {
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
-            PartyRule = (order, leaders) => gate.AsParty(order, leaders) ?? _subjects.Refusal(order),
+            PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
         };
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
@@ -118,6 +118,10 @@ internal sealed class NodeLoop : IDisposable
     }
 
     public void Dispose() => _channels.Dispose();
+
+    /// <summary>An owner's <c>min-upload-deadline</c> is about the time that the party can count on, and not about the cap.</summary>
+    private RoundOrder AtItsShortest(RoundOrder order) =>
+        _session.Job.LeastUploadTime is { } least && least < order.UploadDeadline ? order with { UploadDeadline = least } : order;
 
     private async Task StepAsync(object item, CancellationToken cancellation)
     {

@@ -22,7 +22,10 @@ public sealed class PlanCommandTests
     [Fact]
     public async Task Plan_WhereTheJobHasNoChoice_SaysWhyAndStillEstimates()
     {
-        var (output, _) = await PlanCommand.Create().RunAsync("--set", "model=softmax", "--set", "parties=200", "--up", "1kbit/s");
+        string[] slow = ["--set", "model=softmax", "--set", "parties=200", "--up", "1kbit/s"];
+        Assert.DoesNotContain("upload-deadline", (await PlanCommand.Create().RunAsync(slow)).Output, StringComparison.Ordinal);
+
+        var (output, _) = await PlanCommand.Create().RunAsync([.. slow, "--set", "upload-deadline=120s"]);
         Assert.Contains(
             "not 8: compress is 8, which has room for 127 parties in a sum, and a round selects 200.",
             output,

@@ -132,6 +132,7 @@ public sealed class JobFileTests : FolderTests
             { "election-window", ["0s", "5s", "250ms"], ["6s", "500", "-1s", "1 s"] },
             { "key-deadline", ["1s", "1h"], ["999ms", "61m"] },
             { "upload-deadline", ["1s", "24h", "1.5m"], ["999ms", "25h", "ms", ""] },
+            { "deadline-cap", ["0s", "24h"], ["25h", "-1s"] },
             { "close-deadline", ["1s", "1h"], ["999ms", "2h", "1d", "-Infinitys", "Infinityh", "NaNms"] },
         };
 

@@ -40,6 +40,12 @@ internal static class NodeCommand
     };
 
     private static readonly Option<bool> Stay = new("--stay") { Description = "Keep running after a run ends and join the server's next run, until stopped." };
+    private static readonly Option<bool> KeepTrying = new("--keep-trying")
+    {
+        Description = "Wait for an unreachable server without a time limit, as --stay does. Otherwise the node exits after 60 s, or 15 min "
+            + "after the server has stopped in order.",
+    };
+
     private static readonly Option<bool> Insecure = SharedOptions.Insecure();
     private static readonly Option<bool> Json = SharedOptions.Json();
     private static readonly Option<LogLevel> Level = SharedOptions.Log();
@@ -89,7 +95,8 @@ internal static class NodeCommand
               demofl node log --name carol
             """)
         {
-            Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, Insecure, Metrics, Json, Level, ExitWithInput,
+            Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
+            Insecure, Metrics, Json, Level, ExitWithInput,
             Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable,
         };
         Data.AddTo(command);
@@ -120,6 +127,7 @@ internal static class NodeCommand
             Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
             MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
             Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
+            KeepsTrying = parsed.GetValue(KeepTrying),
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(Repeatable),
             Started = () =>
             {

@@ -63,7 +63,7 @@ internal static class PlanCommand
         int parameters = JobFactory.Make(values).Parameters.Length;
         CompressionChoice[] ways = [.. Values.Select(value => WayOf(value))];
         var best = CompressionChoice.Best(ways);
-        bool isLate = best.Seconds > values.UploadDeadline.TotalSeconds;
+        bool isLate = best.Seconds > Math.Max(values.UploadDeadline.TotalSeconds, values.DeadlineCap?.TotalSeconds ?? 0);
         var facts = new JsonObject
         {
             ["model"] = values.Model,

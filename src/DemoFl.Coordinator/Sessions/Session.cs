@@ -64,6 +64,9 @@ public sealed partial class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
     internal bool SignsEarly { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.TrainingTime"/>
+    internal TimeSpan TrainingTime { get; set; }
+
     /// <summary>Its newest round as a party.</summary>
     internal PartySelection Selection { get; } = new();
 

@@ -33,6 +33,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public int MinRows { get; init; } = SmallestCount.Usual;
     public bool KeepsBook { get; init; } = true;
     public bool Stays { get; init; }
+
+    /// <summary>Whether a node that does not stay also waits for its server without a limit.</summary>
+    public bool KeepsTrying { get; init; }
     public bool RequiresApproval { get; init; }
     public bool KeepsModels { get; init; }
     public bool IsRepeatable { get; init; }
@@ -126,11 +129,11 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Token = Token,
             CanLead = party == 0,
             Incarnation = incarnation,
-            Patience = Stays ? TimeSpan.MaxValue : NodeOptions.DefaultPatience,
             Policy = Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain },
             AllowedByName = Allowed,
             IsRepeatable = IsRepeatable,
         };
+        options = Stays || KeepsTrying ? options with { Patience = TimeSpan.MaxValue, AbsencePatience = TimeSpan.MaxValue } : options;
         return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;
     }
 

@@ -43,7 +43,10 @@ internal static class StoredJob
             Warn(folder);
         }
 
-        return job;
+        // A run that began before the key existed keeps its fixed deadlines, unless the job now names a cap.
+        string cap = DeadlineKeys.Cap.Key;
+        bool isFixed = !values.IsGiven(cap) && JobRecord.Read(folder) is { Count: > 0 } begun && !begun.ContainsKey(cap);
+        return isFixed && TextOf(folder) is not null ? job with { Rules = job.Rules with { DeadlineCap = null } } : job;
     }
 
     /// <summary>The job and its settings: with release 2's schema if only that matches the stored run, otherwise as given.</summary>

@@ -61,6 +61,7 @@ internal static class RoundRules
         {
             Groups = values.Rule.Groups,
             HybridKeys = values.HybridKeys,
+            DeadlineCap = values.DeadlineCap,
             Care = new LeaderCare(values.Heartbeat, values.MissedBeats, values.OnLeaderLost, values.Tenure, values.LeadersIntersect),
         };
     }

@@ -59,6 +59,7 @@ internal static class AnnouncedJob
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
                 ReadsExtendedFigures = job.ExtendedFigures,
+                LeastUploadTime = job.LeastUploadMs == 0 ? null : Field.Milliseconds(job.LeastUploadMs, "job.least_upload_ms"),
             }
             : throw new WireFormatException($"job.tensors have {tensors.Length} values together, and job.dimension is {dimension}.");
     }

@@ -216,6 +216,7 @@ internal sealed class ServerSession : IDisposable
                 new NodeId(new Hash256(options.Key.Id.Span)), options.Incarnation);
             byte[] signature = options.Key.Sign(JoinStatement.Domain, statement.Statement());
             var proof = new NodeFrame { Proof = new JoinProof { Signature = Field.Of(signature), Head = memories?.HeadOf(run) } };
+            proof.Proof.TrainingS = (uint)(memories?.Training.TimeOf(run).TotalSeconds ?? 0);
             proof.Proof.Preview = options.Jobs?.Previews(run) ?? false;
             options.Record?.Count(proof);
             await control.RequestStream.SayInTimeAsync(proof, cancellation);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using DemoFl.Learning;
 
 namespace DemoFl.Node.Rounds;
@@ -14,6 +15,7 @@ internal sealed class KeptTraining
     /// <summary>Completes when the trainer's last call has returned. A cancelled one may be slow to notice.</summary>
     private Task _idle = Task.CompletedTask;
     private (RunId Run, V1.Job Job)? _checked;
+    private (RunId Run, Stopwatch Newest, TimeSpan Before)? _times;
 
     /// <summary>Answers a request from the kept training, or from a new one. Cancellation ends the wait, but not the training.</summary>
     public async Task<PartyAnswer> AnswerAsync(
@@ -41,6 +43,15 @@ internal sealed class KeptTraining
             // Such as an update that is not finite, which would fail every later round, too.
             await CancelAsync(order.Run);
             throw;
+        }
+    }
+
+    /// <summary>The longer time of a run's last two trainings, of which the newest may still be running; zero without any.</summary>
+    public TimeSpan TimeOf(RunId run)
+    {
+        lock (_gate)
+        {
+            return _times is var (timed, newest, before) && timed == run ? (newest.Elapsed > before ? newest.Elapsed : before) : default;
         }
     }
 
@@ -125,13 +136,18 @@ internal sealed class KeptTraining
             var stop = new CancellationTokenSource();
             var training = new Training(order.Run, Task.Run(() => train(stop.Token), CancellationToken.None), stop);
             _unsent.Keep(order, training);
-            _idle = EndOfAsync(training.Update);
+            _times = (order.Run, Stopwatch.StartNew(), _times?.Run == order.Run ? _times.Value.Newest.Elapsed : default);
+            _idle = EndOfAsync(training.Update, _times.Value.Newest);
             return training;
         }
     }
 
     /// <summary>Unlike the training's own task, this one never faults and does not keep the update in memory.</summary>
-    private static async Task EndOfAsync(Task training) => await training.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    private static async Task EndOfAsync(Task training, Stopwatch time)
+    {
+        await training.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        time.Stop();
+    }
 
     private sealed record Training(RunId Run, Task<LocalUpdate> Update, CancellationTokenSource Stop);
 }

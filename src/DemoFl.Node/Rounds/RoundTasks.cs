@@ -20,7 +20,8 @@ namespace DemoFl.Node.Rounds;
 /// only the training continues (<see cref="KeptTraining"/>).
 /// </summary>
 internal sealed class RoundTasks(
-    NodeOptions options, ServerSession session, NodeChannels channels, BackgroundWork background, RoundTimes times, SpareVectors spares, TaskHandlers subjects, KeptTraining training, ILogger logger, OpenRound? kept = null)
+    NodeOptions options, ServerSession session, NodeChannels channels, BackgroundWork background, RoundTimes times, SpareVectors spares,
+    TaskHandlers subjects, KeptTraining training, ILogger logger, OpenRound? kept = null)
     : IAsyncDisposable
 {
     private const int JointLeaders = 3;

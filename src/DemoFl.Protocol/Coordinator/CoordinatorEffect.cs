@@ -120,7 +120,7 @@ public abstract partial record CoordinatorEvent
         public bool IsRepeat { get; init; }
     }
 
-    /// <summary>The next round needs exactly these parties, and is not opened without them.</summary>
+    /// <summary>The next round waits for these parties: it needs exactly them, or they were in the last round and may return.</summary>
     public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent;
 
     /// <summary>A round committed.</summary>

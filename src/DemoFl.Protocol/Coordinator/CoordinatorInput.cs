@@ -22,6 +22,9 @@ public abstract partial record CoordinatorInput
 
         /// <summary>Whether the node knows <see cref="ServerMessage.PartiesExpected"/>.</summary>
         public bool SignsEarly { get; init; }
+
+        /// <summary>How long the node's newest training of this run has taken, by its own word; zero if it does not say.</summary>
+        public TimeSpan TrainingTime { get; init; }
     }
 
     /// <summary>A node's control stream ended. Changes nothing if the node has joined again since.</summary>
@@ -32,6 +35,9 @@ public abstract partial record CoordinatorInput
 
     /// <summary>A party's vector is complete at the coordinator.</summary>
     public sealed record VectorReceived(NodeId Party, Round Round, Hash256 NonceHash) : CoordinatorInput;
+
+    /// <summary>More bytes of a party's vector or a leader's sum have arrived. The host may leave out most of these inputs.</summary>
+    public sealed record TransferAdvanced(NodeId Sender, Round Round) : CoordinatorInput;
 
     /// <summary>A leader's sum is complete at the coordinator.</summary>
     public sealed record SumReceived(NodeId Leader, Round Round, Attempt Attempt) : CoordinatorInput;

@@ -19,6 +19,7 @@ public sealed class CoordinatorMachine
     private readonly Heartbeats _heartbeats;
     private readonly RunState _run;
     private readonly OrderlyStop _stop;
+    private readonly RoundPace _pace;
     private CoordinatorPhase _phase = CoordinatorPhase.Gathering;
     private TermOpening? _opening;
     private UnfinishedRound? _unfinished;
@@ -39,6 +40,7 @@ public sealed class CoordinatorMachine
         _heartbeats = new Heartbeats(rules.Care);
         _run = new RunState(rules, progress);
         _stop = new OrderlyStop(_round);
+        _pace = new RoundPace(rules, _members, isResumed: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         View = new CoordinatorView(_members, _leaders, _round, _heartbeats);
         if (_run.Outcome is null && progress.Unfinished is not null)
         {
@@ -74,7 +76,8 @@ public sealed class CoordinatorMachine
     public TimeSpan? NextDeadline => Phase == CoordinatorPhase.Finished ? null
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
-        : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }.Min();
+        : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
+            .Append(Phase == CoordinatorPhase.Awaiting ? _pace.Deadline : null).Min();
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
@@ -94,12 +97,15 @@ public sealed class CoordinatorMachine
         switch (input)
         {
             case CoordinatorInput.NodeArrived m:
+                _pace.Lose(m.Node, now);
+                _pace.Hear(m.TrainingTime);
                 OnArrived(m, effects);
                 break;
             case CoordinatorInput.NodeDeparted m when !_members.Depart(m.Node, m.Incarnation, m.Connection):
                 return;
             case CoordinatorInput.NodeDeparted m:
                 _leaders.OnDeparture(m.Node);
+                _pace.Lose(m.Node, now);
                 break;
             case CoordinatorInput.NodeSaid m when _members.Find(m.Node) is null:
                 return;
@@ -214,13 +220,14 @@ public sealed class CoordinatorMachine
                 Finish(outcome, effects);
                 break;
             case CoordinatorPhase.Gathering when _gathering.IsEnough:
+                _pace.Regather(now);
                 BeginTerm(now, effects);
                 break;
             case CoordinatorPhase.Electing or CoordinatorPhase.Keying:
                 AdvanceOpening(_opening!, ticked: input is CoordinatorInput.Tick, now, effects);
                 break;
             case CoordinatorPhase.Held when !_hold:
-            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || _run.Missing(IsEligible).IsEmpty:
+            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (!_pace.Awaits(IsEligible, now) && _run.Missing(IsEligible).IsEmpty):
                 GoOn(now, effects);
                 break;
         }
@@ -279,6 +286,13 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        if (_pace.Awaits(IsEligible, now))
+        {
+            effects.Add(new CoordinatorEffect.Report(_pace.Waiting()));
+            Enter(CoordinatorPhase.Awaiting);
+            return;
+        }
+
         if (_leaders.RestrictTo(_run.Candidates, _members))
         {
             BeginTerm(now, effects);
@@ -294,7 +308,8 @@ public sealed class CoordinatorMachine
 
         _run.ChooseSolver(_members, effects);
         var eligible = _rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed;
-        _round.Open(_run.OpenNext(eligible, effects), now, effects);
+        _round.Open(_run.OpenNext(eligible, effects), _pace.Usual, now, effects);
+        _pace.Open(_round.Spec!.Participants);
         Enter(CoordinatorPhase.InRound);
     }
 
@@ -308,6 +323,8 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        round.End(now);
+        _pace.Conclude(round);
         _run.Conclude(round, party => _members.Find(party) is not null, now, effects);
         RejectSgdOnly(effects);
         if (_run.Outcome is { } outcome)

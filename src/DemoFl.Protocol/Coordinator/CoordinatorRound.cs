@@ -10,6 +10,7 @@ internal sealed class CoordinatorRound
 {
     private readonly CoordinatorRules _rules;
     private readonly UploadWatch _uploads;
+    private readonly UploadPatience? _patience;
     private readonly TimeSpan _openedAt;
     private LeaderSet? _leaders;
     private EarlyAttempt? _early;
@@ -25,11 +26,12 @@ internal sealed class CoordinatorRound
     private bool _hasTimedOut;
     private ImmutableArray<Seat> _silent = [];
 
-    public CoordinatorRound(RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, TimeSpan now)
+    public CoordinatorRound(RoundOrder spec, CoordinatorRules rules, LeaderSet? leaders, TimeSpan now, TimeSpan usual = default)
     {
         (Spec, _rules, _leaders, _openedAt) = (spec, rules, leaders, now);
         (_uploads, Complaints) = (new UploadWatch(spec.Participants), new Complaints(spec.Participants));
         _deadline = now + spec.UploadDeadline;
+        _patience = rules.DeadlineCap is null ? null : new UploadPatience(spec, _uploads, rules.UploadDeadline, usual, now);
     }
 
     /// <summary>A round that was closing when an earlier process of the run ended: nobody has anything to upload in it any more.</summary>
@@ -47,7 +49,12 @@ internal sealed class CoordinatorRound
     public RoundStage Stage => _stage == RoundStage.Ended ? _stage : _closing?.Stage ?? _stage;
 
     /// <summary>When the round gives up waiting, or null while it is paused or only the coordinator's own disk is at work.</summary>
-    public TimeSpan? Deadline => _pausedAt is not null || Stage == RoundStage.Ended ? null : _closing is null ? _deadline : _closing.Deadline;
+    public TimeSpan? Deadline => _pausedAt is not null || Stage == RoundStage.Ended ? null : _closing is null ? OwnDeadline : _closing.Deadline;
+
+    /// <summary>The time until the last vector arrived, or until a fault aborted the round while parties were training.</summary>
+    public TimeSpan UploadTime { get; private set; }
+
+    private TimeSpan? OwnDeadline => _stage == RoundStage.Uploading && _patience?.Deadline < _deadline ? _patience.Deadline : _deadline;
 
     /// <summary>Slots that were filled anew in this round.</summary>
     public int Replacements { get; private set; }
@@ -167,6 +174,8 @@ internal sealed class CoordinatorRound
                 StepClosing(input, now, effects);
                 break;
         }
+
+        _patience?.Step(input, now);
     }
 
     public void Abort(string reason)
@@ -174,6 +183,15 @@ internal sealed class CoordinatorRound
         if (_stage != RoundStage.Ended)
         {
             (AbortReason, _stage) = (reason, RoundStage.Ended);
+        }
+    }
+
+    /// <summary>Notes the end of the round. Waiting in vain for a hung trainer says nothing about the time that training takes.</summary>
+    public void End(TimeSpan now)
+    {
+        if (!_hasTimedOut && _closing is null && _lastAttempt is null)
+        {
+            UploadTime = Age(now);
         }
     }
 
@@ -195,6 +213,7 @@ internal sealed class CoordinatorRound
         if (_stage == RoundStage.Uploading && _closing is null)
         {
             _deadline += now - _resumesFrom;
+            _patience?.Resume(now);
         }
         else
         {
@@ -225,6 +244,7 @@ internal sealed class CoordinatorRound
     {
         if (Stage == RoundStage.Uploading && _uploads.Add(party, nonceHash))
         {
+            UploadTime = Age(now);
             _halfIn ??= 2 * _uploads.Count >= Spec.Participants.Length ? Age(now) : null;
             GoOn(now, effects);
         }
@@ -277,6 +297,13 @@ internal sealed class CoordinatorRound
         if (Stage == RoundStage.Resealing)
         {
             CloseAgain(now, effects);
+            return;
+        }
+
+        // Nobody is late or silent in a round that ends for its absent parties.
+        if (_patience is { IsHopeless: true })
+        {
+            CloseUploads(now, effects);
             return;
         }
 

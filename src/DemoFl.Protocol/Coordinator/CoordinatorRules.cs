@@ -70,6 +70,15 @@ public sealed record CoordinatorRules(
     /// <summary>Whether a resumed run also waits for <see cref="MinimumNodes"/>, within <see cref="GatheringPatience"/>.</summary>
     public bool GathersOnResume { get; init; }
 
+    /// <summary>
+    /// The longest that uploads may take, up to 24 h, if deadlines follow progress and earlier rounds: <see cref="UploadDeadline"/> and
+    /// <see cref="CloseDeadline"/> are then the shortest waits. Null for fixed deadlines.
+    /// </summary>
+    public TimeSpan? DeadlineCap { get; init; }
+
+    /// <summary>The upload deadline that a round request carries. Nodes of every release give their trainers this long.</summary>
+    internal TimeSpan LatestUpload => DeadlineCap > UploadDeadline ? DeadlineCap.Value : UploadDeadline;
+
     /// <summary>How leaders are watched, replaced and relieved.</summary>
     public LeaderCare Care { get; init; } = LeaderCare.Default;
 

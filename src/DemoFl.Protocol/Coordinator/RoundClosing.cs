@@ -14,6 +14,7 @@ internal sealed class RoundClosing(
     private EarlyAttempt? _early = early;
     private HashSet<NodeId> _left = [];
     private bool _takenUp;
+    private TimeSpan? _latestSum;
 
     public Attempt Attempt => attempt;
 
@@ -98,6 +99,10 @@ internal sealed class RoundClosing(
                 break;
             case CoordinatorInput.SumReceived m when m.Round == spec.Round && m.Attempt == attempt && Stage == RoundStage.Releasing && _reports.AddSum(m.Leader):
                 CommitNow(effects);
+                break;
+            case CoordinatorInput.TransferAdvanced m when m.Round == spec.Round && Stage == RoundStage.Releasing && now < _latestSum
+                && leaders!.SeatOf(m.Sender) is not null:
+                Deadline = now + spec.CloseDeadline;
                 break;
             case CoordinatorInput.CommitFailed m when m.Round == spec.Round && Stage is RoundStage.Closing or RoundStage.Committing:
                 Failure = m.Reason;
@@ -218,6 +223,7 @@ internal sealed class RoundClosing(
     {
         Enter(RoundStage.Releasing, Intersection.Count, effects);
         Deadline = now + spec.CloseDeadline;
+        _latestSum = now + rules.DeadlineCap;
         effects.Add(new CoordinatorEffect.AcceptSums(spec.Round, attempt, leaders!));
     }
 

@@ -30,9 +30,9 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
 
     public bool Awaits(Seat leader) => _round?.Awaits(leader) ?? false;
 
-    public void Open(RoundOrder spec, TimeSpan now, List<CoordinatorEffect> effects)
+    public void Open(RoundOrder spec, TimeSpan usual, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        _round = new CoordinatorRound(spec, rules, leaders.Seated, now);
+        _round = new CoordinatorRound(spec, rules, leaders.Seated, now, usual);
         _round.Open(effects);
         _attendance.Open(spec);
 

@@ -26,7 +26,7 @@ public sealed partial record SubjectQuestion(SubjectTerms Terms) : Question
             rules.Layout,
             parties,
             Exactly.IsEmpty && !TakesAll && !(round <= TakesAllUntil) ? rules.KMin : parties.Length,
-            rules.UploadDeadline,
+            rules.LatestUpload,
             rules.CloseDeadline
         );
 }

@@ -7,8 +7,12 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
     private readonly Dictionary<NodeId, Hash256> _uploaded = [];
     private readonly Dictionary<NodeId, (OutCause Cause, string Why)> _absent = [];
     private HashSet<NodeId>? _resealed;
+    private int _lost;
 
     public int Count => _uploaded.Count;
+
+    /// <summary>The parties that have uploaded or still may.</summary>
+    public int Possible => _participants.Count - _lost;
 
     public int ResealedCount => _resealed?.Count ?? 0;
 
@@ -23,10 +27,20 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
     /// <summary>B_0.</summary>
     public PartySet Uploaded() => new(_uploaded.Select(u => new Contribution(u.Key, u.Value)));
 
-    public bool Add(NodeId party, Hash256 nonceHash) => _participants.Contains(party) && _uploaded.TryAdd(party, nonceHash);
+    public bool Add(NodeId party, Hash256 nonceHash)
+    {
+        bool isNew = _participants.Contains(party) && _uploaded.TryAdd(party, nonceHash);
+        _lost -= isNew && _absent.ContainsKey(party) ? 1 : 0;
+        return isNew;
+    }
 
     /// <summary>The party will do nothing more. If it has uploaded, its vector and what its leaders hold count all the same.</summary>
-    public bool Leave(NodeId party, OutCause cause, string why) => _participants.Contains(party) && _absent.TryAdd(party, (cause, why));
+    public bool Leave(NodeId party, OutCause cause, string why)
+    {
+        bool isNew = _participants.Contains(party) && _absent.TryAdd(party, (cause, why));
+        _lost += isNew && !_uploaded.ContainsKey(party) ? 1 : 0;
+        return isNew;
+    }
 
     /// <summary>What a node does in the round, and why it sits out if it does.</summary>
     public (NodePart Part, OutCause? Cause, string? Why) PartOf(NodeId node) =>

@@ -26,7 +26,7 @@ public abstract record RoundOrder
     /// <summary>The smallest |B| whose sum may be revealed. Equals the participant count in an all-or-nothing round.</summary>
     public abstract int KMin { get; init; }
 
-    /// <summary>Time limit from the round's start to the end of uploads.</summary>
+    /// <summary>Time limit from the round's start to the end of uploads; the cap, if deadlines follow progress.</summary>
     public abstract TimeSpan UploadDeadline { get; init; }
 
     /// <summary>Time limit from the end of uploads to the commit.</summary>

@@ -62,7 +62,7 @@ public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage 
                 },
             parties,
             Exactly.IsEmpty ? rules.KMin : parties.Length,
-            rules.UploadDeadline,
+            rules.LatestUpload,
             rules.CloseDeadline
         );
 

@@ -61,7 +61,7 @@ internal sealed class CoordinatorService(
         await loop.PostAsync(new CoordinatorInput.NodeArrived(
             session.Node, session.Credentials.Name, session.Incarnation, session.CanLead, session.Number)
         {
-            Release = session.Release, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly,
+            Release = session.Release, IsSgdOnly = session.IsSgdOnly, SignsEarly = session.SignsEarly, TrainingTime = session.TrainingTime,
         });
         var reading = Answer.ReadingAsync(context, () => ReadAsync(session, requests, context, ended.Token));
         var writing = Answer.SendingAsync(context, () => WriteAsync(session, kept, ended.Token));

@@ -66,6 +66,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             }
 
             session.Previews = proof.Preview;
+            session.TrainingTime = TimeSpan.FromSeconds(proof.TrainingS);
             proven(session);
             Judge(session, request.Token);
             RequireSite(session);

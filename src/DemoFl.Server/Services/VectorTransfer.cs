@@ -12,6 +12,9 @@ namespace DemoFl.Relay.Services;
 /// <summary>Moves models out and vectors in, piece by piece, on streams of their own.</summary>
 internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors, TrafficMeter traffic)
 {
+    /// <summary>Half of the shortest deadline that a job can have.</summary>
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(500);
+
     private readonly DownloadThrottle _turns = new(Environment.ProcessorCount, TimeProvider.System);
 
     public async Task SendModelAsync(Round round, Hash256? known, IServerStreamWriter<VectorFrame> responses, CancellationToken cancellation)
@@ -67,11 +70,18 @@ internal sealed class VectorTransfer(CoordinatorLoop loop, VectorIntake vectors,
                 throw new WireFormatException($"header.offset is {header.Offset}; {vector.LongReceived} bytes are here. Ask VectorState and resume from that offset.");
             }
 
+            long reported = TimeProvider.System.GetTimestamp();
             while (!vector.IsComplete && await requests.MoveNextInTimeAsync(cancellation))
             {
                 traffic.Count(account, requests.Current);
+                bool advances = !requests.Current.Piece.IsEmpty;
                 vector.Append(requests.Current.Piece.Span);
                 PooledPieces.Release(requests.Current);
+                if (advances && TimeProvider.System.GetElapsedTime(reported) >= ProgressInterval)
+                {
+                    reported = TimeProvider.System.GetTimestamp();
+                    await loop.PostAsync(new CoordinatorInput.TransferAdvanced(session.Node, new Round(header.Key!.Round)));
+                }
             }
         }
         finally

@@ -43,7 +43,7 @@ internal static class GridUpdates
     /// <summary>C_i: 1,024, 2,048 or 3,072, by the party's name.</summary>
     public static long SamplesOf(string party) => SampleUnit * (1 + (HashOf(party, 0)[0] % 3));
 
-    /// <summary>Stands for the round that trains from this model. The number would not do: an update may outlive an aborted round.</summary>
+    /// <summary>Stands for the round that trains from this model, because an update may outlive an aborted round.</summary>
     public static ulong RoundOf(ReadOnlySpan<float> model) =>
         BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(MemoryMarshal.AsBytes(model)));
 

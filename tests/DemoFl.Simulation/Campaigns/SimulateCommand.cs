@@ -26,9 +26,10 @@ internal static class SimulateCommand
         var json = new Option<FileInfo?>("--json") { Description = "Write the figures to this file" };
         var consensus = new Option<bool>("--consensus") { Description = "Institutions without a server that agree, instead of whole federations" };
         var ledger = new Option<bool>("--ledger") { Description = "Holders that keep a ledger, instead of whole federations" };
+        var outages = new Option<bool>("--outages") { Description = "Jobs with rounds of 30 minutes and long outages: the training time lost" };
         var command = new RootCommand("Runs whole federations in virtual time, with everything going wrong, and checks every promise after every step.")
         {
-            seeds, minutes, seed, trace, threads, goOn, shrink, json, consensus, ledger,
+            seeds, minutes, seed, trace, threads, goOn, shrink, json, consensus, ledger, outages,
         };
         seeds.Validators.Add(r =>
         {
@@ -46,6 +47,11 @@ internal static class SimulateCommand
             }
 
             var (first, last) = Range(parsed.GetValue(seeds)!)!.Value;
+            if (parsed.GetValue(outages))
+            {
+                return OutageCampaign.Compare(first, (int)Math.Min(last - first + 1, int.MaxValue), Console.Out);
+            }
+
             double limit = parsed.GetValue(minutes);
             var longest = limit < TimeSpan.MaxValue.TotalMinutes / 2 ? TimeSpan.FromMinutes(limit) : TimeSpan.MaxValue;
             var campaign = new Campaign(subject, parsed.GetValue(goOn));

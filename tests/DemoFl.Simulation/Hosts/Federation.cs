@@ -2,7 +2,8 @@ namespace DemoFl.Simulation;
 
 /// <summary>How a run ended.</summary>
 internal sealed record Outcome(
-    bool Succeeded, string Reason, int LeftForGood, TimeSpan Took, long Events, IReadOnlyList<CoordinatorEvent> Reports, Tally Tally);
+    bool Succeeded, string Reason, int LeftForGood, TimeSpan Took, long Events, IReadOnlyList<CoordinatorEvent> Reports, Tally Tally,
+    (TimeSpan All, TimeSpan Committed) Training);
 
 /// <summary>
 /// A whole federation on one thread and in virtual time: one coordinator, its nodes, the links between them and the troubles that the scenario has
@@ -61,6 +62,7 @@ internal sealed class Federation
         Population.Arrive();
         Troubles.Schedule();
         Scenario.Exact?.ScheduleRestarts(this);
+        Scenario.Outages?.Schedule(this);
         if (Evil is null)
         {
             RunToTheEnd();
@@ -83,7 +85,7 @@ internal sealed class Federation
             Tally.Count("final evaluations skipped");
         }
 
-        return new Outcome(finished.Succeeded, finished.Reason, gone, Events.Now, Events.Happened, Server.Reports, Tally);
+        return new Outcome(finished.Succeeded, finished.Reason, gone, Events.Now, Events.Happened, Server.Reports, Tally, Promises.Training.Spent);
     }
 
     private void RunToTheEnd()
@@ -200,6 +202,9 @@ internal sealed class Federation
                 break;
             case CoordinatorEvent.LeadersSeated when Scenario.Rules.Election == ElectionMode.Voted:
                 Tally.Count("leader sets voted for");
+                break;
+            case CoordinatorEvent.WaitingForParties:
+                Tally.Count("waits for the last round's parties");
                 break;
             case CoordinatorEvent.TenureOver:
                 Tally.Count("slots handed on");

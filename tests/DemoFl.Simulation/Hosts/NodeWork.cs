@@ -74,6 +74,8 @@ internal sealed class NodeWork(
             ulong[] update = Ring.Draw(randomness);
             var nonce = new Nonce(randomness.Next256());
             var length = habit == Habit.Late ? (2 * spec.UploadDeadline) + prompt : prompt;
+            length += federation.Scenario.Outages is null ? TimeSpan.Zero : OutagePlan.TrainingTime(host.Resident);
+            host.Resident.LastTraining = length;
             var call = Begin(new LocalTraining(spec, update, federation.Events.Now, length));
             federation.Promises.Training.OnAnswered(host, nonce, call);
             update = call.Words;
@@ -88,11 +90,12 @@ internal sealed class NodeWork(
             Vectors.Prepare(spec.Round, update);
             federation.Promises.OnTrained(host, spec, update, nonce);
             host.After(
-                call.Ends > federation.Events.Now ? call.Ends - federation.Events.Now : TimeSpan.Zero, () => host.Step(new NodeInput.UpdatePrepared(spec.Round, nonce)));
+                call.Ends > federation.Events.Now ? call.Ends - federation.Events.Now : TimeSpan.Zero,
+                () => host.Step(new NodeInput.UpdatePrepared(spec.Round, nonce)));
         }
     }
 
-    /// <summary>The kept training, or else this one. A late party's trainer is cancelled at the deadline, so it has nothing to keep.</summary>
+    /// <summary>The kept training, or else this one. A late party's trainer is cancelled at the deadline.</summary>
     private LocalTraining Begin(LocalTraining fresh)
     {
         if (!fresh.Request.AsksForTraining || host.Resident.Habit == Habit.Late)

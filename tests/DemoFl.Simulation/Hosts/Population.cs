@@ -4,6 +4,7 @@ namespace DemoFl.Simulation;
 internal sealed class Population
 {
     private static readonly TimeSpan LongestWayBack = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestBackoff = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongestNotice = TimeSpan.FromMilliseconds(200);
 
     private readonly Federation _federation;
@@ -138,6 +139,12 @@ internal sealed class Population
         // A process that went down before a node of it had started takes that node along.
         if (resident.Life is not null || resident.LeftForGood || _processes[resident.Process] != life)
         {
+            return;
+        }
+
+        if (Events.Now < resident.PartitionedUntil)
+        {
+            StartAt(resident.PartitionedUntil + _randomness.UpTo(LongestBackoff), resident);
             return;
         }
 

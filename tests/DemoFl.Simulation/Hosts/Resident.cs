@@ -22,6 +22,12 @@ internal sealed class Resident(int index, Scenario scenario)
 
     public bool LeftForGood { get; set; }
 
+    /// <summary>The length of its newest training, which it reports when it joins.</summary>
+    public TimeSpan LastTraining { get; set; }
+
+    /// <summary>The end of the outage that keeps it from the server.</summary>
+    public TimeSpan PartitionedUntil { get; set; }
+
     public NodePolicy Policy => Habit == Habit.Strict
         ? new NodePolicy(MinKMin: scenario.Rules.KMin + 1, AllowPlain: false)
         : new NodePolicy(MinLeaders: Math.Min(2, scenario.Rules.Leaders), AllowPlain: scenario.Rules.Layout == Layout.Plain);

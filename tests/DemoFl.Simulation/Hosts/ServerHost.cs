@@ -55,7 +55,7 @@ internal sealed class ServerHost
         _federation.Evil?.Joined(resident.Id);
         Step(new CoordinatorInput.NodeArrived(resident.Id, resident.Name, stream.Node.Incarnation, resident.CanLead, stream.Connection)
         {
-            IsLegacy = stream.Node.IsLegacy, SignsEarly = stream.Node.SignsEarly,
+            IsLegacy = stream.Node.IsLegacy, SignsEarly = stream.Node.SignsEarly, TrainingTime = resident.LastTraining,
         });
     });
 

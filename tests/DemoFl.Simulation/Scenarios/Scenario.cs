@@ -49,6 +49,9 @@ internal sealed record Scenario(
     /// <summary>Set if the run averages exactly.</summary>
     public ExactPlan? Exact { get; init; }
 
+    /// <summary>Set if rounds take half an hour, and the network fails for hours.</summary>
+    public OutagePlan? Outages { get; init; }
+
     /// <summary>The server passes on classical offers alone. Drawn apart from everything else, which stays as it was.</summary>
     public bool KeepsHybridOffersBack { get; } = Randomness.For(Seed, "hybrid offers").OneIn(8);
 
@@ -80,16 +83,18 @@ internal sealed record Scenario(
     public bool MustFail => Diligent < Rules.KMin;
 
     /// <summary>Every phase of a round and of what comes before it, used up to its deadline.</summary>
-    public TimeSpan LongestRound => Rules.ElectionWindow + LongestElectionGrace + Rules.KeyDeadline + LongestOpenRound;
+    public TimeSpan LongestRound => Rules.ElectionWindow + LongestElectionGrace + Rules.KeyDeadline + LongestOpenRound
+        + (Rules.DeadlineCap ?? TimeSpan.Zero);
 
     /// <summary>
     /// From a round's opening to its end: uploads, a reorganisation while they last and one after them, closing, releasing (promise L2).
     /// </summary>
-    public TimeSpan LongestOpenRound => Rules.UploadDeadline + (Rules.CloseDeadline * (3 + LeaderCare.MaxReplacements)) + (2 * (Rules.ElectionWindow
+    public TimeSpan LongestOpenRound => (Rules.DeadlineCap ?? Rules.UploadDeadline)
+        + (Rules.CloseDeadline * (3 + LeaderCare.MaxReplacements)) + (2 * (Rules.ElectionWindow
         + LongestElectionGrace + Rules.KeyDeadline)) + Slack;
 
     /// <summary>Once healed, a run that can succeed does so soon; one that cannot gives up.</summary>
-    public TimeSpan LongestRun => Swarm.HealedAt + (LongestRound
+    public TimeSpan LongestRun => Swarm.HealedAt + (Outages?.Outages.Max(o => o.Begins + o.Length) ?? TimeSpan.Zero) + (LongestRound
         * (Sums + (MustSucceed(0) ? LostRounds : Sums * Rules.MaxConsecutiveAborts)));
 
     /// <summary>An exact round may follow a calibration or an overflow, and precede an evaluation.</summary>
@@ -102,6 +107,8 @@ internal sealed record Scenario(
         + $"habits [{string.Join(' ', Habits.Where(h => h != Habit.Diligent))}]\n  faults {Swarm.Faults} until {Swarm.HealedAt.TotalSeconds:0.0} s, troubles "
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
         + (KeepsTraining ? "\n  training is kept" : "")
+        + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")
+        + (Outages is null ? "" : $"\n  {string.Join("\n  ", Outages.Outages)}")
         + (OlderNodes.IsEmpty ? "" : $"\n  nodes [{string.Join(' ', OlderNodes)}] do not sign early")
         + (Exact is null ? "" : $"\n  {Exact}, evaluate every {Rules.Options!.EvaluateEvery}");
 }

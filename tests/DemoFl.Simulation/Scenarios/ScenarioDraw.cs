@@ -47,6 +47,7 @@ internal static class ScenarioDraw
 
         bool chain = Randomness.For(seed, "chain").OneIn(4);
         rules = chain ? rules with { Standardize = false } : rules;
+        rules = Randomness.For(seed, "deadline cap").OneIn(4) ? rules with { DeadlineCap = TimeSpan.FromSeconds(12) } : rules;
         var scenario = new Scenario(seed, nodes, perProcess, late, rules, habits, swarm, plan)
         {
             IsChain = chain, OlderNodes = OlderNodes(Randomness.For(seed, "older nodes"), nodes),

@@ -17,7 +17,20 @@ internal static class DeadlineKeys
         ),
         Keys = Duration("key-deadline", "30s", Second, Hour, "time limit for key agreement after an election"),
         Upload = Duration("upload-deadline", "120s", Second, 24 * Hour, "time limit from the start of a round to the end of uploads"),
-        Close = Duration("close-deadline", "30s", Second, Hour, "time limit from the end of uploads to the commit");
+        Close = Duration("close-deadline", "30s", Second, Hour, "time limit from the end of uploads to the commit"),
+        Cap = Duration(
+            "deadline-cap",
+            "6h",
+            TimeSpan.Zero,
+            24 * Hour,
+            "longest wait for training and transfers, while deadlines follow progress and earlier rounds; 0s for fixed deadlines"
+        );
 
-    public static readonly KeyGroup Group = new("Deadlines", "concepts/how-it-works.md", [Election, Keys, Upload, Close]);
+    public static readonly KeyGroup Group = new("Deadlines", "operate/deadlines.md", [Election, Keys, Upload, Close, Cap])
+    {
+        Note =
+            "A job that sets `upload-deadline` or `close-deadline` has fixed deadlines, unless it also sets `deadline-cap`. Under a cap, "
+            + "those two are the shortest waits.",
+        Derive = values => values.Task.HasServer && (values.IsGiven(Upload.Key) || values.IsGiven(Close.Key)) ? [(Cap.Key, "0s")] : [],
+    };
 }

@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+
+namespace DemoFl.Protocol;
+
+/// <summary>
+/// Learns how long a run's rounds take. Under a <see cref="CoordinatorRules.DeadlineCap"/>, it holds the next round back for a share of
+/// that time while parties of the last one are away, since a party that misses the opening misses the whole round.
+/// </summary>
+internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool isResumed)
+{
+    private const double ShareOfARound = 0.25;
+
+    /// <summary>The weight of the past after each commit. An evaluation between two long rounds must not erase their time.</summary>
+    private const double Decay = 0.75;
+
+    /// <summary>A party that misses a round of a few seconds loses little.</summary>
+    private static readonly TimeSpan ShortestWait = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<NodeId> _away = [];
+    private HashSet<NodeId> _parties = [];
+    private TimeSpan _since;
+
+    /// <summary>Fixed once the wait has begun, so that a party that keeps reconnecting cannot prolong it.</summary>
+    private TimeSpan? _until;
+
+    /// <summary>A restarted coordinator knows neither the last round's parties nor its time. It counts nodes, and asks them.</summary>
+    private bool _isResumed = isResumed;
+
+    /// <summary>The time of uploads in the slowest recent round.</summary>
+    public TimeSpan Usual { get; private set; }
+
+    /// <summary>The end of the wait that <see cref="Awaits"/> last reported, or null.</summary>
+    public TimeSpan? Deadline { get; private set; }
+
+    /// <summary>Notes a node that has left or joined: it has lost its place in the open round either way.</summary>
+    public void Lose(NodeId node, TimeSpan now)
+    {
+        if (_parties.Contains(node) && _away.Add(node))
+        {
+            _since = now;
+        }
+    }
+
+    /// <summary>Takes a joining node's word for the length of its training, until this coordinator has opened a round.</summary>
+    public void Hear(TimeSpan training) => Raise(_isResumed ? training : TimeSpan.Zero);
+
+    /// <summary>Starts the wait anew, because only now enough nodes are back from an outage.</summary>
+    public void Regather(TimeSpan now) => (_since, _until) = (now, null);
+
+    /// <summary>Whether the next round still waits for parties.</summary>
+    public bool Awaits(Func<NodeId, bool> isEligible, TimeSpan now)
+    {
+        _away.RemoveWhere(node => isEligible(node));
+        int eligible = rules.EffectiveLeaders == 0 ? members.Count : members.KeyedCount;
+        bool isAnybodyAway = _isResumed ? eligible < rules.MinimumNodes : _away.Count > 0;
+        var wait = ShareOfARound * Usual;
+        bool waits = rules.DeadlineCap is not null && isAnybodyAway && wait >= ShortestWait;
+        Deadline = waits && now < (_until ??= _since + wait) ? _until : null;
+        return Deadline is not null;
+    }
+
+    /// <summary>The event that says for whom the round waits.</summary>
+    public CoordinatorEvent Waiting() =>
+        _isResumed
+            ? new CoordinatorEvent.WaitingForNodes(members.Count, rules.MinimumNodes)
+            : new CoordinatorEvent.WaitingForParties([.. _away.OrderBy(node => node.Value)]);
+
+    public void Open(ImmutableArray<NodeId> parties)
+    {
+        (_parties, _isResumed, _until) = (rules.DeadlineCap is null ? [] : [.. parties], false, null);
+        _away.Clear();
+    }
+
+    public void Conclude(CoordinatorRound round)
+    {
+        Usual *= round.Commit is null ? 1 : Decay;
+        Raise(round.UploadTime);
+    }
+
+    private void Raise(TimeSpan time) => Usual = TimeSpan.FromTicks(Math.Clamp(time.Ticks, Usual.Ticks, rules.LatestUpload.Ticks));
+}
