@@ -31,11 +31,16 @@ internal static class ChaosCommand
         Description = "How long scenarios go on that could do so forever: servers, five-servers and year.", DefaultValueFactory = _ => 10,
     };
 
+    private static readonly Option<double> TrainingSeconds = new("--training-seconds")
+    {
+        Description = "How long one training takes in long-training.", DefaultValueFactory = _ => 150,
+    };
+
     public static RootCommand Create()
     {
         var command = new RootCommand("Does harm to federations of real processes, and checks by facts that they come through it.")
         {
-            Names, List, Quick, Json, Program, Newer, Keep, Patience, Minutes,
+            Names, List, Quick, Json, Program, Newer, Keep, Patience, Minutes, TrainingSeconds,
         };
         command.SetAction((parsed, _) => RunAsync(parsed));
         return command;
@@ -63,6 +68,7 @@ internal static class ChaosCommand
         var workshop = new Workshop(parsed.GetValue(Program)!.FullName, Console.Out, patience)
         {
             KeepsFailures = parsed.GetValue(Keep), Length = TimeSpan.FromMinutes(parsed.GetValue(Minutes)), Newer = parsed.GetValue(Newer)?.FullName,
+            TrainingTime = TimeSpan.FromSeconds(parsed.GetValue(TrainingSeconds)),
         };
         using var stop = new CancellationTokenSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, On);

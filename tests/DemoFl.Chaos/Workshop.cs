@@ -17,6 +17,9 @@ internal sealed record Workshop(string Program, TextWriter Output, TimeSpan Pati
     /// <summary>How long scenarios go on that could do so forever.</summary>
     public TimeSpan Length { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>How long one training takes in <c>long-training</c>.</summary>
+    public TimeSpan TrainingTime { get; init; } = TimeSpan.FromSeconds(150);
+
     /// <summary>What starts a program.</summary>
     public static IReadOnlyList<string> CommandOf(string program) => program.EndsWith(".dll", StringComparison.Ordinal) ? ["dotnet", program] : [program];
 

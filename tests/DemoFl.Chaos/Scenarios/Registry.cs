@@ -21,6 +21,7 @@ internal static class Registry
         new ServerFaults("servers", servers: 3),
         new ServerFaults("five-servers", servers: 5),
         new WholeYear(),
+        new LongTraining(),
         new Endurance(rounds: 100, every: 5),
     ];
 

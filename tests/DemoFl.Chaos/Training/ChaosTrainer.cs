@@ -41,6 +41,9 @@ internal sealed class ChaosTrainer : V1.Trainer.TrainerBase, IAsyncDisposable
     /// <summary>Raised when a party asks for its training of a round, before any answer.</summary>
     public event Action<string, ulong>? Asked;
 
+    /// <summary>Raised likewise, with the model that the party trains from.</summary>
+    public event Action<string, float[]>? Began;
+
     /// <summary>How often a party has asked for its training of a round.</summary>
     public int CallsOf(string party, ulong round) => _calls.GetValueOrDefault((party, round));
 
@@ -125,6 +128,7 @@ internal sealed class ChaosTrainer : V1.Trainer.TrainerBase, IAsyncDisposable
 
         _calls.AddOrUpdate((header.Party, header.Round), 1, (_, n) => n + 1);
         Asked?.Invoke(header.Party, header.Round);
+        Began?.Invoke(header.Party, MemoryMarshal.Cast<byte, float>(bytes.ToArray().AsSpan()).ToArray());
         await UntilReleasedAsync(header.Party, header.Round, context.CancellationToken);
         await Task.Delay(Pace, context.CancellationToken);
         byte[] trained = Trained(header, bytes.ToArray());
