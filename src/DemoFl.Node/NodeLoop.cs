@@ -40,7 +40,9 @@ internal sealed class NodeLoop : IDisposable
     private (bool Succeeded, string Reason)? _outcome;
     private bool _suspended;
 
-    public NodeLoop(NodeOptions options, ServerSession session, Recollection earlier, INodeObserver observer, TimeProvider clock, ILogger logger)
+    public NodeLoop(
+        NodeOptions options, ServerSession session, Recollection earlier, KeptTraining kept, INodeObserver observer, TimeProvider clock,
+        ILogger logger)
     {
         (_options, _session, _observer, _logger, _inbox) = (options, session, observer, logger, new NodeInbox(clock));
         var gate = DisclosureGate.Of(options);
@@ -57,7 +59,7 @@ internal sealed class NodeLoop : IDisposable
         var settings = new NodeSettings(session.Run, self, options.Incarnation, options.CanLead, options.Policy, earlier.Memory)
         {
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
-            PartyRule = (order, leaders) => gate.AsParty(order, leaders) ?? _subjects.Refusal(order),
+            PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
         };
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
@@ -66,7 +68,8 @@ internal sealed class NodeLoop : IDisposable
             hybridOnly: session.Job.HybridOnly || options.Owner?.Policy.HybridKeys == true);
         _unsettled = new UnsettledEffects(_channels.Awaits);
         _rounds = new RoundTasks(
-            options, session, _channels, new BackgroundWork(options.Name, _inbox.PostAsync, logger), times, spares, _subjects, logger, earlier.Held);
+            options, session, _channels, new BackgroundWork(options.Name, _inbox.PostAsync, logger), times, spares, _subjects,
+            kept, logger, earlier.Held);
         _mail = new PeerMail(options.Name, session, _channels, _rounds, options.Books, logger);
         _record = options.Record is { } record ? new EffectRecord(record, options.Name, logger) : null;
         (Recollection, _head) = (earlier, earlier.Head);
@@ -115,6 +118,10 @@ internal sealed class NodeLoop : IDisposable
     }
 
     public void Dispose() => _channels.Dispose();
+
+    /// <summary>An owner's <c>min-upload-deadline</c> is about the time that the party can count on, and not about the cap.</summary>
+    private RoundOrder AtItsShortest(RoundOrder order) =>
+        _session.Job.LeastUploadTime is { } least && least < order.UploadDeadline ? order with { UploadDeadline = least } : order;
 
     private async Task StepAsync(object item, CancellationToken cancellation)
     {
@@ -268,6 +275,7 @@ internal sealed class NodeLoop : IDisposable
                 _channels.CloseRound(m.Round);
                 break;
             case NodeEffect.ObserveTotals m:
+                _rounds.Committed(m.Commit.ModelHash);
                 _subjects.Of(m.Spec)?.Committed(m.Spec, m.Commit.Parties, m.Commit.Totals);
                 break;
             case NodeEffect.Report m:

@@ -38,7 +38,10 @@ internal static partial class StoredJob
             Warn(folder);
         }
 
-        return job;
+        // A run that began before the key existed keeps its fixed deadlines, unless the job now names a cap.
+        string cap = DeadlineKeys.Cap.Key;
+        bool isFixed = !values.IsGiven(cap) && JobRecord.Read(folder) is { Count: > 0 } begun && !begun.ContainsKey(cap);
+        return isFixed && TextOf(folder) is not null ? job with { Rules = job.Rules with { DeadlineCap = null } } : job;
     }
 
     /// <summary>The job and its settings: as the stored run read them, or else as given.</summary>

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Node.Rounds;
 using DemoFl.Privacy;
 using DemoFl.Wire;
@@ -50,7 +51,7 @@ internal sealed class DisclosureHeadExchange(OtherBooks others, RoundTasks round
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            return BackgroundWork.Unrecorded;
+            return DropReasons.Unrecorded;
         }
     }
 

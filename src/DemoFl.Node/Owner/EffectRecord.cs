@@ -1,4 +1,4 @@
-using DemoFl.Node.Rounds;
+using DemoFl.Learning;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Node.Owner;
@@ -29,7 +29,7 @@ internal sealed class EffectRecord(OwnerRecord record, string name, ILogger logg
         {
             Log.RoundNotRecorded(logger, name, round, e.Message);
             effects.RemoveAll(effect => sent.Any(s => ReferenceEquals(s.Effect, effect)));
-            next(new NodeInput.UpdateFailed(round, BackgroundWork.Unrecorded));
+            next(new NodeInput.UpdateFailed(round, DropReasons.Unrecorded));
         }
     }
 

@@ -10,9 +10,6 @@ namespace DemoFl.Node.Rounds;
 /// <summary>Runs what takes long beside a node's loop; it comes back as an input, also when it fails. Thread-safe.</summary>
 internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> post, ILogger logger)
 {
-    /// <summary>What the coordinator is told where the owner's record or count cannot be written.</summary>
-    public const string Unrecorded = "this node cannot record what it sends";
-
     /// <summary>Starts work of a round. The task ends with it and never faults.</summary>
     /// <param name="what">For people, as in "training".</param>
     /// <param name="round">Its closing cancels the work, and waits for it.</param>
@@ -59,7 +56,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
     {
         NoAnswerException => e.Message,
         RpcException rpc => $"{what} failed: {rpc.Status.Detail}",
-        RecordException => $"{what} failed: {Unrecorded}",
+        RecordException => $"{what} failed: {DropReasons.Unrecorded}",
         WireFormatException => $"{what} failed: {e.Message}",
         TrainerException { Told: DropReasons.TooSlow or DropReasons.Unreachable } trainer => trainer.Told,
         _ when isPrivate => DropReasons.Withheld,

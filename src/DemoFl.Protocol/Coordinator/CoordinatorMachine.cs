@@ -19,6 +19,7 @@ public sealed class CoordinatorMachine
     private readonly Heartbeats _heartbeats;
     private readonly RunState _run;
     private readonly OrderlyStop _stop;
+    private readonly RoundPace _pace;
     private CoordinatorPhase _phase = CoordinatorPhase.Gathering;
     private TermOpening? _opening;
     private UnfinishedRound? _unfinished;
@@ -39,6 +40,7 @@ public sealed class CoordinatorMachine
         _heartbeats = new Heartbeats(rules.Care);
         _run = new RunState(rules, progress);
         _stop = new OrderlyStop(_round);
+        _pace = new RoundPace(rules, _members, isResumed: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         View = new CoordinatorView(_members, _leaders, _round, _heartbeats);
         if (_run.Outcome is null && progress.Unfinished is not null)
         {
@@ -75,7 +77,7 @@ public sealed class CoordinatorMachine
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
         : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
-            .Append(_run.Backoff.Deadline).Min();
+            .Append(_run.Backoff.Deadline).Append(Phase == CoordinatorPhase.Awaiting ? _pace.Deadline : null).Min();
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
@@ -96,12 +98,15 @@ public sealed class CoordinatorMachine
         switch (input)
         {
             case CoordinatorInput.NodeArrived m:
+                _pace.Lose(m.Node, now);
+                _pace.Hear(m.TrainingTime);
                 OnArrived(m, effects);
                 break;
             case CoordinatorInput.NodeDeparted m when !_members.Depart(m.Node, m.Incarnation, m.Connection):
                 return;
             case CoordinatorInput.NodeDeparted m:
                 _leaders.OnDeparture(m.Node);
+                _pace.Lose(m.Node, now);
                 break;
             case CoordinatorInput.NodeSaid m when _members.Find(m.Node) is null:
                 return;
@@ -216,6 +221,7 @@ public sealed class CoordinatorMachine
                 Finish(outcome, effects);
                 break;
             case CoordinatorPhase.Gathering when _gathering.IsEnough:
+                _pace.Regather(now);
                 BeginTerm(now, effects);
                 break;
             case CoordinatorPhase.Electing or CoordinatorPhase.Keying:
@@ -223,7 +229,7 @@ public sealed class CoordinatorMachine
                 break;
             case CoordinatorPhase.Held when !_hold:
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null || _hold:
-            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || _run.Missing(IsEligible).IsEmpty:
+            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (!_pace.Awaits(IsEligible, now) && _run.Missing(IsEligible).IsEmpty):
                 GoOn(now, effects);
                 break;
         }
@@ -288,6 +294,13 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        if (_pace.Awaits(IsEligible, now))
+        {
+            effects.Add(new CoordinatorEffect.Report(_pace.Waiting()));
+            Enter(CoordinatorPhase.Awaiting);
+            return;
+        }
+
         if (_leaders.RestrictTo(_run.Candidates, _members))
         {
             BeginTerm(now, effects);
@@ -303,7 +316,8 @@ public sealed class CoordinatorMachine
 
         _run.ChooseSolver(_members, effects);
         var eligible = _rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed;
-        _round.Open(_run.OpenNext(eligible, effects), now, effects);
+        _round.Open(_run.OpenNext(eligible, effects), _pace.Usual, now, effects);
+        _pace.Open(_round.Spec!.Participants);
         Enter(CoordinatorPhase.InRound);
     }
 
@@ -317,6 +331,8 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        round.End(now);
+        _pace.Conclude(round);
         _run.Conclude(round, party => _members.Find(party) is not null, now, effects);
         RejectSgdOnly(effects);
         if (_run.Outcome is { } outcome)

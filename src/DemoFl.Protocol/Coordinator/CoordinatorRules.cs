@@ -76,6 +76,15 @@ public sealed record CoordinatorRules(
     /// <summary>The pause between aborted rounds; null for none at the machine, and for the default at a server.</summary>
     public BackoffRules? Backoff { get; init; }
 
+    /// <summary>
+    /// The longest that uploads may take, up to 24 h, if deadlines follow progress and earlier rounds: <see cref="UploadDeadline"/> and
+    /// <see cref="CloseDeadline"/> are then the shortest waits. Null for fixed deadlines.
+    /// </summary>
+    public TimeSpan? DeadlineCap { get; init; }
+
+    /// <summary>The upload deadline that a round request carries. Nodes of every release give their trainers this long.</summary>
+    internal TimeSpan LatestUpload => DeadlineCap > UploadDeadline ? DeadlineCap.Value : UploadDeadline;
+
     /// <summary>How leaders are watched, replaced and relieved.</summary>
     public LeaderCare Care { get; init; } = LeaderCare.Default;
 

@@ -26,7 +26,7 @@ public abstract record RoundOrder
     /// <summary>The smallest |B| whose sum may be revealed. Equals the participant count in an all-or-nothing round.</summary>
     public abstract int KMin { get; init; }
 
-    /// <summary>Time limit from the round's start to the end of uploads.</summary>
+    /// <summary>Time limit from the round's start to the end of uploads; the cap, if deadlines follow progress.</summary>
     public abstract TimeSpan UploadDeadline { get; init; }
 
     /// <summary>Time limit from the end of uploads to the commit.</summary>
@@ -49,6 +49,9 @@ public abstract record RoundOrder
 
     /// <summary>The noise that each leader adds to its sum; null for none.</summary>
     public virtual NoiseTerms? Noise => null;
+
+    /// <summary>Whether a party answers by training locally, which may outlast the round: see <see cref="UnsentUpdate{T}"/>.</summary>
+    public bool AsksForTraining => this is RoundSpec { Purpose: not RoundPurpose.Evaluation } || Noise is { Plan: not null };
 
     /// <summary>The signature's domain separator.</summary>
     public abstract string SignatureDomain { get; }

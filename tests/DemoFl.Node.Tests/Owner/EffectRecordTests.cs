@@ -53,7 +53,7 @@ public sealed class EffectRecordTests : IDisposable
         new EffectRecord(record, Name, NullLogger.Instance).Withhold(effects, Leaders, _next.Add);
 
         Assert.IsType<NodeEffect.Report>(Assert.Single(effects));
-        Assert.Equal(new NodeInput.UpdateFailed(new Round(5), BackgroundWork.Unrecorded), Assert.Single(_next));
+        Assert.Equal(new NodeInput.UpdateFailed(new Round(5), Learning.DropReasons.Unrecorded), Assert.Single(_next));
     }
 
     public void Dispose() => _place.Dispose();
