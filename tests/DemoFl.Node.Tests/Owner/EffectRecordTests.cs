@@ -1,5 +1,4 @@
 using DemoFl.Node.Owner;
-using DemoFl.Node.Rounds;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Node.Tests.Owner;
