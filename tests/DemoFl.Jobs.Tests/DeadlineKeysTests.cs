@@ -25,4 +25,11 @@ public sealed class DeadlineKeysTests
 
         Assert.Null(JobFile.Read(null, [.. stored.Select(text => $"{text.Key}={text.Value}")]).DeadlineCap);
     }
+
+    [Fact]
+    public void Parse_CapBelowTheUploadDeadline_LowersItsDefaultOrIsRefused()
+    {
+        Assert.Equal(TimeSpan.FromSeconds(5), JobFile.Parse("deadline-cap: 5s", []).UploadDeadline);
+        Assert.Throws<SettingsException>(() => JobFile.Parse("deadline-cap: 5s\nupload-deadline: 6s", []));
+    }
 }

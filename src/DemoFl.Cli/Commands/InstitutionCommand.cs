@@ -109,6 +109,11 @@ internal static class InstitutionCommand
         }
 
         RunPlace.Make(settings.Folder, "--folder");
+        if (!StoredJob.HasRun(folder))
+        {
+            JobRecord.Write(folder, values);
+        }
+
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         IInstitutionObserver observer = events is not null
             ? new InstitutionEventLines(events)

@@ -37,10 +37,15 @@ internal static class ClusterHost
 
         string folder = ready.Settings.Folder;
         RunHost.RequireSameJob(ready.Settings with { Resume = RunPlace.HoldsRun(folder) }, values);
+        bool isNew = !StoredJob.HasRun(folder);
         var job = StoredJob.Make(folder, values, JobFactory.Make);
         Datasets.ReturnMemory();
         var server = await ClusterServer.StartAsync(cluster, job, observer, ConsoleLog.At(ready.Level));
-        JobRecord.Write(folder, values);
+        if (isNew)
+        {
+            JobRecord.Write(folder, values);
+        }
+
         return server;
     }
 

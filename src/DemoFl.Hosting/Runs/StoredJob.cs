@@ -38,10 +38,7 @@ internal static partial class StoredJob
             Warn(folder);
         }
 
-        // A run that began before the key existed keeps its fixed deadlines, unless the job now names a cap.
-        string cap = DeadlineKeys.Cap.Key;
-        bool isFixed = !values.IsGiven(cap) && JobRecord.Read(folder) is { Count: > 0 } begun && !begun.ContainsKey(cap);
-        return isFixed && TextOf(folder) is not null ? job with { Rules = job.Rules with { DeadlineCap = null } } : job;
+        return FixedDeadlines.Apply(folder, values) ? job with { Rules = job.Rules with { DeadlineCap = null } } : job;
     }
 
     /// <summary>The job and its settings: as the stored run read them, or else as given.</summary>
@@ -65,6 +62,9 @@ internal static partial class StoredJob
 
         return (make(values), values, false);
     }
+
+    /// <summary>Whether a server, a cluster's member or an institution has begun a run in the folder.</summary>
+    public static bool HasRun(string folder) => TextOf(folder) is not null;
 
     private static string? TextOf(string folder) =>
         Journals.Select(name => TextIn(Path.Combine(folder, name))).FirstOrDefault(t => t is not null);

@@ -77,7 +77,7 @@ public sealed class CoordinatorMachine
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
         : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
-            .Append(_run.Backoff.Deadline).Append(Phase == CoordinatorPhase.Awaiting ? _pace.Deadline : null).Min();
+            .Append(_run.Backoff.Deadline).Append(Phase == CoordinatorPhase.Regrouping ? _pace.Deadline : _pace.Overdue).Min();
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
     public void Step(CoordinatorInput input, TimeSpan now, List<CoordinatorEffect> effects)
@@ -130,6 +130,7 @@ public sealed class CoordinatorMachine
 
         _round.Step(input, now, effects);
         Advance(input, now, effects);
+        _pace.Remind(_round, now, effects);
         _heartbeats.Watch(_leaders.Held, now);
     }
 
@@ -229,7 +230,8 @@ public sealed class CoordinatorMachine
                 break;
             case CoordinatorPhase.Held when !_hold:
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null || _hold:
-            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (!_pace.Awaits(IsEligible, now) && _run.Missing(IsEligible).IsEmpty):
+            case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
+            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || _run.Missing(IsEligible).IsEmpty:
                 GoOn(now, effects);
                 break;
         }
@@ -297,7 +299,7 @@ public sealed class CoordinatorMachine
         if (_pace.Awaits(IsEligible, now))
         {
             effects.Add(new CoordinatorEffect.Report(_pace.Waiting()));
-            Enter(CoordinatorPhase.Awaiting);
+            Enter(CoordinatorPhase.Regrouping);
             return;
         }
 
@@ -317,7 +319,7 @@ public sealed class CoordinatorMachine
         _run.ChooseSolver(_members, effects);
         var eligible = _rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed;
         _round.Open(_run.OpenNext(eligible, effects), _pace.Usual, now, effects);
-        _pace.Open(_round.Spec!.Participants);
+        _pace.Open(_round.Spec!.Participants, now);
         Enter(CoordinatorPhase.InRound);
     }
 

@@ -26,4 +26,7 @@ public enum CoordinatorPhase
 
     /// <summary>Between two rounds, because the last one was aborted.</summary>
     BackingOff,
+
+    /// <summary>Between two rounds, for a limited time, because parties of the last one may return. The next round does not need them.</summary>
+    Regrouping,
 }

@@ -31,7 +31,7 @@ internal sealed class CoordinatorRound
         (Spec, _rules, _leaders, _openedAt) = (spec, rules, leaders, now);
         (_uploads, Complaints) = (new UploadWatch(spec.Participants), new Complaints(spec.Participants));
         _deadline = now + spec.UploadDeadline;
-        _patience = rules.DeadlineCap is null ? null : new UploadPatience(spec, _uploads, rules.UploadDeadline, usual, now);
+        _patience = rules.DeadlineCap is null ? null : new UploadPatience(spec, _uploads, rules, usual, now);
     }
 
     /// <summary>A round that was closing when an earlier process of the run ended: nobody has anything to upload in it any more.</summary>
@@ -53,6 +53,12 @@ internal sealed class CoordinatorRound
 
     /// <summary>The time until the last vector arrived, or until a fault aborted the round while parties were training.</summary>
     public TimeSpan UploadTime { get; private set; }
+
+    /// <summary>Whether the round ended early because parties left while the others were training. Nothing was revealed.</summary>
+    public bool WasDeserted { get; private set; }
+
+    /// <summary>Whether uploads were awaited until <see cref="CoordinatorRules.DeadlineCap"/>.</summary>
+    public bool HasReachedCap { get; private set; }
 
     private TimeSpan? OwnDeadline => _stage == RoundStage.Uploading && _patience?.Deadline < _deadline ? _patience.Deadline : _deadline;
 
@@ -303,11 +309,13 @@ internal sealed class CoordinatorRound
         // Nobody is late or silent in a round that ends for its absent parties.
         if (_patience is { IsHopeless: true })
         {
+            WasDeserted = _uploads.Willing >= Spec.KMin;
             CloseUploads(now, effects);
             return;
         }
 
         _hasTimedOut = true;
+        HasReachedCap = _patience is not null && now >= _deadline;
 
         // A leader that acknowledges nobody looks like this, too.
         int missing = Spec.KMin - _uploads.Count;
@@ -322,7 +330,7 @@ internal sealed class CoordinatorRound
         if (uploaded.Count < Spec.KMin)
         {
             HadTooFew = true;
-            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}{_refusal}");
+            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}{(WasDeserted ? ", and too many parties left" : "")}{_refusal}");
             return;
         }
 

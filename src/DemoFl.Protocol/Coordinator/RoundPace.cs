@@ -9,6 +9,7 @@ namespace DemoFl.Protocol;
 internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool isResumed)
 {
     private const double ShareOfARound = 0.25;
+    private const int NamesShown = 10;
 
     /// <summary>The weight of the past after each commit. An evaluation between two long rounds must not erase their time.</summary>
     private const double Decay = 0.75;
@@ -31,6 +32,9 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
 
     /// <summary>The end of the wait that <see cref="Awaits"/> last reported, or null.</summary>
     public TimeSpan? Deadline { get; private set; }
+
+    /// <summary>When the open round counts as unusually slow; null if there is nothing to compare with, or once that was reported.</summary>
+    public TimeSpan? Overdue { get; private set; }
 
     /// <summary>Notes a node that has left or joined: it has lost its place in the open round either way.</summary>
     public void Lose(NodeId node, TimeSpan now)
@@ -65,14 +69,40 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
             ? new CoordinatorEvent.WaitingForNodes(members.Count, rules.MinimumNodes)
             : new CoordinatorEvent.WaitingForParties([.. _away.OrderBy(node => node.Value)]);
 
-    public void Open(ImmutableArray<NodeId> parties)
+    /// <summary>Names the parties for which an overdue round waits, since a hung trainer would otherwise hold it up in silence.</summary>
+    public void Remind(RoundCourse round, TimeSpan now, List<CoordinatorEffect> effects)
     {
+        if (!(now >= Overdue))
+        {
+            return;
+        }
+
+        Overdue = null;
+        var awaited = _parties.Where(party => round.PartOf(party).Part == NodePart.Training).Select(party => members.Find(party)?.Name);
+        if (
+            round.Spec is { } spec
+            && round.Standing!.In < spec.KMin
+            && awaited.OfType<string>().Order(StringComparer.Ordinal).ToArray() is [_, ..] names
+        )
+        {
+            string some = string.Join(", ", names.Take(NamesShown)) + (names.Length > NamesShown ? " and others" : "");
+            string reason =
+                $"round {spec.Round} takes far longer than earlier ones, and waits for {some} until deadline-cap. Restart a trainer that hangs";
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(reason)));
+        }
+    }
+
+    public void Open(ImmutableArray<NodeId> parties, TimeSpan now)
+    {
+        var slow = UploadPatience.StragglerFactor * Usual;
+        Overdue = rules.DeadlineCap is null || Usual == default ? null : now + (slow > rules.UploadDeadline ? slow : rules.UploadDeadline);
         (_parties, _isResumed, _until) = (rules.DeadlineCap is null ? [] : [.. parties], false, null);
         _away.Clear();
     }
 
     public void Conclude(CoordinatorRound round)
     {
+        Overdue = null;
         Usual *= round.Commit is null ? 1 : Decay;
         Raise(round.UploadTime);
     }

@@ -5,6 +5,9 @@ namespace DemoFl.Protocol;
 /// <summary>How far a run has come, and what it asks next.</summary>
 internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progress)
 {
+    /// <summary>Each such round takes hours, so far fewer of them end a run than of other aborts.</summary>
+    private const int MaxCappedRounds = 3;
+
     /// <summary>Failed attempts after which the run continues without an evaluation.</summary>
     private const int EvaluationAttempts = 3;
 
@@ -15,6 +18,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private NextStep _next = progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next;
     private Absence _absence = new();
     private int _consecutiveAborts;
+    private int _cappedRounds;
     private bool _fallsBack;
 
     /// <summary>No coordinator of this run can have opened round 0: that takes leaders, whose term is journaled first.</summary>
@@ -135,6 +139,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <param name="effects">What follows.</param>
     public void Conclude(CoordinatorRound round, Func<NodeId, bool> isThere, TimeSpan now, List<CoordinatorEffect> effects)
     {
+        _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
         bool isOutage = Outcome is null && Training?.IfSkipped is null && Backoff.IsOutage(round, Question);
         if (round.Commit is { } commit)
         {
@@ -151,7 +156,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
             var skip = Training?.IfSkipped;
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
-                counts: Missing(isThere).IsEmpty && !isOutage, effects);
+                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted, effects);
             if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
@@ -243,11 +248,11 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
         // Where there is another question, whoever leaves again and again has had its chances, too.
         var instead = Question.Without?.Then as NextStep.Ask;
-        if ((counts || instead is not null) && ++_consecutiveAborts >= rules.MaxConsecutiveAborts)
+        if ((counts || instead is not null) && (++_consecutiveAborts >= rules.MaxConsecutiveAborts || _cappedRounds >= MaxCappedRounds))
         {
             GoOnWith(instead ?? (NextStep)new NextStep.End(false, $"{_consecutiveAborts} rounds in a row were aborted, the last because {reason}"));
         }
     }
 
-    private void GoOnWith(NextStep next) => (_next, _absence, _consecutiveAborts) = (next, new Absence(), 0);
+    private void GoOnWith(NextStep next) => (_next, _absence, _consecutiveAborts, _cappedRounds) = (next, new Absence(), 0, 0);
 }

@@ -6,13 +6,13 @@ namespace DemoFl.Protocol;
 /// </summary>
 /// <param name="spec">The round request.</param>
 /// <param name="uploads">The round's uploads, which the caller updates before each step.</param>
-/// <param name="silence">The job's upload deadline: the least time for a party, and the most that a transfer may stand still.</param>
+/// <param name="rules">Their upload deadline is the least time for a party, and the most that a transfer may stand still.</param>
 /// <param name="usual">The time that uploads took in earlier rounds.</param>
 /// <param name="openedAt">When the round opened.</param>
-internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, TimeSpan silence, TimeSpan usual, TimeSpan openedAt)
+internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, CoordinatorRules rules, TimeSpan usual, TimeSpan openedAt)
 {
     /// <summary>Stragglers get this multiple of the time that k_min parties took, or that earlier rounds took.</summary>
-    private const int StragglerFactor = 4;
+    public const int StragglerFactor = 4;
 
     /// <summary>For the other parties to give their reasons, once k_min is out of reach.</summary>
     private static readonly TimeSpan TimeToDecline = TimeSpan.FromSeconds(5);
@@ -32,15 +32,18 @@ internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, TimeS
     {
         get
         {
-            var quiet = (_lastProgress ?? openedAt) + silence;
+            var quiet = (_lastProgress ?? openedAt) + rules.UploadDeadline;
             if (_stragglersUntil is { } until)
             {
                 return until > quiet ? until : quiet;
             }
 
-            return _hopelessSince + TimeToDecline ?? (uploads.Possible - _stuck.Count < spec.KMin ? quiet : null);
+            return _hopelessSince + TimeToDecline ?? (Possible - _stuck.Count < spec.KMin ? quiet : null);
         }
     }
+
+    /// <summary>With noise, every round spends budget. A party that keeps reconnecting must not use up several within one training.</summary>
+    private int Possible => rules.Noise is null && spec.Noise is null ? uploads.Possible : uploads.Willing;
 
     /// <summary>Restarts the time of silence, so that parties can reseal to a replacement leader.</summary>
     public void Resume(TimeSpan now) => _lastProgress = now;
@@ -67,7 +70,7 @@ internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, TimeS
                 break;
         }
 
-        _hopelessSince = uploads.Possible < spec.KMin ? _hopelessSince ?? now : null;
+        _hopelessSince = Possible < spec.KMin ? _hopelessSince ?? now : null;
         if (uploads.Count >= spec.KMin)
         {
             _stragglersUntil ??= openedAt + (StragglerFactor * (now - openedAt > usual ? now - openedAt : usual));

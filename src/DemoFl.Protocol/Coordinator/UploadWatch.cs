@@ -8,11 +8,15 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
     private readonly Dictionary<NodeId, (OutCause Cause, string Why)> _absent = [];
     private HashSet<NodeId>? _resealed;
     private int _lost;
+    private int _declined;
 
     public int Count => _uploaded.Count;
 
     /// <summary>The parties that have uploaded or still may.</summary>
     public int Possible => _participants.Count - _lost;
+
+    /// <summary>The parties that have not declined.</summary>
+    public int Willing => _participants.Count - _declined;
 
     public int ResealedCount => _resealed?.Count ?? 0;
 
@@ -39,6 +43,7 @@ internal sealed class UploadWatch(IEnumerable<NodeId> participants)
     {
         bool isNew = _participants.Contains(party) && _absent.TryAdd(party, (cause, why));
         _lost += isNew && !_uploaded.ContainsKey(party) ? 1 : 0;
+        _declined += isNew && cause == OutCause.Declined && !_uploaded.ContainsKey(party) ? 1 : 0;
         return isNew;
     }
 

@@ -71,6 +71,8 @@ export function headline(state, now) {
       return ['The nodes agree keys with their leaders', `${keyed} of ${nodes.length} have them. The server does not.`]
     case 'Awaiting':
       return ['Waiting for a party', 'The next round needs a fixed set of parties, and one of them is not connected.']
+    case 'Regrouping':
+      return ['Waiting for a party to return', 'A party of the last round is away. The next round opens without it after a quarter of a round.']
     case 'BackingOff':
       return ['Waiting after an aborted round', 'The next round opens after a pause. The event log says which parties failed, and why.']
     case 'Held':

@@ -24,6 +24,21 @@ public sealed class StoredJobTests : FolderTests
         Assert.NotEqual(stored, TextOf(model, "'unit': 'kg', 'decimalChar': ','"));
     }
 
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, true, false)]
+    public void Deadlines_OfARunThatBeganWithoutTheCap_StayFixedUnlessItIsNamed(bool beganWithCap, bool namesCap, bool areFixed)
+    {
+        var job = JobFile.Read(null, namesCap ? ["deadline-cap=1h"] : []);
+        Assert.False(FixedDeadlines.Apply(Folder.Path, job));
+        var created = new V1.RunCreated { SchemaVersion = Journal.SchemaVersion, Job = "job" };
+        Journal.Create(Folder["journal"], new V1.JournalRecord { RunCreated = created }).Dispose();
+        Folder.Write("begun-with.yaml", beganWithCap ? "deadline-cap: '6h'\n" : "rounds: '10'\n");
+
+        Assert.Equal(areFixed, FixedDeadlines.Apply(Folder.Path, job));
+    }
+
     [Fact]
     public void Make_RestoredRunWhoseSchemaIsGone_ResumesWithItsCopy()
     {

@@ -87,6 +87,49 @@ public sealed class PatienceTests
     }
 
     [Fact]
+    public void Uploading_RequiredPartyKeepsReconnecting_NeverEndsTheRun()
+    {
+        var server = new CoordinatorUnderTest(Patient with { KMin = 5, MaxConsecutiveAborts = 1 });
+        server.ToUploading(5);
+        server.Depart(4);
+
+        var aborted = Assert.Single(Events<CoordinatorEvent.Aborted>(server.PassDeadline()));
+
+        Assert.EndsWith("too many parties left", aborted.Reason, StringComparison.Ordinal);
+        Assert.NotEqual(CoordinatorPhase.Finished, server.Machine.Phase);
+    }
+
+    [Fact]
+    public void Uploading_WithNoise_EndsEarlyOnlyForDeclines()
+    {
+        var server = new CoordinatorUnderTest(Patient with { KMin = 5, Noise = new NoiseTerms(1, 100, 1, PrivacyUnit.Record) });
+        server.ToUploading(5);
+
+        server.Depart(4);
+        Assert.Equal(Cap, server.Machine.NextDeadline);
+        server.Say(3, new NodeMessage.Declined(server.Spec.Round, "no"));
+        Assert.Equal(TimeSpan.FromSeconds(5), server.Machine.NextDeadline);
+    }
+
+    [Fact]
+    public void Uploading_RequiredTrainerHangs_IsNamedAndEndsTheRunAfterThreeCaps()
+    {
+        var server = new CoordinatorUnderTest(Some.Rules(minimumNodes: 3, rounds: 5) with { DeadlineCap = Cap, Layout = Layout.Plain });
+        Array.ForEach([0, 1, 2], node => server.Arrive(node));
+        var warnings = new List<string>();
+        for (int round = 0; round < 3; round++)
+        {
+            server.Wait(TimeSpan.FromSeconds(4));
+            Array.ForEach([0, 1], party => server.Upload(party));
+            warnings.AddRange(round > 0 ? Events<CoordinatorEvent.Warning>(server.PassDeadline()).Select(warning => warning.Reason) : []);
+            Assert.True(IsAborted(server.PassDeadline()));
+        }
+
+        Assert.Equal(2, warnings.Count(warning => warning.Contains("waits for node-02 until", StringComparison.Ordinal)));
+        Assert.Equal(CoordinatorPhase.Finished, server.Machine.Phase);
+    }
+
+    [Fact]
     public void Releasing_SumAdvances_IsWaitedFor()
     {
         _server.ToReleasing(5);
@@ -167,7 +210,7 @@ public sealed class PatienceTests
         Array.ForEach([0, 1], node => server.Offer(node));
         Array.ForEach([0, 1, 2], node => server.Keyed(node));
 
-        Assert.Equal((CoordinatorPhase.Awaiting, server.Now + (Step / 4)), (server.Machine.Phase, server.Machine.NextDeadline));
+        Assert.Equal((CoordinatorPhase.Regrouping, server.Now + (Step / 4)), (server.Machine.Phase, server.Machine.NextDeadline));
 
         Array.ForEach([3, 4], node => server.Arrive(node));
         Array.ForEach([3, 4], node => server.Keyed(node));

@@ -31,6 +31,17 @@ internal static class DeadlineKeys
         Note =
             "A job that sets `upload-deadline` or `close-deadline` has fixed deadlines, unless it also sets `deadline-cap`. Under a cap, "
             + "those two are the shortest waits.",
-        Derive = values => values.Task.HasServer && (values.IsGiven(Upload.Key) || values.IsGiven(Close.Key)) ? [(Cap.Key, "0s")] : [],
+        Derive = values =>
+            values.IsGiven(Cap.Key) ? (IsCapTooShort(values) ? [(Upload.Key, values.Texts[Cap.Key])] : [])
+            : values.Task.HasServer && (values.IsGiven(Upload.Key) || values.IsGiven(Close.Key)) ? [(Cap.Key, "0s")]
+            : [],
+        Rules = [new([Upload.Key, Cap.Key], "deadline-cap is 0s, or at least upload-deadline, whose default it lowers", Objection)],
     };
+
+    private static bool IsCapTooShort(JobValues v) => v.DeadlineCap < v.UploadDeadline && v.Texts.ContainsKey(Cap.Key);
+
+    private static string? Objection(JobValues v) =>
+        IsCapTooShort(v)
+            ? $"deadline-cap is {v.Texts[Cap.Key]}, below upload-deadline {v.Texts[Upload.Key]}. Raise it, or lower upload-deadline."
+            : null;
 }
