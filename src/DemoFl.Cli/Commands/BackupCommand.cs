@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Backups;
 
@@ -79,6 +80,20 @@ internal static class BackupCommand
         }
     }
 
+    /// <summary>The rounds after the backup may have run already, and their noise is drawn afresh when they run again.</summary>
+    private static void WarnOfBudgets(IEnumerable<string> folders)
+    {
+        foreach (string folder in folders)
+        {
+            var report = RunReport.Read(Path.Combine(folder, RunReport.FileName));
+            if (report is { Succeeded: false } && report.Job.GetValueOrDefault("epsilon", "0") != "0")
+            {
+                Console.Error.WriteLine($"Warning: the run in {TextTable.Printable(folder)} has an epsilon. If it went on after this backup, "
+                    + "running those rounds again spends more than that epsilon.");
+            }
+        }
+    }
+
     private static Command CreateVerify()
     {
         var (file, json) = (FileOf("Backup file."), Facts.JsonOption());
@@ -123,12 +138,14 @@ internal static class BackupCommand
             {
                 var jobs = ServiceBackup.Restore(from, path);
                 WarnOf(jobs.SelectMany(job => job.Damaged.Select(name => Path.Combine(ServiceBackup.Jobs, job.Name, name))), path);
+                WarnOfBudgets(jobs.Select(job => Path.Combine(path, ServiceBackup.Jobs, job.Name)));
                 Write(parsed, json, jobs, $"Restored {Text(jobs)}. Resume with: {ProgramName.Current} server --service ... --folder {path}", ("folder", path));
                 return;
             }
 
             var (facts, run) = RunBackup.Restore(from, path);
             WarnOf(facts.Damaged, path);
+            WarnOfBudgets([path]);
             Write(
                 parsed, json, facts, $"Restored {Text(facts)} as run {run}. Resume with: {ProgramName.Current} server ... --folder {path} --resume",
                 ("newRun", $"{run}"), ("folder", path));

@@ -54,6 +54,9 @@ internal sealed class ReplicatedRun
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _arrivals.Count;
 
+    private IEnumerable<RunFact> FactsOfTheRun =>
+        _facts.Values.Where(f => f.FactCase is RunFact.FactOneofCase.Removed or RunFact.FactOneofCase.Held);
+
     /// <param name="content">Output of <see cref="Write"/>; empty before bootstrap.</param>
     /// <param name="servers">The cluster size.</param>
     /// <exception cref="InvalidDataException">The content is malformed.</exception>
@@ -198,7 +201,7 @@ internal sealed class ReplicatedRun
             {
                 Job = suspended.Job,
                 Run = { _records[0], JournalSnapshot.Of(Progress!) },
-                Facts = { _facts.Values.Where(f => f.FactCase is RunFact.FactOneofCase.Removed or RunFact.FactOneofCase.Held) },
+                Facts = { FactsOfTheRun },
             };
         }
 
@@ -238,6 +241,7 @@ internal sealed class ReplicatedRun
         {
             // A server's own copy may lag behind, and a resumed run must not use a round number twice.
             finished.Run.AddRange(latest is null ? known.Run : [_records[0], JournalSnapshot.Of(latest)]);
+            finished.Facts.AddRange((latest is null ? known.Facts : FactsOfTheRun).Where(f => f.FactCase == RunFact.FactOneofCase.Removed));
         }
 
         Take(finished);

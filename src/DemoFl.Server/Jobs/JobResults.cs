@@ -7,6 +7,9 @@ namespace DemoFl.Relay.Jobs;
 /// <summary>Turns a job's folder into its final results, and lists them in its record. Nothing writes to the folder afterwards.</summary>
 internal sealed partial class JobResults(JobStore store, IJobDesk desk)
 {
+    /// <summary>The results that a resumed run goes on writing.</summary>
+    private static readonly string[] Continued = [RunFiles.Best, RunReport.FileName, JobFolder.Events];
+
     /// <summary>Whether the exception is a fault of one job's settings or files, which must not end the server.</summary>
     public static bool IsJobFault(Exception e) =>
         e is JobRefusedException or IOException or InvalidDataException or UnauthorizedAccessException;
@@ -17,6 +20,13 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
         string folder = Directory.CreateDirectory(store.FolderOf(job.Number)).FullName;
         string? checkpoint = JobFolder.LastCheckpoint(folder, job.RoundsCommitted);
         new ReportDisk(Path.Combine(folder, RunReport.FileName), TimeProvider.System).Repair();
+
+        // What the job's earlier end derived from its checkpoint has lost its hashes, and must not pass for a new result.
+        foreach (string stale in job.ResumedUnixMs > 0 ? JobFolder.ResultsIn(folder, checkpoint: null).Except(Continued) : [])
+        {
+            File.Delete(Path.Combine(folder, stale));
+        }
+
         string[] damaged = [.. JobFolder.ResultsIn(folder, checkpoint).Where(name => JobFolder.IsDamagedModel(folder, name))];
         if (damaged.Length > 0)
         {

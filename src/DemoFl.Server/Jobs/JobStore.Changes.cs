@@ -119,6 +119,11 @@ internal sealed partial class JobStore
                 throw new JobRefusedException($"Only a failed or stopped job can be resumed, and the state of job {number} is {state}.");
             }
 
+            if (DamagedSourceOf(job) is { } damaged)
+            {
+                throw new JobRefusedException($"Job {number} cannot be resumed, because {damaged} is damaged. Restore it from a backup.");
+            }
+
             // A new run would lose the committed rounds, and spend a privacy budget again.
             bool hasBegun = job.StartedUnixMs > 0 || job.RoundsWanted > 0;
             if (hasBegun && !(Cluster?.HasRun(number) ?? JobFolder.ProgressIn(FolderOf(number))?.CommittedRounds >= job.RoundsCommitted))
@@ -153,6 +158,21 @@ internal sealed partial class JobStore
     /// <summary>Changes a job and returns its state; null if there is no such job. A null change leaves the job as it is.</summary>
     public Task<JobEntry?> ChangeAsync(uint number, Func<JobEntry, JobEntry?> change) =>
         InTurnAsync(async () => Find(number) is { } job && change(job) is { } changed ? await KeepAsync(changed) : Find(number));
+
+    /// <summary>A damaged file from which the job would resume, or null. A cluster replicates journals, and fetches missing files.</summary>
+    private string? DamagedSourceOf(JobEntry job)
+    {
+        string folder = FolderOf(job.Number);
+        return Cluster is null && Exists(RunFiles.Journal) && JobFolder.ProgressIn(folder) is null
+            ? RunFiles.Journal
+            : job
+                .Results.Where(file => JobFolder.IsCheckpoint(file.Name))
+                .Concat(job.Inputs)
+                .FirstOrDefault(file => Exists(file.Name) && !JobFolder.Holds(folder, file))
+                ?.Name;
+
+        bool Exists(string name) => File.Exists(Path.Combine(folder, name));
+    }
 
     private static JobEntry Ended(JobEntry job, JobState state, string reason, DateTimeOffset now) =>
         state == JobState.Waiting

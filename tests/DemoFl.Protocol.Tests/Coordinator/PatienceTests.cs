@@ -114,7 +114,14 @@ public sealed class PatienceTests
     [Fact]
     public void Uploading_RequiredTrainerHangs_IsNamedAndEndsTheRunAfterThreeCaps()
     {
-        var server = new CoordinatorUnderTest(Some.Rules(minimumNodes: 3, rounds: 5) with { DeadlineCap = Cap, Layout = Layout.Plain });
+        var server = new CoordinatorUnderTest(
+            Some.Rules(minimumNodes: 3, rounds: 5) with
+            {
+                DeadlineCap = Cap,
+                Layout = Layout.Plain,
+                MaxConsecutiveAborts = 20,
+            }
+        );
         Array.ForEach([0, 1, 2], node => server.Arrive(node));
         var warnings = new List<string>();
         for (int round = 0; round < 3; round++)

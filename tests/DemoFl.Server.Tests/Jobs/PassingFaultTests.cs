@@ -80,6 +80,12 @@ public sealed class PassingFaultTests : FolderTests
         }
 
         Assert.Equal(JobState.Failed, (await service.UntilAsync(1, JobStore.IsOver)).State);
+        string checkpoint = Folder["jobs/0001/checkpoints/round-000001.safetensors"];
+        byte[] whole = await File.ReadAllBytesAsync(checkpoint);
+        await File.WriteAllBytesAsync(checkpoint, whole[..^1]);
+        Assert.Equal(409, await service.OperateAsync("resume/1"));
+        await File.WriteAllBytesAsync(checkpoint, whole);
+        Folder.Write("jobs/0001/model.json", "of the earlier end");
         Assert.Equal((404, 202), (await service.OperateAsync("resume/2"), await service.OperateAsync("resume/1")));
         Assert.Equal(409, await service.OperateAsync("resume/1"));
         await CommitAsync(service, await service.JoinAsync("alice", node.Key), 4);
@@ -87,6 +93,7 @@ public sealed class PassingFaultTests : FolderTests
         var job = await service.UntilAsync(1, JobStore.IsOver);
         Assert.Equal((JobState.Succeeded, 2u), (job.State, job.RoundsCommitted));
         Assert.Equal(["checkpoints/round-000004.safetensors"], job.Results.Select(f => f.Name).Where(name => name.Contains('/')));
+        Assert.DoesNotContain(job.Results, file => file.Name == "model.json");
         Assert.Single(await File.ReadAllLinesAsync(Folder["jobs/0001/events.jsonl"]), """{"event":"jobResumed"}""");
     }
 
