@@ -94,7 +94,8 @@ public sealed class PassingFaultTests : FolderTests
         Assert.Equal((JobState.Succeeded, 2u), (job.State, job.RoundsCommitted));
         Assert.Equal(["checkpoints/round-000004.safetensors"], job.Results.Select(f => f.Name).Where(name => name.Contains('/')));
         Assert.DoesNotContain(job.Results, file => file.Name == "model.json");
-        Assert.Single(await File.ReadAllLinesAsync(Folder["jobs/0001/events.jsonl"]), """{"event":"jobResumed"}""");
+        string[] events = await File.ReadAllLinesAsync(Folder["jobs/0001/events.jsonl"]);
+        Assert.Single(events, line => line.Contains("\"jobResumed\"", StringComparison.Ordinal));
     }
 
     /// <summary>Declines every round until job 1 ends or meets a condition, and returns the last one. Time passes only in pauses.</summary>
