@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Wire.Tests;
 
 /// <summary>Delta encoding of party lists between consecutive rounds.</summary>
+[Collection(nameof(AloneCollection))]
 public sealed class KnownPartiesTests
 {
     private static readonly ImmutableArray<NodeId> All = [.. Enumerable.Range(1, 20).Select(i => Samples.Node(i)).OrderBy(n => n.Value)];
