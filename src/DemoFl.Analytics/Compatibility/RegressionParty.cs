@@ -36,7 +36,7 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
         var state = RegressionState.In(bytes);
         if (
             state.Parties is []
-            && QueryLevels.Of(order) is not null
+            && QueryLevels.Of(order) != Protection.Release2
             && order is SubjectOrder { Length: RegressionFallback.StudyLength } first
         )
         {
@@ -54,11 +54,11 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
     private PartyAnswer Answer(RoundOrder order, RegressionState state, CancellationToken cancellation)
     {
         bool isFirst = state.Parties is [],
-            isDryRun = state.AwaitsDryRun() && QueryLevels.Of(order) is not null;
+            isDryRun = state.AwaitsDryRun() && QueryLevels.Of(order) != Protection.Release2;
         state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
         var run = new Release3Regression(state);
         var (plan, round) = (run.Plan, isDryRun ? StudyRound.DryRun : run.Round);
-        QueryLevels.Require(order, state.Level, round.Words);
+        QueryLevels.Require(order, state.Level.ToProtection(), round.Words);
         if (isDryRun || round.IsExact)
         {
             ExactGroup.Require(order, isFirst && isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
@@ -76,10 +76,10 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
             _read = read = (plan.Question, log.Read(plan.Schema, plan.Fields, cancellation), log);
         }
 
-        if (state.Stage != RegressionStage.Steps || _selection is null || _selection.Query.Level != state.Level)
+        if (state.Stage != RegressionStage.Steps || _selection is null || _selection.Query.Level != state.Level.ToProtection())
         {
             var selected = RegressionRows.Select(plan, read.Table, read.Log, order, _selection);
-            _selection = selected with { Query = selected.Query with { Level = state.Level } };
+            _selection = selected with { Query = selected.Query with { Level = state.Level.ToProtection() } };
         }
 
         return _selection.Answer(order, round, read.Log, cancellation);

@@ -65,7 +65,7 @@ public sealed class RegressionRun : IRoundSubject
         var before = RegressionState.In(state.Content);
         var next = before with { Parties = QueryLevels.PartiesOf(order, sum) };
         next =
-            before.AwaitsDryRun() && QueryLevels.Of(order) is { } level
+            before.AwaitsDryRun() && Declarations.Of(order).Level is { } level
                 ? next with
                 {
                     Level = level,

@@ -12,6 +12,16 @@ internal static class Release2Rounds
         "This query used the rounds of release 2, because a node or the stored run is of that release. They lack rules of level strict. "
         + "Upgrade every node, and start a new query.";
 
+    /// <summary>The protection of a stored query or a declared round. Those of release 2 have no level.</summary>
+    public static Protection ToProtection(this ProtectionLevel? level) =>
+        level switch
+        {
+            ProtectionLevel.Audited => Protection.Audited,
+            ProtectionLevel.Strict => Protection.Strict,
+            ProtectionLevel.Dp => Protection.Dp,
+            _ => Protection.Release2,
+        };
+
     /// <summary>Whether a query that has begun uses these rounds.</summary>
     public static bool IsRelease2(this StatisticsState state) => state.Level is null;
 

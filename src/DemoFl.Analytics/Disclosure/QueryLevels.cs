@@ -3,17 +3,17 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
 
-/// <summary>Protection levels in round requests. A level of null stands for <see cref="Release2Rounds"/>.</summary>
+/// <summary>Protection levels in round requests.</summary>
 internal static class QueryLevels
 {
     public const int DryRunLength = 1;
 
-    public static string NameOf(ProtectionLevel? level) => level?.Name() ?? Release2Rounds.Name;
+    public static string NameOf(Protection level) => level == Protection.Release2 ? Release2Rounds.Name : $"{level}".ToLowerInvariant();
 
     public static string SubjectOf(string task, ProtectionLevel? level) => level is { } named ? $"{task}-{named.Name()}" : task;
 
     /// <summary>The level that the node's gate has checked.</summary>
-    public static ProtectionLevel? Of(RoundOrder order) => Declarations.Find(((SubjectOrder)order).Terms.Subject)?.Level;
+    public static Protection Of(RoundOrder order) => Declarations.Of(order).Level.ToProtection();
 
     public static string[] PartiesOf(RoundOrder order) => [.. order.Participants.Select(party => party.Value.ToString())];
 
@@ -45,7 +45,7 @@ internal static class QueryLevels
         };
 
     /// <summary>Refuses a request that contradicts its query, since the gate has seen only the request.</summary>
-    public static void Require(RoundOrder order, ProtectionLevel? level, int length)
+    public static void Require(RoundOrder order, Protection level, int length)
     {
         if (Of(order) != level)
         {

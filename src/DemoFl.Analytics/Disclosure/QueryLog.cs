@@ -32,7 +32,7 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
     public void Check(RoundOrder order, TableQuery? query, ulong? noisyQuestion = null) =>
         ExactGroup.Enter(() =>
-            Book.Check(query is null ? null : EntryOf(order, query), query?.Level == ProtectionLevel.Audited ? null : noisyQuestion)
+            Book.Check(query is null ? null : EntryOf(order, query), query?.Level == Protection.Audited ? null : noisyQuestion)
         );
 
     /// <summary>Logs an exact answer before it leaves. Repeating the last call costs nothing.</summary>
@@ -66,7 +66,7 @@ internal sealed class QueryLog(OwnerTableSource source)
     public void RecordNoisy(ulong question) => ExactGroup.Enter(() => Book.EnterNoised(question));
 
     private static ExactAnswers? EntryOf(RoundOrder order, TableQuery query) =>
-        query.Level == ProtectionLevel.Audited
+        query.Level == Protection.Audited
             ? null
             : new(
                 ExactGroup.Of(order),

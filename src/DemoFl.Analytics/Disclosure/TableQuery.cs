@@ -4,20 +4,13 @@ using DemoFl.Privacy;
 namespace DemoFl.Learning;
 
 /// <summary>The rows and columns of one owner that an exact answer covers.</summary>
-/// <param name="Level">Audited or strict; null for <see cref="Release2Rounds"/>, which the log restricts like strict ones.</param>
+/// <param name="Level">The log restricts every level but audited like strict.</param>
 /// <param name="Text">The question, for the owner.</param>
 /// <param name="MinRows">The query's minimum row count m.</param>
 /// <param name="Table">The dataset.</param>
 /// <param name="Fields">The columns.</param>
 /// <param name="Rows">The row indices, in any order.</param>
-internal sealed record TableQuery(
-    ProtectionLevel? Level,
-    string Text,
-    int MinRows,
-    OwnerTable Table,
-    ImmutableArray<int> Fields,
-    int[] Rows
-)
+internal sealed record TableQuery(Protection Level, string Text, int MinRows, OwnerTable Table, ImmutableArray<int> Fields, int[] Rows)
 {
     /// <summary>Further row sets with sums of their own, such as groups. They are flagged, but never refused.</summary>
     public IReadOnlyList<int[]> Subsets { get; init; } = [];

@@ -1,4 +1,3 @@
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -23,7 +22,7 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
     private PartyAnswer Answer(RoundOrder order, HistogramState state, CancellationToken cancellation)
     {
         int asked = state.MinRows ?? 0;
-        QueryLevels.Require(order, ProtectionLevel.Audited, state.AnswerLength);
+        QueryLevels.Require(order, Protection.Audited, state.AnswerLength);
         ExactGroup.Require(order, state.Parties ?? QueryLevels.PartiesOf(order), asked, least);
         if (_read?.Column != state.Column)
         {
@@ -32,7 +31,7 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
         }
 
         var (_, log, table) = _read.Value;
-        var query = new TableQuery(ProtectionLevel.Audited, $"histogram of {state.Column}", asked, table, [0], table.All);
+        var query = new TableQuery(Protection.Audited, $"histogram of {state.Column}", asked, table, [0], table.All);
         if (state.Parties is null)
         {
             log.Check(order, query);

@@ -1,16 +1,15 @@
 using System.Net;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Output;
 
 /// <summary>Adds the protection level and warnings to every format of a result.</summary>
 internal static class LevelLabel
 {
-    public static TaskResult AtLevel(this TaskResult result, ProtectionLevel? level, int sites)
+    public static TaskResult AtLevel(this TaskResult result, Protection level, int sites)
     {
         result.Details["sites"] = sites;
-        result = level is null ? result with { Warnings = [.. result.Warnings, Release2Rounds.Warning] } : result;
+        result = level == Protection.Release2 ? result with { Warnings = [.. result.Warnings, Release2Rounds.Warning] } : result;
         return result.Labelled(QueryLevels.NameOf(level), $"{sites} sites; protection level {QueryLevels.NameOf(level)}.");
     }
 

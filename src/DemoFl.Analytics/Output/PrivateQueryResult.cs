@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Output;
@@ -44,7 +43,7 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
                 ["epsilon"] = query.Epsilon,
                 ["delta"] = query.Delta,
             },
-        }.AtLevel(ProtectionLevel.Dp, query.Sites);
+        }.AtLevel(Protection.Dp, query.Sites);
     }
 
     private static ResultTable Table(string name, string title, string[] columns, IEnumerable<object?[]> rows) =>

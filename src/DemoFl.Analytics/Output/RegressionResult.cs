@@ -1,12 +1,11 @@
 using DemoFl.Learning;
-using DemoFl.Privacy;
 
 namespace DemoFl.Analytics.Output;
 
 /// <summary>A regression as a task's result.</summary>
 internal static class RegressionResult
 {
-    public static TaskResult Of(Regression regression, ProtectionLevel? level, int sites)
+    public static TaskResult Of(Regression regression, Protection level, int sites)
     {
         string dropped =
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "

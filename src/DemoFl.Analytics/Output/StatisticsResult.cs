@@ -18,7 +18,7 @@ internal static class StatisticsResult
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),
             Page = StatisticsPage.Of(statistics),
-        }.AtLevel(plan.State.Level, plan.State.Parties.Length);
+        }.AtLevel(plan.State.Level.ToProtection(), plan.State.Parties.Length);
     }
 
     private static IEnumerable<string> Warnings(StatisticsPlan plan, TableStatistics statistics)

@@ -1,4 +1,3 @@
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 
 namespace DemoFl.Learning;
@@ -22,7 +21,7 @@ internal sealed class PrivateQueryParty(Func<OwnerTableSource> source) : IPartyS
     private PartyAnswer Answer(RoundOrder order, PrivateQuery query, CancellationToken cancellation)
     {
         var layout = new PrivateQueryLayout(query);
-        QueryLevels.Require(order, ProtectionLevel.Dp, layout.Parts.Length);
+        QueryLevels.Require(order, Protection.Dp, layout.Parts.Length);
         if (((SubjectOrder)order).Terms.Subject != query.Subject)
         {
             throw new NoAnswerException($"the query is for {query.Subject}, and the round is for another task");

@@ -14,7 +14,7 @@ internal static class RegressionRows
         var rows = plan.IsCounted && previous is not null ? previous.Rows : Choose(plan, table, log, ExactGroup.Of(order));
         GlmRows.RequireValid(plan.Family, plan.Target.Name, rows.ValuesOf(plan.Target.Field));
         string inputs = string.Join(", ", plan.Fields.SkipLast(1).Select(field => plan.Schema.Fields[field].Name));
-        var level = plan.Least.IsExact ? ProtectionLevel.Audited : ProtectionLevel.Strict;
+        var level = plan.Least.IsExact ? Protection.Audited : Protection.Strict;
         var query = new TableQuery(level, $"regression of {plan.Target.Name} on {inputs}", plan.MinRows, table, plan.Fields, rows.Used)
         {
             Sketches = plan.Least.IsExact ? null : table.VersionOfRows(plan.Fields, rows.Used, plan.Screening.AreNearlyAllUsed),

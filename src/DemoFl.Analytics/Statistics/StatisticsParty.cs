@@ -32,10 +32,10 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
     private PartyAnswer Answer(RoundOrder order, StatisticsState state, CancellationToken cancellation)
     {
-        bool isDryRun = state.Parties is [] && QueryLevels.Of(order) is not null;
+        bool isDryRun = state.Parties is [] && QueryLevels.Of(order) != Protection.Release2;
         state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
         var plan = new StatisticsPlan(state);
-        QueryLevels.Require(order, state.Level, isDryRun ? QueryLevels.DryRunLength : plan.Parts.Length);
+        QueryLevels.Require(order, state.Level.ToProtection(), isDryRun ? QueryLevels.DryRunLength : plan.Parts.Length);
         bool isExact = state.Stage >= StatisticsStage.Exact || (!state.IsNoised && (isDryRun || state.Stage == StatisticsStage.Fine));
         if (isExact)
         {
@@ -43,7 +43,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         }
 
         var (_, log, query) = Read(plan, cancellation);
-        query = query with { Level = state.Level, MinRows = state.Least, Text = TextOf(plan) };
+        query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
         ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
         if (isDryRun)
         {
@@ -77,7 +77,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
     {
         var (table, fields) = (query.Table, plan.Open!.Compared);
         int[] complete = fields.IsEmpty ? [] : [.. ExactNumbers.ComparedRows(plan, table)];
-        bool isGuarded = !fields.IsEmpty && query.Level != ProtectionLevel.Audited;
+        bool isGuarded = !fields.IsEmpty && query.Level != Protection.Audited;
         int[] rows = isGuarded ? RowSuppression.Choose(table, complete, query.MinRows, log.Book, EntryOf) : complete;
         long[] answer = new ExactNumbers(plan, table).Make(rows, cancellation);
         var entry = isGuarded ? EntryOf(rows) : null;
@@ -124,7 +124,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             _read = null;
             var log = new QueryLog(source());
             var table = log.Read(plan.Schema, plan.Fields, cancellation);
-            var query = new TableQuery(plan.State.Level, TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
+            var query = new TableQuery(plan.State.Level.ToProtection(), TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
             _read = new Snapshot(plan.State.Schema, log, query with { Sketches = table.VersionOf(plan.Fields) });
         }
 

@@ -100,7 +100,11 @@ public sealed class TableStatisticsRun : IRoundSubject
 
         var next = plan.State.Stage switch
         {
-            _ when plan.State.Parties is [] && QueryLevels.Of(order) is { } level => plan.State with { Level = level, Parties = parties },
+            _ when plan.State.Parties is [] && Declarations.Of(order).Level is { } level => plan.State with
+            {
+                Level = level,
+                Parties = parties,
+            },
             StatisticsStage.Sizes => AfterSizes(plan, answer, parties),
             StatisticsStage.Look => AfterLook(plan, answer),
             StatisticsStage.Fine => plan.State with

@@ -1,6 +1,5 @@
 using System.Text;
 using DemoFl.Learning;
-using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
@@ -77,7 +76,7 @@ internal abstract class Analysis
         }
 
         var (rows, fields) = (new StudyRows(table, study.Cohort, log.Noise), study.Cohort.Fields);
-        var level = Question.IsStrict ? ProtectionLevel.Strict : ProtectionLevel.Audited;
+        var level = Question.IsStrict ? Protection.Strict : Protection.Audited;
         var query = new TableQuery(level, $"{Question}", Question.MinRows, table, fields, rows.Used)
         {
             Subsets = [.. Groupings.SelectMany(rows.GroupsOf)],

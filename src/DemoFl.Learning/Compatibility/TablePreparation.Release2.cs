@@ -10,7 +10,7 @@ internal partial class TablePreparation
 
     /// <summary>The preparation that a round asks for. The request of release 2 names no level.</summary>
     public static TablePreparation For(TableTask task, RoundOrder order) =>
-        QueryLevels.Of(order) is null ? new Release2Preparation(task) : new TablePreparation(task);
+        QueryLevels.Of(order) == Protection.Release2 ? new Release2Preparation(task) : new TablePreparation(task);
 
     /// <summary>Lets nodes of release 2 take part, unless the task has a filter, which they would ignore.</summary>
     public static SubjectQuestion WithFallback(SubjectQuestion question, TableTask task) =>

@@ -39,7 +39,7 @@ public sealed class GoldenJobTests : FolderTests
 
         string[] found = [job, TextOf(values), string.Join(' ', resolved.Select(key => $"{key}={values.Texts[key]}"))];
         Assert.Equal(Entries.First(entry => entry[0] == job), found);
-        Assert.Equal(found[1], TextOf(JobFile.Read(null, [.. values.Texts.Select(text => $"{text.Key}={text.Value}")])));
+        Assert.Equal(values.Identity, JobFile.Read(null, [.. values.Texts.Select(text => $"{text.Key}={text.Value}")]).Identity);
     }
 
     private string Place => Folder["x"][..^1];

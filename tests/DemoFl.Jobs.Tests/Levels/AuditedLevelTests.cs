@@ -95,10 +95,7 @@ public sealed class AuditedLevelTests : FolderTests
         var table = log.Read(Hospitals.ParsedSchema(), [3], default);
         foreach (var rows in (Range[])[0..70, 70..140, 0..80, 0..61])
         {
-            log.Record(
-                order,
-                new TableQuery(ProtectionLevel.Audited, $"{rows}", 10, table, [3], table.All) { Subsets = [table.All[rows]] }
-            );
+            log.Record(order, new TableQuery(Protection.Audited, $"{rows}", 10, table, [3], table.All) { Subsets = [table.All[rows]] });
             File.AppendAllText(QuestionLog.PathOf(Sites.SourceOf(0).Book), "{\"run\":");
         }
 

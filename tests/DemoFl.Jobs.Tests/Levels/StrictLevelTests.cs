@@ -126,7 +126,7 @@ public sealed class StrictLevelTests : FolderTests
     {
         var (log, order) = (new QueryLog(Sites.SourceOf(0)), Sites.OrderOf(new("any", default, 1)));
         var table = log.Read(Hospitals.ParsedSchema(), [0, 2, 3], default);
-        TableQuery Of(Range rows) => new(ProtectionLevel.Strict, "", 10, table, [0, 2, 3], table.All[rows]);
+        TableQuery Of(Range rows) => new(Protection.Strict, "", 10, table, [0, 2, 3], table.All[rows]);
         log.Record(order, Of(..70));
 
         // The other half has nearly the same category counts.

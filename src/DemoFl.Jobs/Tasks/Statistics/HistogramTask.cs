@@ -82,7 +82,7 @@ internal sealed class HistogramTask : QueryTask
             Text = output => output.WriteLine(string.Join(output.NewLine, lines)),
         };
         return HistogramState.In(state).Parties is { } parties
-            ? result.AtLevel(ProtectionLevel.Audited, parties.Length)
+            ? result.AtLevel(Protection.Audited, parties.Length)
             : result.Labelled("none", "Protection level none: the owners have allowed exact counts, however small.");
     }
 

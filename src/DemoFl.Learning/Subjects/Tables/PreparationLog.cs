@@ -17,7 +17,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
 
     public ExactAnswer Answer(RoundOrder order, TablePreparation preparation, Dataset rows, CancellationToken cancellation)
     {
-        bool isAudited = QueryLevels.Of(order) == ProtectionLevel.Audited;
+        bool isAudited = QueryLevels.Of(order) == Protection.Audited;
         var (book, isExact) = (OwnerBook.Transient(), false);
         try
         {
@@ -102,7 +102,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     {
         var level = QueryLevels.Of(order);
         var sketches = preparation.Columns.ToDictionary(column => column.Field.Name, column => SketchOf(column.ValuesIn(rows), book));
-        if (level == ProtectionLevel.Strict && sketches.Count > 0)
+        if (level == Protection.Strict && sketches.Count > 0)
         {
             var features = ImmutableSortedDictionary
                 .Create<string, ColumnVersion>(StringComparer.Ordinal)
