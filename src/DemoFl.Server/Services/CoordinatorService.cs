@@ -72,9 +72,11 @@ internal sealed class CoordinatorService(
         }
         finally
         {
+            // A node that sees its calls end must find the session gone.
+            bool wasCurrent = sessions.Remove(session);
             session.Close();
             finalModel.Remove(session);
-            if (sessions.Remove(session))
+            if (wasCurrent)
             {
                 await loop.PostAsync(new CoordinatorInput.NodeDeparted(session.Node, session.Incarnation, session.Number));
             }

@@ -3,6 +3,7 @@ using DemoFl.Relay.Jobs;
 namespace DemoFl.Relay.Tests.Jobs;
 
 /// <summary>A service's job outlasts faults that pass. Two aborts that count would end it.</summary>
+[Collection(nameof(AloneCollection))]
 public sealed class PassingFaultTests : FolderTests
 {
     private const string Unreachable = "its trainer cannot be reached";

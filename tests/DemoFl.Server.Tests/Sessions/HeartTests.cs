@@ -84,7 +84,7 @@ public sealed class HeartTests
         var heartbeats = new V1.Coordinator.CoordinatorClient(server.Connect());
         using var first = heartbeats.Heartbeat(alice.Call);
         await first.ResponseHeadersAsync;
-        using var second = heartbeats.Heartbeat(alice.Call);
+        using var second = heartbeats.Heartbeat(alice.Call.WithCancellationToken(CancellationToken.None));
         await second.ResponseHeadersAsync;
 
         await EndsAsync(first);
