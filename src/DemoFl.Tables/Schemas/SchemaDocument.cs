@@ -66,6 +66,9 @@ internal sealed record FieldDocument
 
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Others { get; set; }
+
+    /// <summary>A property among <see cref="Others"/>, or null.</summary>
+    public JsonElement? Annotation(string name) => Others?.TryGetValue(name, out var value) == true ? value : null;
 }
 
 /// <summary>JSON form of a field's constraints.</summary>

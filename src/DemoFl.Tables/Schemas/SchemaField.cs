@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 
 namespace DemoFl.Tables;
 
@@ -71,6 +72,24 @@ public sealed record SchemaField(string Name, FieldType Type)
 
     /// <summary>Whether the schema file excludes the column. It then counts as text, which no task reads.</summary>
     internal bool IsExcluded => Source.Exclude == true && Type == FieldType.Text;
+
+    /// <summary>The variable's label: the schema file's <c>title</c>, or null. Not part of the canonical form.</summary>
+    internal string? Title => Source.Annotation("title") is { ValueKind: JsonValueKind.String } title ? title.GetString() : null;
+
+    /// <summary>For each category, its <c>label</c> in the schema file, or else its value. Not part of the canonical form.</summary>
+    internal ImmutableArray<string> CategoryLabels => [.. Levels.Select(level => SchemaFile.LabelOf(Source, level) ?? level)];
+
+    /// <summary>
+    /// Whether the categories are ordinal: the schema file's <c>categoriesOrdered</c>, or else whether they are listed as a scale. Not
+    /// part of the canonical form.
+    /// </summary>
+    internal bool IsOrdered =>
+        Source.Annotation("categoriesOrdered") is { ValueKind: JsonValueKind.True or JsonValueKind.False } declared
+            ? declared.GetBoolean()
+            : CategoryScale.IsListedInOrder(CategoryLabels);
+
+    /// <summary>Of two categories, the index of the one that their labels or values clearly mark as the event; otherwise null.</summary>
+    internal int? EventByWords => EventWords.Of(CategoryLabels) ?? EventWords.Of(Levels);
 
     internal bool IsBelow(double value) => value < Minimum || (ExcludesMinimum && value == Minimum);
 

@@ -37,6 +37,7 @@ internal static class SchemaFile
             BareNumber = source.BareNumber,
             Center = source.Center,
             Scale = source.Scale,
+            Categories = canonical.Categories?.ConvertAll(category => Labelled(source, category.ToString()) ?? category),
             FalseValues = canonical.FalseValues?.Union(source.FalseValues ?? []).ToList(),
             TrueValues = canonical.TrueValues?.Union(source.TrueValues ?? []).ToList(),
             Constraints =
@@ -62,6 +63,21 @@ internal static class SchemaFile
             : [];
         return field.IsExcluded ? [] : [.. others, .. unused.Where(p => p.Value is not null).Select(p => p.Name)];
     }
+
+    /// <summary>The <c>label</c> of a category, or null.</summary>
+    public static string? LabelOf(FieldDocument source, string category) => Labelled(source, category)?.GetProperty("label").ToString();
+
+    private static JsonElement? Labelled(FieldDocument source, string category) =>
+        source.Categories?.Find(c =>
+            c.ValueKind == JsonValueKind.Object
+            && c.TryGetProperty("value", out var value)
+            && value.ToString() == category
+            && c.TryGetProperty("label", out var label)
+            && label.ToString().Length > 0
+        )
+            is { ValueKind: JsonValueKind.Object } labelled
+            ? labelled
+            : null;
 
     private static bool IsTimeOfDay(double? bound) =>
         bound is not { } seconds || (seconds is >= 0 and < DurationCell.SecondsPerDay && double.IsInteger(seconds));

@@ -1,0 +1,147 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Tables;
+
+/// <summary>Recognises categories that form an ordinal scale: numbers, amounts, bands, stages and grades.</summary>
+internal static partial class CategoryScale
+{
+    /// <summary>Bounds the backtracking of the patterns.</summary>
+    private const int MaxChars = 40;
+
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
+
+    /// <summary>Words that precede every amount or stage.</summary>
+    private static readonly string[] Zeros = ["none", "no", "never", "placebo", "control", "vehicle", "baseline"];
+
+    private static readonly string[] Romans = ["0", "I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X", "XI", "XII"];
+
+    /// <summary>Verbal scales, ascending. A slash joins words of equal rank.</summary>
+    private static readonly string[][] Grades =
+    [
+        .. new[]
+        {
+            "none/no/absent/normal/asymptomatic,minimal/trace,mild/slight/minor,moderate,severe/major/marked,very severe,"
+                + "critical/life threatening/extreme,fatal",
+            "none,very low,low,medium/mid/middle/moderate/intermediate/normal/average,high,very high",
+            "very poor/very bad,poor/bad,fair/average,good,very good,excellent",
+            "never,rarely/seldom,sometimes/occasionally,monthly,weekly,often/frequently,very often/usually,daily,always",
+            "strongly disagree,disagree,somewhat disagree,neutral/neither agree nor disagree,somewhat agree,agree,strongly agree",
+            "very dissatisfied,dissatisfied,neutral,satisfied,very satisfied",
+            "underweight,normal/normal weight,overweight,obese",
+            "xs,small/s,medium/m,large/l,xl,xxl",
+            "first,second,third,fourth,fifth",
+            "keine,leicht,mittel/mäßig/mittelschwer,schwer,kritisch",
+            "niedrig/gering,mittel,hoch",
+            "léger/légère,modéré/modérée,sévère",
+            "leve,moderado/moderada,grave/severo/severa",
+        }.Select(scale => scale.Split(',')),
+    ];
+
+    /// <summary>Whether the categories are a scale as listed, ascending or descending.</summary>
+    public static bool IsListedInOrder(IReadOnlyList<string> categories) =>
+        Ascending(categories) is { } sorted && (sorted.SequenceEqual(categories) || sorted.Reverse().SequenceEqual(categories));
+
+    /// <summary>The categories in ascending order; null unless each has its own rank on one scale.</summary>
+    public static string[]? Ascending(IReadOnlyList<string> categories)
+    {
+        if (categories.Count < 2 || categories.Any(c => c.Length > MaxChars))
+        {
+            return null;
+        }
+
+        Func<string, Rank?>[] scales = [AmountOf, StageOf, .. Grades.Select(g => new Func<string, Rank?>(c => GradeOf(g, c)))];
+        foreach (var (index, scale) in scales.Index())
+        {
+            bool hasZero = index < 2 && categories.Count > 2;
+            Rank?[] ranks = [.. categories.Select(c => hasZero && Zeros.Contains(NameKey.Of(c)) ? Rank.Zero : scale(c.Trim()))];
+            if (
+                ranks.All(r => r is not null)
+                && ranks.Select(r => r!.Scale).Where(s => s.Length > 0).Distinct().Count() <= 1
+                && ranks.DistinctBy(r => (r!.Value, r.Within)).Count() == ranks.Length
+            )
+            {
+                return [.. categories.Zip(ranks).OrderBy(c => (c.Second!.Value, c.Second.Within)).Select(c => c.First)];
+            }
+        }
+
+        return null;
+    }
+
+    private static Rank? GradeOf(string[] grades, string category) =>
+        string.Join(' ', NameKey.Of(category).Split(' ').Where(w => w is not ("risk" or "grade"))) is var grade
+        && Array.FindIndex(grades, g => g.Split('/').Contains(grade)) is >= 0 and var rank
+            ? new Rank("", rank, 0)
+            : null;
+
+    private static Rank? StageOf(string category)
+    {
+        if (Stage().Match(category) is not { Success: true, Groups: var parts })
+        {
+            return null;
+        }
+
+        string number = parts["number"].Value.ToUpperInvariant();
+        int value = char.IsAsciiDigit(number[0]) ? int.Parse(number, CultureInfo.InvariantCulture) : Array.IndexOf(Romans, number);
+        double within = parts["sub"].Value.ToUpperInvariant().Select((c, i) => c * Math.Pow(128, -i)).Sum();
+        return value < 0 ? null : new Rank(NameKey.Of(parts["scale"].Value), value, within);
+    }
+
+    /// <summary>A number, an amount with its unit, or a band, which ranks by its lower end.</summary>
+    private static Rank? AmountOf(string category)
+    {
+        if (double.TryParse(category, NumberStyles.Float, CultureInfo.InvariantCulture, out double plain) && double.IsFinite(plain))
+        {
+            return new Rank("", plain, 0);
+        }
+
+        if (Amount().Match(category) is not { Success: true, Groups: var parts })
+        {
+            return null;
+        }
+
+        string digits = parts["number"].Value.Replace('−', '-'),
+            symbol = parts["unit"].Captures.FirstOrDefault()?.Value ?? "";
+        digits = Grouped().IsMatch(digits) ? digits.Replace(",", "", StringComparison.Ordinal) : digits.Replace(',', '.');
+        if (!double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out double value))
+        {
+            return null;
+        }
+
+        int side = parts["below"].Success ? -1 : (parts["above"].Success ? 2 : (parts["band"].Success ? 1 : 0));
+        return Unit.Find(symbol) switch
+        {
+            _ when symbol is "k" or "K" => new Rank("", value * 1000, side),
+            { } unit => new Rank(unit.Measures, value * unit.Size, side),
+            _ => new Rank(symbol.ToLowerInvariant().TrimEnd('s'), value, side),
+        };
+    }
+
+    [GeneratedRegex(
+        @"^(aged? )?((?<below><=?|≤|under|below|less than|fewer than|up to|unter|bis)|(?<above>>|over|above|more than|über)"
+            + @"|(?<band>>=|≥|at least|ab)|[\[(])?\s*\p{Sc}?\s*(?<number>[-−]?[0-9][0-9.,]*?)\s*(?<unit>[\p{L}%\p{Sc}][\p{L}/²]*)??\s*"
+            + @"((?<band>[-–—]|to|bis|,\s|,(?=.*[\])]$))\s*<?\s*\p{Sc}?\s*([-−]?[0-9][0-9.,]*|inf)|(?<band>\+))?"
+            + @"\s*(?<unit>[\p{L}%\p{Sc}][\p{L}/²]*)??"
+            + @"\s*((or|and) ((?<below>less|fewer|under|below|younger)|(?<band>more|over|above|older))|[\])])?$",
+        Options
+    )]
+    private static partial Regex Amount();
+
+    [GeneratedRegex(@"^-?[1-9][0-9]{0,2}(,[0-9]{3})+(\.[0-9]+)?$", Options)]
+    private static partial Regex Grouped();
+
+    [GeneratedRegex(
+        @"^((?<scale>stage|stadium|stade|grade?|class|level|phase|tier|nyha|ecog|asa|figo|quartile|quintile|day|week|month|year|visit"
+            + @"|cycle|dose)[ _]?|(?<scale>y?[cp]?[TNM]|[GQF])(?=[0-9]))?(?<number>[0-9]{1,4}|[IVX]{1,4})(?<sub>[A-D][1-3]?)?$",
+        Options
+    )]
+    private static partial Regex Stage();
+
+    /// <param name="Scale">The unit's dimension or the stage's prefix, which all categories must share; empty fits any.</param>
+    /// <param name="Value">The position on the scale.</param>
+    /// <param name="Within">Breaks ties: "&lt;18" precedes "18-34", and IIIA precedes IIIB.</param>
+    private sealed record Rank(string Scale, double Value, double Within)
+    {
+        public static Rank Zero { get; } = new("", double.NegativeInfinity, 0);
+    }
+}

@@ -1,0 +1,102 @@
+namespace DemoFl.Tables;
+
+/// <summary>Finds the event of a binary outcome from the words of its two categories, such as DECEASED and LIVING.</summary>
+internal static class EventWords
+{
+    /// <summary>Vital status, which outranks <see cref="Outcomes"/>: "alive with disease" is not the event beside "dead".</summary>
+    private static readonly Vocabulary Vital = new(
+        "dead death deaths die died deceased expired killed fatal tot tod verstorben gestorben mort morte décès décédé décédée decede "
+            + "muerto muerta fallecido fallecida morto deceduto óbito obito falecido overleden död død zmarł zgon умер смерть 死亡",
+        "alive living live lived survive survived surviving survivor survivors survival lebend lebt überlebt ueberlebt vivant vivante "
+            + "vivo viva levend levande żyje жив 生存 存活"
+    );
+
+    private static readonly Vocabulary Outcomes = new(
+        "event events relapse relapsed recurrence recurred recurrent progression progressed case cases disease diseased sick affected "
+            + "malignant abnormal positive pos present churn churned defaulted fraud ereignis rezidiv krank positiv événement rechute "
+            + "récidive malade positif evento recidiva caso enfermo positivo",
+        "censored censor censoring control controls healthy benign normal negative neg absent ned remission retained zensiert kontrolle "
+            + "gesund negativ censuré témoin sain négatif censurado sano negativo"
+    );
+
+    private static readonly string[] Negations = "no not non never without nicht kein keine ohne pas sans sin sem não senza geen".Split(' ');
+
+    /// <summary>The index of the event; null unless there are two categories whose words are clear.</summary>
+    public static int? Of(IReadOnlyList<string> categories)
+    {
+        if (categories is not [var first, var second] || categories.Any(MissingCodes.IsWord))
+        {
+            return null;
+        }
+
+        // Registries put a code first, as in "1:DECEASED".
+        string[] one = [.. NameWords.Of(first).SkipWhile(w => w.All(char.IsDigit))],
+            other = [.. NameWords.Of(second).SkipWhile(w => w.All(char.IsDigit))];
+        (int One, int Other) vital = (Vital.SignOf(one), Vital.SignOf(other)),
+            outcome = (Outcomes.SignOf(one), Outcomes.SignOf(other));
+        if (vital.One != vital.Other)
+        {
+            // Death is the event beside any word that is no event itself. "Alive" beside an unknown word says nothing.
+            int a = vital.One != 0 ? vital.One : outcome.One,
+                b = vital.Other != 0 ? vital.Other : outcome.Other;
+            return Math.Max(a, b) > 0 && a != b ? Larger(a, b) : null;
+        }
+
+        return Opposed(outcome.One, outcome.Other)
+            ?? Opposed(AnswerOf(first), AnswerOf(second))
+            ?? BesideCensored(one, other)
+            ?? Opposed(Negates(one, other) ? -1 : 1, Negates(other, one) ? -1 : 1);
+    }
+
+    private static int Larger(int one, int other) => one > other ? 0 : 1;
+
+    private static int? Opposed(int one, int other) => one * other < 0 ? Larger(one, other) : null;
+
+    private static int AnswerOf(string category) =>
+        Synonyms.OfAnswer(category.Split(':')[0]) switch
+        {
+            "yes" or "positive" or "1" => 1,
+            "no" or "negative" or "0" => -1,
+            _ => 0,
+        };
+
+    private static int? BesideCensored(string[] one, string[] other) =>
+        (one, other) switch
+        {
+            (["censored"], _) when Outcomes.SignOf(other) == 0 => 1,
+            (_, ["censored"]) when Outcomes.SignOf(one) == 0 => 0,
+            _ => null,
+        };
+
+    /// <summary>Whether the words deny the others: "no stroke", "stroke-free" and "nonsmoker".</summary>
+    private static bool Negates(string[] words, string[] others) =>
+        (words.Length == others.Length + 1 && words.Where(w => w != "free" && !Negations.Contains(w)).SequenceEqual(others))
+        || (words is [var word] && others is [var other] && word == "non" + other);
+
+    private sealed class Vocabulary(string events, string nonEvents)
+    {
+        private readonly string[] _events = events.Split(' '),
+            _nonEvents = nonEvents.Split(' ');
+
+        /// <summary>1 if the words name an event, -1 if they name its absence, and 0 for neither or both.</summary>
+        public int SignOf(string[] words)
+        {
+            var signs = words.Select((w, i) => IsNegated(words, i) ? -SignOf(w) : SignOf(w));
+            return signs.Where(s => s != 0).Distinct().ToArray() is [var sign] ? sign : 0;
+        }
+
+        private static bool IsNegated(string[] words, int at) =>
+            words.Take(at).Any(w => w == "free" || Negations.Contains(w)) || words.ElementAtOrDefault(at + 1) is "free" or "frei";
+
+        private int SignOf(string word) =>
+            word switch
+            {
+                _ when _events.Contains(word) => 1,
+                _ when _nonEvents.Contains(word) => -1,
+                ['n', 'o', 'n', .. var rest] => -SignOf(rest),
+                ['u', 'n', .. var rest] => -SignOf(rest),
+                [.. var stem, 'f', 'r', 'e', 'e' or 'i'] => -SignOf(stem),
+                _ => 0,
+            };
+    }
+}
