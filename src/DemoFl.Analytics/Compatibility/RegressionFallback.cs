@@ -12,9 +12,6 @@ namespace DemoFl.Learning;
 /// <param name="level">The level that the job names; null for strict with a fallback to release 2.</param>
 internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel? level) : IRoundSubject
 {
-    /// <summary>The length of a first dry run that begins a study.</summary>
-    public const int StudyLength = QueryLevels.DryRunLength + 1;
-
     private readonly StudyRun _study = new(question with { IsStrict = level != ProtectionLevel.Audited });
     private readonly RegressionRun _earlier = new();
 
@@ -32,18 +29,11 @@ internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel
         }
 
         var dryRun = QueryLevels.DryRun(TargetRegression.Name, level, state, Release3Regression.In(state.Content).Round.Words, []);
-        return new NextStep.Ask(
-            dryRun with
-            {
-                Terms = dryRun.Terms with { Length = StudyLength },
-                Release3Terms = dryRun.Terms,
-                Release3Drawback = "the regression runs on the earlier engine",
-            }
-        );
+        return new NextStep.Ask(Release3Study.Offer(dryRun, "the regression runs on the earlier engine"));
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) =>
-        state.Hash == Begin.Hash && order.Length == StudyLength
+        state.Hash == Begin.Hash && order.Length == Release3Study.OfferLength
             ? _study.Take(_study.Begin, order, sum)
             : EngineOf(state).Take(state, order, sum);
 

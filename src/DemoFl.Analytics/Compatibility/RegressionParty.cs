@@ -34,15 +34,10 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
         }
 
         var state = RegressionState.In(bytes);
-        if (
-            state.Parties is []
-            && QueryLevels.Of(order) != Protection.Release2
-            && order is SubjectOrder { Length: RegressionFallback.StudyLength } first
-        )
+        if (state.Parties is [] && QueryLevels.Of(order) != Protection.Release2 && order.Length == Release3Study.OfferLength)
         {
             _study = new StudyParty(source, least);
-            var dryRun = first with { Terms = first.Terms with { Length = QueryLevels.DryRunLength } };
-            return await _study.AnswerAsync(dryRun, StudyState.Of(state.ToQuestion()), cancellation);
+            return await _study.AnswerAsync(order, StudyState.Of(state.ToQuestion()), cancellation);
         }
 
         return await HeavyWork.OnThreadOfItsOwn(() => Answer(order, state, cancellation));

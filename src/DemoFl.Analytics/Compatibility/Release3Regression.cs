@@ -34,7 +34,11 @@ internal sealed class Release3Regression
             _ when !Plan.IsCounted => throw RegressionPlan.Invalid(),
             RegressionStage.Scales => moments,
             _ when _fit is null && (state.Stage == RegressionStage.Steps || state.Refusal is null) => throw RegressionPlan.Invalid(),
-            _ => new Iteration(new(LikelihoodSums.LengthOf(Plan.Width), rows => _scales!.SumsOf(rows, _fit!)?.Values)),
+            _ => new Iteration(
+                new(LikelihoodSums.LengthOf(Plan.Width), rows =>
+                    _scales!.SumsOf(rows, _fit!) is var sums && sums.Weights.AreDominated(Plan.Question.MinRows) ? null : sums.Values
+                )
+            ),
         };
     }
 

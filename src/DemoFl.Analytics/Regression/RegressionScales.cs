@@ -48,11 +48,10 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
             Tolerances = (1e-14, 1e-20),
         };
 
-    /// <summary>A site's sums; null if one row dominates them. Columns are not cached: indicators can outgrow the table.</summary>
-    public LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit) =>
+    /// <summary>A site's sums. Columns are not cached: indicators can outgrow the table.</summary>
+    public LikelihoodSums SumsOf(StudyRows rows, NewtonFit fit) =>
         new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ReaderOf)).SumsAt(
             fit.Coefficients,
-            plan.Question.MinRows,
             rows.Cancellation
         );
 

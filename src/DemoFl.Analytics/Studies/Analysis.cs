@@ -49,6 +49,9 @@ internal abstract class Analysis
     /// <summary>Whether the state keeps only the iterates of its one model. Cross products of categories are counts, which may be small.</summary>
     public virtual bool HidesCrossProducts => false;
 
+    /// <summary>Whether row weights are on one scale at all sites, so that other sites' rows can hide a heavy one.</summary>
+    public virtual bool PoolsWeights => true;
+
     /// <summary>An upper bound on the numbers that a round asks for.</summary>
     public abstract long MaxValues { get; }
 

@@ -68,9 +68,10 @@ internal sealed class Cohort
             ("derive", question.Derive),
             ("complete", question.Complete),
             ("step", question.Step),
+            ("times", question.Times),
             ("schema", Hash256.Of(Encoding.UTF8.GetBytes(question.Schema)).ToString()),
         ];
-        return question is { Where: null, Derive: null, Step: null }
+        return question is { Where: null, Derive: null, Step: null, Times: null }
             ? null
             : string.Concat(
                 terms.Where(term => term.Value is not null).Select(term => $"{term.Key}: {TextTable.Printable(term.Value!)}\n")

@@ -22,10 +22,15 @@ internal static class Inference
         }
 
         var all = GroupMoments.Pool(groups);
-        var (between, within) = (groups.Length - 1.0, (double)all.Count - groups.Length);
-        double unexplained = groups.Sum(group => group.Squares) / all.Squares;
-        double p = SpecialFunctions.BetaRegularized(within / 2, between / 2, Math.Clamp(unexplained, 0, 1));
-        return new TestResult("ANOVA", (1 - unexplained) / between / (unexplained / within), between, p);
+        return OfSquares("ANOVA", groups.Sum(group => group.Squares) / all.Squares, groups.Length - 1, all.Count - groups.Length);
+    }
+
+    /// <summary>The F test of terms that leave a share of the squares unexplained.</summary>
+    public static TestResult OfSquares(string name, double unexplained, double freedom, double residualFreedom)
+    {
+        unexplained = Math.Clamp(unexplained, 0, 1);
+        double p = double.IsNaN(unexplained) ? double.NaN : SpecialFunctions.BetaRegularized(residualFreedom / 2, freedom / 2, unexplained);
+        return new TestResult(name, (1 - unexplained) / freedom / (unexplained / residualFreedom), freedom, p);
     }
 
     /// <summary>Pearson's test of independence, without continuity correction. The counts are by group and then by category.</summary>
@@ -44,7 +49,7 @@ internal static class Inference
     public static double Smd(GroupMoments[] groups) =>
         OverPairs(groups, (a, b) => Math.Abs(a.Mean - b.Mean) / Math.Sqrt((a.Variance + b.Variance) / 2));
 
-    /// <summary>Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335).</summary>
+    /// <summary>Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335); infinite if two groups share no category.</summary>
     public static double Smd(long[][] groups)
     {
         if (groups[0].Length < 2 || groups.Any(group => group.Sum() == 0))
@@ -52,12 +57,16 @@ internal static class Inference
             return double.NaN;
         }
 
+        if (OverPairs(groups, (a, b) => a.Zip(b, Math.Min).Sum() == 0 ? 1 : 0) > 0)
+        {
+            return double.PositiveInfinity;
+        }
+
         var shares = Array.ConvertAll(groups, group => CreateVector.DenseOfEnumerable(group.Skip(1).Select(n => (double)n)) / group.Sum());
         return OverPairs(shares, (p, q) =>
         {
             var covariance = (CreateMatrix.DenseOfDiagonalVector(p + q) - p.OuterProduct(p) - q.OuterProduct(q)) / 2;
-            double distance = Math.Sqrt((p - q) * covariance.PseudoInverse() * (p - q));
-            return distance == 0 && !p.Equals(q) ? double.NaN : distance;
+            return Math.Sqrt((p - q) * covariance.PseudoInverse() * (p - q));
         });
     }
 

@@ -6,9 +6,8 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Cell suppression by merging. A hidden cell could be recovered from the totals; a merged one cannot.</summary>
 internal static class RareCategories
 {
-    private const long Dropped = 0,
-        Merged = 1,
-        Kept = 2;
+    /// <summary>The label of merged categories that have no order.</summary>
+    public const string Other = "other";
 
     /// <summary>Merges the rare categories of variables that are compared. Numeric variables are returned as they are.</summary>
     /// <exception cref="StudyRefusal">Fewer than two categories of a variable remain.</exception>
@@ -29,7 +28,8 @@ internal static class RareCategories
         var tables = factors.Select(factor =>
             Tabulation.Of([factor, .. by]) with
             {
-                Redact = counts => Decide(study, [.. counts.Chunk(groups)]),
+                Redact = counts =>
+                    [.. Decide(study, factor, new(study, [.. counts.Chunk(groups)])).SelectMany(fate => Enumerable.Repeat(fate, groups))],
             }
         );
         return
@@ -50,53 +50,52 @@ internal static class RareCategories
         return factor with { Evaluate = mapped.Evaluate, Key = $"{factor.Key}[{string.Join(',', codes)}]", Levels = [.. labels] };
     }
 
-    /// <summary>
-    /// Replaces each count by its category's fate. Rare categories are joined, with the smallest others as needed. Those that are known to
-    /// be empty are dropped.
-    /// </summary>
-    private static long[] Decide(Study study, long[][] cells)
+    /// <summary>Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped.</summary>
+    private static long[] Decide(Study study, RowExpression factor, CategoryCounts counts)
     {
-        List<int> present = [.. Enumerable.Range(0, cells.Length).Where(level => study.IsStrict || cells[level].Sum() > 0)];
-        var rare = present.FindAll(level => !IsSafe([level]));
-        while (rare.Count > 0 && !IsSafe(rare))
+        if (study.IsRelease3)
         {
-            if (rare.Count == present.Count)
-            {
-                return [.. cells.SelectMany(row => row, (_, _) => Dropped)];
-            }
-
-            rare.Add(present.Except(rare).MinBy(level => cells[level].Sum()));
+            return Release3Study.FatesOf(counts);
         }
 
-        return
-        [
-            .. cells.SelectMany(
-                (row, level) =>
-                    row.Select(_ =>
-                        rare.Contains(level) ? Merged
-                        : present.Contains(level) ? Kept
-                        : Dropped
-                    )
-            ),
-        ];
+        var groups = study.Labels.IsOrdered(factor)
+            ? counts.JoinNeighbours()
+            : counts.JoinInOther(factor.Levels.IndexOf(Other, 0, StringComparer.OrdinalIgnoreCase));
+        long[] fates = new long[counts.Levels];
+        foreach (var (index, group) in groups.Index())
+        {
+            group.ForEach(level => fates[level] = index + 1);
+        }
 
-        bool IsSafe(List<int> levels) =>
-            cells[0]
-                .Select((_, group) => levels.Sum(level => cells[level][group]))
-                .All(n => study.IsEnough(n, levels.Count) || (n == 0 && !study.IsStrict));
+        return fates;
     }
 
     private static RowExpression? Apply(Study study, RowExpression factor, long[] fates)
     {
-        int first = Array.IndexOf(fates, Merged);
-        string label = string.Join(" + ", factor.Levels.Where((_, level) => fates[level] == Merged));
-        if (first >= 0)
-        {
-            study.Warnings.Add($"The categories {label} of '{factor.Name}' are merged, because a cell is too small ({study.Minimum}).");
-        }
+        var kept = Enumerable.Range(0, fates.Length).Where(level => fates[level] > 0);
+        int[][] groups = study.IsRelease3
+            ? Release3Study.GroupsOf(fates)
+            : [.. kept.OrderBy(level => fates[level]).GroupBy(level => fates[level], (_, levels) => levels.ToArray())];
+        var codes = groups.SelectMany((group, code) => group.Select(level => (level, code))).ToDictionary();
+        string[] labels = Array.ConvertAll(groups, group => LabelOf(Array.ConvertAll(group, level => factor.Levels[level])));
+        return groups is [] ? null : Recode(factor, level => codes.GetValueOrDefault(level, -1), labels);
 
-        List<int> kept = [.. Enumerable.Range(0, fates.Length).Where(level => fates[level] == Kept || level == first)];
-        var labels = kept.Select(level => level == first ? label : factor.Levels[level]);
-        return kept is [] ? null : Recode(factor, level => kept.IndexOf(fates[level] == Merged ? first : level), labels);
+        string LabelOf(string[] parts)
+        {
+            if (parts is [var only])
+            {
+                return only;
+            }
+
+            bool isOrdered = study.Labels.IsOrdered(factor) && !study.IsRelease3;
+            string listed = isOrdered ? StudyLabels.Join(parts) : string.Join(" + ", parts);
+            string label = isOrdered || study.IsRelease3 || groups.Length == 1 ? listed : Other;
+            study.Labels.AddMerged(factor, label, parts);
+            study.Warnings.Add(
+                $"The categories {listed} of '{factor.Name}' are merged{(label == listed ? "" : $" into '{label}'")}, "
+                    + $"because a cell is too small ({study.Minimum})."
+            );
+            return label;
+        }
     }
 }

@@ -1,5 +1,6 @@
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -13,6 +14,8 @@ internal sealed class Study
     /// <summary>The most numbers that a round may ask for.</summary>
     public const int MaxValues = 200_000;
 
+    private static readonly string TooLarge = $"a round may need over {MaxValues:N0} sums; use fewer columns or categories";
+
     private readonly SmallestCount _smallest;
     private int _replayed;
 
@@ -20,13 +23,14 @@ internal sealed class Study
     {
         (State, Analysis) = (state, Analysis.Of(state.Question));
         (Cohort, _smallest) = (new Cohort(Analysis), new SmallestCount(MinRows, Math.Max(1, state.Parties.Length)));
-        if (Analysis.MaxValues > MaxValues)
-        {
-            throw new ExpressionException(
-                $"{state.Question}",
-                $"a round may need over {MaxValues:N0} sums; use fewer columns or categories"
-            );
-        }
+        Labels = new StudyLabels(Analysis.Schema, state.Notes);
+
+        // Most categories of factor(x) within wide bounds are empty, so only the rounds can tell whether such a question is too large.
+        bool isWide = Analysis.Variables.Any(variable => variable is { Column: null, Levels.Length: > ExpressionFunctions.MaxIntervals });
+        MaxWords =
+            Analysis.MaxValues <= MaxValues || isWide
+                ? 1 + (ExactSum.Words * (int)Math.Min(Analysis.MaxValues, MaxValues))
+                : throw new ExpressionException($"{state.Question}", TooLarge);
 
         try
         {
@@ -44,6 +48,14 @@ internal sealed class Study
     public Analysis Analysis { get; }
 
     public Cohort Cohort { get; }
+
+    public StudyLabels Labels { get; }
+
+    /// <summary>The longest answer of any round, in 64-bit words.</summary>
+    public int MaxWords { get; }
+
+    /// <summary>Whether the rounds are those of <see cref="Release3Study"/>.</summary>
+    public bool IsRelease3 => State.Format == Release3Study.Format;
 
     /// <summary>Exactly one of the next round, the result and the refusal is not null.</summary>
     public StudyRound? Next { get; private set; }
@@ -68,16 +80,26 @@ internal sealed class Study
     /// <summary>Whether a count of <see cref="ScreenAsync"/>, or the sum of several, shows at least m rows.</summary>
     public bool IsEnough(long count, int cells = 1) => count >= MinRows && (!IsStrict || _smallest.IsReachedBy(count, cells));
 
+    /// <summary>Whether such a count shows at least m rows, or is known to be zero.</summary>
+    public bool IsEnoughOrNone(long count, int cells = 1) => IsEnough(count, cells) || (count == 0 && !IsStrict);
+
+    /// <summary>Whether such a count differs from zero by more than its noise.</summary>
+    public bool IsSome(long count) => count > (IsStrict ? 3 * _smallest.Deviation : 0);
+
     /// <summary>Counts cells that may be small: with noise at level strict, otherwise exactly.</summary>
     public Task<long[][]> ScreenAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: IsStrict);
 
     /// <summary>Whether every cell of each table has at least m rows. The counts themselves are not kept.</summary>
-    public async Task<bool[]> HaveEnoughAsync(params Tabulation[] tables)
-    {
-        long[][] flags = await ScreenAsync([.. tables.Select(table => table with { Redact = Flag })]);
-        return Array.ConvertAll(flags, cells => !cells.Contains(0));
+    public async Task<bool[]> HaveEnoughAsync(params Tabulation[] tables) =>
+        Array.ConvertAll(await TestAsync([.. tables.Select(table => (table, (Func<long, bool>)(n => IsEnough(n))))]), c =>
+            !c.Contains(false)
+        );
 
-        long[] Flag(long[] counts) => Array.ConvertAll(counts, count => IsEnough(count) ? 1L : 0);
+    /// <summary>Screens tables, and keeps only whether each cell's count passes its table's test.</summary>
+    public async Task<bool[][]> TestAsync(params (Tabulation Table, Func<long, bool> Passes)[] tests)
+    {
+        var tables = tests.Select(test => test.Table with { Redact = counts => Array.ConvertAll(counts, n => test.Passes(n) ? 1L : 0) });
+        return Array.ConvertAll(await ScreenAsync([.. tables]), flags => Array.ConvertAll(flags, flag => flag != 0));
     }
 
     /// <summary>Counts cells exactly. At level strict they must have been screened.</summary>
@@ -110,6 +132,11 @@ internal sealed class Study
     /// <summary>Returns the stored sum. If there is none, the task never completes, which ends the replay.</summary>
     public Task<double[]> AskAsync(StudyRound round)
     {
+        if (round.Words > MaxWords)
+        {
+            throw new StudyRefusal(TooLarge);
+        }
+
         if (_replayed == State.Sums.Length)
         {
             Next = round;
@@ -148,6 +175,8 @@ internal sealed class Study
             throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
         }
 
+        Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
+        await UndefinedRows.WarnAsync(this);
         return WithProvenance(await Analysis.RunAsync(this), missing, sites);
     }
 
@@ -156,6 +185,7 @@ internal sealed class Study
         var (details, question) = (result.Details, State.Question);
         (details["rows"], details["missing"], details["missingIsExact"]) = (Rows, missing.Rows, missing.IsExact);
         (details["sites"], details["level"], details["where"]) = (sites, question.Level, question.Where);
+        details["merged"] = Labels.MergedToJson();
         string rowsUsed = $"{Rows:N0} rows used{(question.Where is { } where ? $" where {where}" : "")}";
         return result with
         {

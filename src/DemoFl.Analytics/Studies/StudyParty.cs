@@ -46,7 +46,10 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     {
         var (question, isFirst) = (study.State.Question, study.State.Sums is []);
         var round = study.Next ?? throw new NoAnswerException(study.Refusal ?? "the question has been answered");
-        if (order.Terms.Subject != question.Subject || order.Length != round.Words)
+        if (
+            order.Terms.Subject != question.Subject
+            || (order.Length != round.Words && !(isFirst && order.Length == Release3Study.OfferLength))
+        )
         {
             // The gate has checked only the request.
             throw new NoAnswerException($"the round request for {order.Terms.Subject} contradicts its question");

@@ -19,6 +19,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? Columns { get; init; }
     public string? By { get; init; }
     public string? Step { get; init; }
+    public string? Times { get; init; }
 
     /// <summary>Not a job key: the field indices of a <see cref="TargetRegression"/>'s predictors, separated by commas.</summary>
     public string? Inputs { get; init; }
@@ -41,6 +42,7 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
             ("by", By),
             ("weights", Weights),
             ("step", Step),
+            ("times", Times),
             ("where", Where),
             ("derive", Derive),
             ("complete", Complete),

@@ -78,17 +78,23 @@ internal sealed class StudyRows
     /// <summary>Computes a variable row by row, without storing it.</summary>
     public Func<int, double> ReaderOf(RowExpression variable)
     {
-        var sources = variable.Fields.Select(field => (Field: field, Values: Table[field])).ToArray();
-        double[] row = new double[variable.Fields.Max + 1];
-        return index =>
-        {
-            foreach (var (field, values) in sources)
-            {
-                row[field] = values[Used[index]];
-            }
+        var valueAt = TableReaderOf(variable);
+        return index => valueAt(Used[index]);
+    }
 
-            return variable.Evaluate(row);
-        };
+    /// <summary>The table's rows that the filter does not reject, and in which a variable is missing although none of its cells is.</summary>
+    public long CountUndefined(RowExpression variable, RowExpression? filter, bool withNoise)
+    {
+        var (valueAt, passes, tally) = (TableReaderOf(variable), TableReaderOf(filter ?? RowExpression.One), default(CellTally));
+        for (int row = 0; row < Table.Rows; row++)
+        {
+            if (double.IsNaN(valueAt(row)) && passes(row) != 0 && variable.Fields.All(field => !double.IsNaN(Table[field][row])))
+            {
+                tally.Add(Table.RowHashes[row]);
+            }
+        }
+
+        return tally.Count + (withNoise ? Noise.Of(DigestOf("undefined", variable.Fields) - Digest, 0, tally.Rows) : 0);
     }
 
     /// <summary>The table's row indices in each category.</summary>
@@ -124,6 +130,22 @@ internal sealed class StudyRows
         text.ToUpperInvariant()
             .Where(letter => !char.IsWhiteSpace(letter) && letter != '_')
             .Aggregate(0UL, (hash, letter) => Mixing.Of(hash ^ letter));
+
+    /// <summary>Computes a variable by a row's index in the table.</summary>
+    private Func<int, double> TableReaderOf(RowExpression variable)
+    {
+        var sources = variable.Fields.Select(field => (Field: field, Values: Table[field])).ToArray();
+        double[] row = new double[variable.Fields.Max + 1];
+        return index =>
+        {
+            foreach (var (field, values) in sources)
+            {
+                row[field] = values[index];
+            }
+
+            return variable.Evaluate(row);
+        };
+    }
 
     private void Keep(RowExpression variable, Func<double, bool> holds)
     {

@@ -4,7 +4,9 @@ using DemoFl.Protocol;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>The coordinator's side of a study question.</summary>
-internal sealed class StudyRun(StudyQuestion question) : IRoundSubject
+/// <param name="question">The question.</param>
+/// <param name="notes">The labels and orders of the schema's fields.</param>
+internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = null) : IRoundSubject
 {
     /// <summary>The typical number of rounds.</summary>
     public const int Rounds = 12;
@@ -14,14 +16,18 @@ internal sealed class StudyRun(StudyQuestion question) : IRoundSubject
     public SubjectState Begin => StudyState.Of(question).ToState();
 
     /// <summary>The maximum answer length of any round. Computing it validates the question.</summary>
-    public int LongestAnswer { get; } = 1 + (ExactSum.Words * (int)new Study(StudyState.Of(question)).Analysis.MaxValues);
+    public int LongestAnswer { get; } = new Study(StudyState.Of(question)).MaxWords;
 
     public NextStep Next(SubjectState state)
     {
         var study = new Study(StudyState.In(state.Content));
-        return study.Next is not { } round
-            ? new NextStep.End(study.Refusal is null, study.Refusal ?? $"{study.Rows} rows used")
-            : new NextStep.Ask(QueryLevels.Question(Name, state, round.Words, study.State.Parties));
+        if (study.Next is not { } round)
+        {
+            return new NextStep.End(study.Refusal is null, study.Refusal ?? $"{study.Rows} rows used");
+        }
+
+        var asked = QueryLevels.Question(Name, state, round.Words, study.State.Parties);
+        return new NextStep.Ask(study.State.Sums is [] ? Release3Study.Offer(asked, "the question is answered by earlier methods") : asked);
     }
 
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
@@ -29,6 +35,8 @@ internal sealed class StudyRun(StudyQuestion question) : IRoundSubject
         var before = StudyState.In(state.Content);
         var after = before with
         {
+            Format = before.Sums is [] ? Release3Study.FormatOf(order) : before.Format,
+            Notes = before.Notes ?? notes,
             Parties = QueryLevels.PartiesOf(order, sum),
             Sums = [.. before.Sums, new Study(before).Next!.Decode(sum.Integers())],
         };

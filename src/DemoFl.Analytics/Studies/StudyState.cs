@@ -11,16 +11,23 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Sums">One aggregate per round; empty if a party withheld it.</param>
 internal sealed record StudyState(int Format, StudyQuestion Question, string[] Parties, double[][] Sums)
 {
-    private const int Current = 1;
+    public const int Current = 2;
 
-    public static StudyState Of(StudyQuestion question) => new(Current, question, [], []);
+    /// <summary>What the schema file says beyond its canonical form, by field. Null in the first state, whose hash is in the job's text.</summary>
+    public ColumnNotes[]? Notes { get; init; }
+
+    /// <summary>The first state. The first round decides the format of the others.</summary>
+    public static StudyState Of(StudyQuestion question) => new(Release3Study.Format, question, [], []);
 
     /// <summary>Parses a state; null if the content is something else.</summary>
     public static StudyState? Find(ReadOnlyMemory<byte> content)
     {
         try
         {
-            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.StudyState) is { Format: Current } state ? state : null;
+            return
+                JsonSerializer.Deserialize(content.Span, StudyJson.Default.StudyState) is { Format: Release3Study.Format or Current } state
+                ? state
+                : null;
         }
         catch (JsonException)
         {

@@ -44,6 +44,17 @@ internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Fu
             return row => holds(values[row]) ? cellOf(row) : -1;
         });
 
+    /// <summary>Counts nothing in the cells that are not selected.</summary>
+    public Tabulation Only(bool[] cells) =>
+        this with
+        {
+            Classify = rows =>
+            {
+                var cellOf = Classify(rows);
+                return row => cellOf(row) is >= 0 and int cell && cells[cell] ? cell : -1;
+            },
+        };
+
     /// <summary>
     /// Counts only rows whose value differs from the site's most frequent one in their cell. If those are few, a sum gives them away.
     /// </summary>

@@ -19,9 +19,13 @@ internal sealed record TestResult(string Name, double Statistic, double Freedom,
 
     /// <summary>A p-value as journals print it.</summary>
     public static string TextOf(double? p) =>
-        p is null or double.NaN ? ""
+        p is null or double.NaN ? "undefined"
         : p < 0.001 ? "<0.001"
         : $"{p:0.000}";
 
-    public override string ToString() => $"{Name}: {Statistic:0.000} on {Freedom:0.#} df, p {(P < 0.001 ? "" : "= ")}{TextOf(P)}.";
+    /// <summary>The p-value as a statement.</summary>
+    public string Probability => P < 0.001 ? "p < 0.001" : $"p = {TextOf(P)}";
+
+    public override string ToString() =>
+        double.IsNaN(P) ? $"{Name}: undefined." : $"{Name}: {Statistic:0.000} on {Freedom:0.#} df, {Probability}.";
 }

@@ -5,7 +5,10 @@ namespace DemoFl.Tables.Expressions;
 /// <summary>The functions that an expression can call.</summary>
 internal static class ExpressionFunctions
 {
-    private const int MaxLevels = 50;
+    public const int MaxIntervals = 50;
+
+    /// <summary>Drafted bounds are wide: those of a calendar year span thousands of values, nearly all without a row.</summary>
+    private const int MaxLevels = 10_000;
 
     private static readonly Dictionary<string, Func<double, double>> Numeric = new()
     {
@@ -34,7 +37,8 @@ internal static class ExpressionFunctions
                 scope.Bind(no).RequireNumber()
             ),
             ("cut", [var x, _, ..]) => Cut(scope, call, scope.Bind(x).RequireNumber()),
-            ("factor" or "C", [var x]) => Factor(call, scope.Bind(x)),
+            ("factor" or "as.factor" or "C", [var x]) => Factor(call, scope.Bind(x)),
+            ("scale", _) => throw call.Error("scale(x) must be a whole variable of a formula; inside an expression, write the numbers"),
             _ => throw call.Error(
                 $"known functions are {string.Join(", ", Numeric.Keys.Select(name => $"{name}(x)"))}, "
                     + "missing(x), ifelse(condition, a, b), cut(x, [edges]) and factor(x)"
@@ -58,9 +62,9 @@ internal static class ExpressionFunctions
         bool isRightClosed = right is null || scope.Constant(right) != 0;
         var breaks = call.Operands.Skip(1).SkipLast(right is null ? 0 : 1).SelectMany(list => (list.Argument("breaks") ?? list).Items);
         double[] edges = [.. breaks.Select(edge => EdgeOf(scope, edge))];
-        if (edges.Length is < 3 or > MaxLevels + 1 || edges.Zip(edges.Skip(1)).Any(pair => pair.First >= pair.Second))
+        if (edges.Length is < 3 or > MaxIntervals + 1 || edges.Zip(edges.Skip(1)).Any(pair => pair.First >= pair.Second))
         {
-            throw call.Error($"cut needs 3 to {MaxLevels + 1} ascending edges, such as cut(age, [0, 50, 65, inf])");
+            throw call.Error($"cut needs 3 to {MaxIntervals + 1} ascending edges, such as cut(age, [0, 50, 65, inf])");
         }
 
         var labels = edges.Zip(edges.Skip(1), (a, b) => isRightClosed ? $"({Text(a)}, {Text(b)}]" : $"[{Text(a)}, {Text(b)})");
@@ -97,7 +101,9 @@ internal static class ExpressionFunctions
             || maximum - minimum is < 1 or >= MaxLevels
         )
         {
-            throw call.Error($"factor needs an integer column whose bounds in the schema allow 2 to {MaxLevels} values; otherwise use cut");
+            throw call.Error(
+                $"factor needs an integer column whose bounds in the schema allow 2 to {MaxLevels:N0} values; otherwise use cut"
+            );
         }
 
         double first = Math.Ceiling(minimum);

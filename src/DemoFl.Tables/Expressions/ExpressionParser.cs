@@ -66,7 +66,7 @@ internal sealed partial class ExpressionParser
         """
             \G\s*(?<token>
                 (?<number>([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?)
-              | (?<name>[\p{L}_][\w.]*) | `(?<name>[^`]+)`
+              | (?<name>[\p{L}_][\w.]*|\.) | `(?<name>[^`]+)`
               | "(?<text>[^"]*)" | '(?<text>[^']*)'
               | [<>=!]= | <> | && | \|\| | \*\* | %in% | \S)
             """,

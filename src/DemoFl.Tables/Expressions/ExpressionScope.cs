@@ -14,6 +14,10 @@ internal sealed class ExpressionScope(TableSchema schema)
     /// <summary>The derived columns, in the order of their definitions.</summary>
     public IEnumerable<RowExpression> Derived => _derived.Values;
 
+    /// <summary>Every column that an expression may use: the schema's, then the derived ones.</summary>
+    public IEnumerable<RowExpression> Columns =>
+        schema.Fields.Where((f, i) => i != schema.Identifier && f.Type != FieldType.Text).Select(f => Bind(f.Name)).Concat(Derived);
+
     /// <summary>Adds derived columns, written <c>name = expression; ...</c>. Each may use those before it.</summary>
     /// <exception cref="ExpressionException">A definition is invalid, or its name is taken.</exception>
     public void Define(string definitions)
@@ -81,10 +85,7 @@ internal sealed class ExpressionScope(TableSchema schema)
         int index = IndexOf(name.Value);
         if (index < 0)
         {
-            var known = schema
-                .Fields.Where((f, i) => i != schema.Identifier && f.Type != FieldType.Text)
-                .Select(f => f.Name)
-                .Concat(_derived.Keys);
+            var known = Columns.Select(column => column.Name);
             return bool.TryParse(name.Value, out bool truth)
                 ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Key = $"{truth}" }
                 : throw name.Error($"there is no such column (a category needs quotes); known are {string.Join(", ", known)}");

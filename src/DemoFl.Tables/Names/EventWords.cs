@@ -19,7 +19,9 @@ internal static class EventWords
             + "gesund negativ censuré témoin sain négatif censurado sano negativo"
     );
 
-    private static readonly string[] Negations = "no not non never without nicht kein keine ohne pas sans sin sem não senza geen".Split(' ');
+    private static readonly string[] Negations = "no not non never without nicht kein keine ohne pas sans sin sem não senza geen".Split(
+        ' '
+    );
 
     /// <summary>The index of the event; null unless there are two categories whose words are clear.</summary>
     public static int? Of(IReadOnlyList<string> categories)

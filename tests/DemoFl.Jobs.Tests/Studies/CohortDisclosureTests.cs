@@ -136,7 +136,7 @@ public sealed class CohortDisclosureTests : FolderTests
         Sites.Rows[0].AddRange(Enumerable.Repeat("0,a,IV,50,1,1,2020-01-01,1,1,2020-01-02,0,1", 7));
         var result = await Sites.AskAsync("table-one | columns=stage | level=audited");
 
-        Assert.Contains(" + IV of 'stage' are merged", Assert.Single(result.Warnings), StringComparison.Ordinal);
+        Assert.Contains("III + IV of 'stage' are merged", Assert.Single(result.Warnings), StringComparison.Ordinal);
         Assert.Equal((3, 457), (result.Column("categories", "n").Length, result.Column("categories", "n").Sum()));
         Assert.DoesNotContain(7, Stored.SelectMany(sum => sum));
     }
@@ -146,7 +146,7 @@ public sealed class CohortDisclosureTests : FolderTests
     {
         var result = await Sites.AskAsync("survival | formula=Surv(time, died) ~ 1 | step=1 | level=audited");
 
-        Assert.Single(Stored[^1].Skip(SurvivalCurve.Exits * (result.Tables[0].Rows.Count - 1)), count => count > 0);
+        Assert.Single(Stored[^1].Skip(Exits.Cells / 2 * result.Tables[0].Rows.Count), count => count > 0);
     }
 
     [Fact]

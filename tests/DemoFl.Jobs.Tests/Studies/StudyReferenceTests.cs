@@ -25,13 +25,15 @@ public sealed class StudyReferenceTests : FolderTests
             Assert.Equal(
                 line[2].Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture)),
                 result.Column(line[0], line[1]),
-                (expected, actual) => Math.Abs(expected - actual) <= 1e-6 * Math.Clamp(Math.Abs(expected), 1e-3, 100)
+                (expected, actual) =>
+                    expected.Equals(actual) || Math.Abs(expected - actual) <= 1e-6 * Math.Clamp(Math.Abs(expected), 1e-3, 100)
             )
         );
     }
 
     [Theory]
     [InlineData("regression | formula=died ~ age + I(2 * age)", "'I(2 * age)' is collinear with")]
+    [InlineData("regression | formula=died ~ I(1e9 + age) + marker + I(age / 3 - marker / 7)", "is collinear with")]
     [InlineData("regression | formula=died ~ age + I(died == 1 and arm == 'a')", "separates the outcome")]
     [InlineData("regression | formula=died ~ arm | where=arm == 'a'", "'arm' lacks two categories")]
     [InlineData("regression | formula=visits ~ arm | family=binomial", "values other than 0 and 1")]
@@ -45,6 +47,9 @@ public sealed class StudyReferenceTests : FolderTests
 
     [Theory]
     [InlineData("regression | formula=died ~ age^2", "inside I()")]
+    [InlineData("regression | formula=died ~ age / 10", "inside I()")]
+    [InlineData("regression | formula=died ~ I(scale(age)^2)", "a whole variable")]
+    [InlineData("survival | formula=Surv(time, died) ~ 1 | times=-1", "none of them negative")]
     [InlineData("regression | formula=stage ~ age", "must be yes or no")]
     [InlineData("regression | formula=died ~ C(stage, Treatment('V'))", "has the categories")]
     [InlineData("regression | formula=died ~ age | columns=arm", "both set")]

@@ -11,7 +11,8 @@ internal static class Trial
         {"target": "died", "primaryKey": "id", "fields": [
           {"name": "id", "type": "string"}, {"name": "arm", "type": "string", "categories": ["a", "b"]},
           {"name": "stage", "type": "string", "categories": ["I", "II", "III", "IV"]},
-          {"name": "age", "type": "integer"}, {"name": "marker", "type": "number"}, {"name": "w", "type": "integer"},
+          {"name": "age", "type": "integer"}, {"name": "marker", "type": "number"},
+          {"name": "w", "type": "integer", "constraints": {"minimum": 0, "maximum": 5000}},
           {"name": "entry", "type": "date"}, {"name": "time", "type": "integer"},
           {"name": "died", "type": "boolean", "falseValues": ["0"], "trueValues": ["1"]},
           {"name": "exit", "type": "date"}, {"name": "visits", "type": "integer"}, {"name": "score", "type": "number"}]}
@@ -27,6 +28,11 @@ internal static class Trial
 
     public static double[] Column(this TaskResult result, string table, string column)
     {
+        if (table is "")
+        {
+            return [(double)result.Details[column]!];
+        }
+
         var found = result.Tables.Single(t => t.Name == table);
         return
         [

@@ -17,12 +17,7 @@ internal sealed class TableOne : Analysis
         : base(question)
     {
         _by = question.By is { } by ? [Scope.Bind(by).RequireGroups()] : [];
-        var all = question.Complete is { } complete
-            ? ListOf(complete)
-            : Schema
-                .Fields.Where((f, i) => i != Schema.Identifier && f.Type != FieldType.Text)
-                .Select(f => Scope.Bind(f.Name))
-                .Concat(Scope.Derived);
+        var all = question.Complete is { } complete ? ListOf(complete) : Scope.Columns;
         _columns = question.Columns is { } list
             ? [.. ListOf(list).Select(column => column.HasLevels ? column : column.RequireNumber()).DistinctBy(column => column.Key)]
             : [.. all.Where(column => column.Type != FieldType.Date).ExceptBy(_by.Select(group => group.Key), column => column.Key)];
@@ -54,7 +49,7 @@ internal sealed class TableOne : Analysis
         QuartileSearch?[][] quartiles = [.. numbers.Zip(moments, (number, ofGroups) => SearchesOf(study, number, by, ofGroups))];
         await QuartileSearch.RunAsync(study, [.. quartiles.SelectMany(searches => searches).OfType<QuartileSearch>()]);
 
-        var table = new TableOneLayout(by.SingleOrDefault(), cells[0]);
+        var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
         foreach (var (asked, column) in _columns.Zip(shown))
         {
             if (column is null)
@@ -73,7 +68,7 @@ internal sealed class TableOne : Analysis
             }
         }
 
-        return table.ToResult(study);
+        return table.ToResult();
     }
 
     /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>

@@ -5,9 +5,10 @@ using DemoFl.Tables.Expressions;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>Collects Table 1 as a paper prints it, and as tidy tables for programs.</summary>
+/// <param name="study">The question.</param>
 /// <param name="by">The grouping variable, or null.</param>
 /// <param name="sizes">The rows of each group.</param>
-internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
+internal sealed class TableOneLayout(Study study, RowExpression? by, long[] sizes)
 {
     private readonly (string Name, long Rows)[] _groups = [("Overall", sizes.Sum()), .. (by?.Levels ?? []).Zip(sizes)];
     private readonly List<object?[]> _lines = [];
@@ -37,7 +38,7 @@ internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
 
         // Two significant digits of the standard deviation, and at least one decimal.
         string format = $"F{(int)Math.Clamp(1 - Math.Floor(Math.Log10(all[0].StandardDeviation)), 1, 15)}";
-        AddLine($"{number.Name}, mean (SD)", all.Select(m => $"{Fixed(m.Mean)} ({Fixed(m.StandardDeviation)})"));
+        AddLine($"{study.Labels.Of(number)}, mean (SD)", all.Select(m => $"{Fixed(m.Mean)} ({Fixed(m.StandardDeviation)})"));
         Compare(number, () => (Inference.Smd(groups), Inference.OfMeans(groups)));
         AddLine("  median [Q1, Q3]", searches.Select(s => s?.Quartiles is { } q ? $"{Exact(q[1])} [{Exact(q[0])}, {Exact(q[2])}]" : "-"));
         AddMissing([.. all.Select(m => m.Count)]);
@@ -55,14 +56,14 @@ internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
                 [.. factor.Levels.Select((_, level) => groups.Sum(group => group[level]))],
                 .. groups,
             ];
-        AddLine($"{factor.Name}, n (%)", all.Select(_ => ""));
+        AddLine($"{study.Labels.Of(factor)}, n (%)", all.Select(_ => ""));
         Compare(factor, () => (Inference.Smd(groups), Inference.OfCounts(groups)));
         foreach (var (level, label) in factor.Levels.Index())
         {
             _categories.AddRange(
                 _groups.Zip(all, (group, n) => new object?[] { factor.Name, label, group.Name, n[level], Percent(n), group.Rows - n.Sum() })
             );
-            AddLine($"  {label}", all.Select(n => n.Sum() == 0 ? "0" : $"{n[level]} ({Percent(n):0.0})"));
+            AddLine($"  {study.Labels.Of(factor, level)}", all.Select(n => n.Sum() == 0 ? "0" : $"{n[level]} ({Percent(n):0.0})"));
 
             double Percent(long[] counts) => 100.0 * counts[level] / counts.Sum();
         }
@@ -70,12 +71,13 @@ internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
         AddMissing([.. all.Select(counts => counts.Sum())]);
     }
 
-    public TaskResult ToResult(Study study)
+    public TaskResult ToResult()
     {
+        var headings = _groups.Select((group, i) => $"{(i == 0 ? group.Name : study.Labels.Of(by!, i - 1))} (n = {group.Rows})");
         var printed = new ResultTable(
             "summary",
             "Characteristics",
-            ["variable", .. _groups.Select(group => $"{group.Name} (n = {group.Rows})"), .. by is null ? [] : (string[])["SMD", "p"]],
+            ["variable", .. headings, .. by is null ? [] : (string[])["SMD", "p"]],
             _lines
         );
         ResultTable[] tables =
@@ -94,7 +96,7 @@ internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
             $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, and need {4L * study.MinRows} values.";
         string tests =
             $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
-        return new TaskResult(by is null ? "Table 1" : $"Table 1 by {by.Name}", tables)
+        return new TaskResult(by is null ? "Table 1" : $"Table 1 by {study.Labels.Of(by)}", tables)
         {
             Shown = [printed],
             Notes = by is null ? [quartiles] : [tests, quartiles],
@@ -118,7 +120,12 @@ internal sealed class TableOneLayout(RowExpression? by, long[] sizes)
         {
             var (smd, test) = compare();
             _tests.Add([variable.Name, smd, .. test.Cells]);
-            (_lines[^1][^2], _lines[^1][^1]) = (double.IsNaN(smd) ? "" : $"{smd:0.000}", TestResult.TextOf(test.P));
+            string difference = double.IsFinite(smd) ? $"{smd:0.000}" : ResultTable.TextOf(smd);
+            (_lines[^1][^2], _lines[^1][^1]) = (double.IsNaN(smd) ? "undefined" : difference, TestResult.TextOf(test.P));
+            if (double.IsInfinity(smd))
+            {
+                study.Warnings.Add($"The standardised difference of '{variable.Name}' is infinite: two groups have no category in common.");
+            }
         }
     }
 }

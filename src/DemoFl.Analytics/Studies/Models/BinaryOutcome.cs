@@ -18,6 +18,38 @@ internal static class BinaryOutcome
 
     public static string EventOf(RowExpression outcome) => $"{outcome.Name} = {(outcome.HasLevels ? outcome.Levels[1] : "1")}";
 
+    /// <summary>The outcome with its event second. Warns unless the column's words and the schema agree on the event.</summary>
+    /// <param name="study">The question.</param>
+    /// <param name="outcome">The outcome as the schema orders it.</param>
+    /// <param name="followsWords">Whether clear words overrule the order. A model of survival is as valid as one of death; a curve is not.</param>
+    public static RowExpression Oriented(Study study, RowExpression outcome, bool followsWords)
+    {
+        if (outcome is not { Column: not null, Levels: [var first, var second] } || study.Labels.NotesOf(outcome) is not { } notes)
+        {
+            return outcome;
+        }
+
+        bool isCategory = outcome.Type == FieldType.Category;
+        if (notes.Event == 0 && followsWords && isCategory && !study.IsRelease3)
+        {
+            study.Warnings.Add(
+                $"The event is {outcome.Name} = {first}, by its words, although the schema lists it first. "
+                    + $"For the opposite, write {outcome.Name} == \"{second}\"."
+            );
+            return RareCategories.Recode(outcome, level => 1 - level, [second, first]);
+        }
+
+        if (notes.Event == 0 ? followsWords || (isCategory && !notes.IsOrdered) : notes.Event is null && isCategory && !notes.IsOrdered)
+        {
+            study.Warnings.Add(
+                $"The event is {EventOf(outcome)}, only because the schema lists it second. "
+                    + $"Write {outcome.Name} == \"{first}\" or {outcome.Name} == \"{second}\" to say which you mean."
+            );
+        }
+
+        return outcome;
+    }
+
     /// <exception cref="NoAnswerException">A value is neither 0 nor 1.</exception>
     public static double[] ValuesOf(StudyRows rows, RowExpression outcome) =>
         Array.TrueForAll(rows[outcome], y => y is 0 or 1)

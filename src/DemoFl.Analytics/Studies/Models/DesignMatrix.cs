@@ -12,7 +12,9 @@ internal sealed class DesignMatrix
     public const int RowsPerCoefficient = 10;
 
     private readonly RowExpression[] _variables;
-    private readonly List<(int[] Term, RowExpression Value)> _columns = [];
+
+    /// <summary>Each column with its term, and the category of each of the term's variables; -1 for a number.</summary>
+    private readonly List<(int[] Term, int[] Levels, RowExpression Value)> _columns = [];
 
     private DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
     {
@@ -26,13 +28,13 @@ internal sealed class DesignMatrix
                 : [];
         if (formula.HasIntercept && !hasBaseline)
         {
-            _columns.Add(([], Product([]) with { Name = "Intercept" }));
+            _columns.Add(([], [], Product([]) with { Name = "Intercept" }));
         }
 
         foreach (int[] term in formula.Terms)
         {
             // A factor drops its reference category if the model already spans the term without it. Otherwise it spans that, too.
-            IEnumerable<RowExpression[]> products =
+            IEnumerable<(int Level, RowExpression Value)[]> products =
             [
                 [],
             ];
@@ -40,12 +42,16 @@ internal sealed class DesignMatrix
             {
                 int[] margin = [.. term.Where(other => other != variable)];
                 var coded = Code(variables[variable], dropsReference: spanned.Exists(known => known.SequenceEqual(margin)));
-                products = products.SelectMany(_ => coded, (before, next) => (RowExpression[])[.. before, next]);
+                products = products.SelectMany(_ => coded, (before, next) => ((int, RowExpression)[])[.. before, next]);
                 spanned.AddRange(variables[variable].HasLevels ? [margin] : []);
             }
 
             spanned.Add(term);
-            _columns.AddRange(products.Take(MaxColumns + 1).Select(factors => (term, Product(factors))));
+            _columns.AddRange(
+                products
+                    .Take(MaxColumns + 1)
+                    .Select(p => (term, Array.ConvertAll(p, f => f.Level), Product(Array.ConvertAll(p, f => f.Value))))
+            );
         }
 
         Columns = [.. _columns.Select(column => column.Value)];
@@ -63,6 +69,37 @@ internal sealed class DesignMatrix
         where term.Length > 0 && !_columns.Exists(other => other.Term.Length > term.Length && !term.Except(other.Term).Any())
         select (NameOf(term), Enumerable.Range(0, _columns.Count).Where(i => _columns[i].Term != term).ToArray());
 
+    /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
+    public bool IsInteraction(RowExpression column) =>
+        _columns.Find(known => known.Value.Key == column.Key) is { Term.Length: > 1 } found && found.Levels.Any(level => level >= 0);
+
+    /// <summary>The lines of a journal's table: a factor's main effect has a heading, its reference, and a line for each category.</summary>
+    public IEnumerable<ModelLine> LinesOf(StudyLabels labels)
+    {
+        foreach (var (index, (term, levels, _)) in _columns.Index())
+        {
+            if (term is not [var one] || levels[0] < 0)
+            {
+                var parts = term.Zip(levels, (v, level) =>
+                    labels.Of(_variables[v]) + (level < 0 ? "" : $": {labels.Of(_variables[v], level)}")
+                );
+                yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts)) { Column = index };
+                continue;
+            }
+
+            if (index == 0 || _columns[index - 1].Term != term)
+            {
+                yield return new ModelLine(labels.Of(_variables[one]));
+                if (levels[0] > 0)
+                {
+                    yield return new ModelLine($"  {labels.Of(_variables[one], 0)}") { IsReference = true };
+                }
+            }
+
+            yield return new ModelLine($"  {labels.Of(_variables[one], levels[0])}") { Column = index };
+        }
+    }
+
     /// <summary>An upper bound on the columns, and on the cells that are screened.</summary>
     public static long CellsOf(ModelFormula formula) =>
         1
@@ -78,7 +115,7 @@ internal sealed class DesignMatrix
     /// <param name="hasBaseline">Whether a baseline hazard takes the intercept's place.</param>
     public static async Task<DesignMatrix> OfAsync(Study study, ModelFormula formula, bool hasBaseline)
     {
-        var variables = await RareCategories.MergeAsync(study, Array.ConvertAll(formula.Variables, formula.Releveled));
+        var variables = await MergeAsync(study, formula);
         var design = new DesignMatrix(formula, variables, hasBaseline);
         long allowed = Math.Min(MaxColumns, study.Rows / RowsPerCoefficient);
         if (design.Columns.Length == 0 || design.Columns.Length > allowed)
@@ -90,9 +127,9 @@ internal sealed class DesignMatrix
         }
 
         int[][] terms = Array.FindAll(formula.Terms, term => term is not [var one] || !variables[one].HasLevels);
-        foreach (var (term, isEnough) in terms.Zip(await study.HaveEnoughAsync(Array.ConvertAll(terms, design.SupportOf))))
+        foreach (var (term, cells) in terms.Zip(await study.TestAsync(Array.ConvertAll(terms, term => design.SupportOf(study, term)))))
         {
-            if (!isEnough)
+            if (cells.Contains(false))
             {
                 throw new StudyRefusal(
                     $"a coefficient of '{design.NameOf(term)}' would rest on too few rows ({study.Minimum}); "
@@ -101,10 +138,50 @@ internal sealed class DesignMatrix
             }
         }
 
-        return design;
+        return new DesignMatrix(formula, await ScaleAsync(study, formula, variables), hasBaseline);
     }
 
-    private static RowExpression[] Code(RowExpression variable, bool dropsReference)
+    /// <summary>Standardises the variables that are written <c>scale(x)</c>, by the mean and standard deviation of the rows used.</summary>
+    public static async Task<RowExpression[]> ScaleAsync(Study study, ModelFormula formula, params RowExpression[] variables)
+    {
+        var moments = new Queue<GroupMoments[]>(
+            await GroupMoments.OfAsync(study, Array.FindAll(variables, formula.IsScaled), Tabulation.Of())
+        );
+        return Array.ConvertAll(variables, x => formula.IsScaled(x) ? Standardise(x, moments.Dequeue()[0]) : x);
+
+        static RowExpression Standardise(RowExpression x, GroupMoments of) =>
+            x with
+            {
+                Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - of.Mean) / of.StandardDeviation).Evaluate,
+                Key = $"{x.Key} applied",
+            };
+    }
+
+    /// <summary>Merges rare categories, and puts each reference first. Neighbours on a scale are found before that.</summary>
+    private static async Task<RowExpression[]> MergeAsync(Study study, ModelFormula formula)
+    {
+        string?[] references = Array.ConvertAll(formula.Variables, formula.ReferenceOf);
+        if (study.IsRelease3)
+        {
+            return await RareCategories.MergeAsync(study, [.. formula.Variables.Zip(references, ModelFormula.Releveled)]);
+        }
+
+        return [.. (await RareCategories.MergeAsync(study, formula.Variables)).Zip(references, WithReference)];
+
+        RowExpression WithReference(RowExpression merged, string? reference)
+        {
+            if (reference is null || merged.Levels.Contains(reference))
+            {
+                return ModelFormula.Releveled(merged, reference);
+            }
+
+            merged = ModelFormula.Releveled(merged, study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null);
+            study.Warnings.Add($"The reference of '{merged.Name}' is {merged.Levels[0]}, because {reference} is empty or merged.");
+            return merged;
+        }
+    }
+
+    private static (int Level, RowExpression Value)[] Code(RowExpression variable, bool dropsReference)
     {
         var indicators = variable.Levels.Select(
             (label, level) =>
@@ -115,7 +192,7 @@ internal sealed class DesignMatrix
                     Fields = variable.Fields,
                 }
         );
-        return variable.HasLevels ? [.. indicators.Skip(dropsReference ? 1 : 0)] : [variable];
+        return variable.HasLevels ? [.. indicators.Index().Skip(dropsReference ? 1 : 0)] : [(-1, variable)];
     }
 
     private static RowExpression Product(RowExpression[] factors)
@@ -141,10 +218,23 @@ internal sealed class DesignMatrix
 
     private string NameOf(int[] term) => string.Join(':', term.Select(variable => _variables[variable].Name));
 
-    private Tabulation SupportOf(int[] term)
+    /// <summary>The cells that a term's coefficients rest on. One that is known to be empty has no coefficient, and reveals no row.</summary>
+    private (Tabulation, Func<long, bool>) SupportOf(Study study, int[] term)
     {
         var kinds = term.Select(variable => _variables[variable]).ToLookup(variable => variable.HasLevels);
         var cells = Tabulation.Of([.. kinds[true]]);
-        return kinds[false].Any() ? cells.Varying(Product([.. kinds[false]])) : cells;
+        return kinds[false].Any()
+            ? (cells.Varying(Product([.. kinds[false]])), rows => study.IsEnough(rows))
+            : (cells, rows => study.IsRelease3 ? study.IsEnough(rows) : study.IsEnoughOrNone(rows));
     }
+}
+
+/// <summary>A line of a model's table or forest plot: a coefficient, a reference category, or else a heading.</summary>
+/// <param name="Label">Indented by two spaces below a heading.</param>
+internal sealed record ModelLine(string Label)
+{
+    /// <summary>The index of the design's column, if the line has a coefficient.</summary>
+    public int? Column { get; init; }
+
+    public bool IsReference { get; init; }
 }

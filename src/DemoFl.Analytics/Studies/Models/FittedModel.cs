@@ -5,130 +5,132 @@ using DemoFl.Protocol;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>A converged regression, and its presentation.</summary>
-/// <param name="Question">The question.</param>
+/// <param name="Study">The question.</param>
 /// <param name="Design">The columns.</param>
 /// <param name="Fit">The whole model.</param>
-/// <param name="Variances">Of the coefficients.</param>
+/// <param name="Covariance">Of the coefficients of the fit's columns, up to <see cref="Dispersion"/>.</param>
 /// <param name="Reduced">The null model, then the models without one term.</param>
 internal sealed record FittedModel(
-    StudyQuestion Question,
+    Study Study,
     DesignMatrix Design,
     NewtonFit Fit,
-    double[] Variances,
+    double[][] Covariance,
     (string Term, NewtonFit Fit)[] Reduced
 )
 {
     /// <summary>The name of an exponentiated coefficient, such as "odds ratio"; null for a linear model.</summary>
     public string? Ratio { get; init; }
 
-    /// <summary>The distribution of a coefficient divided by its standard error.</summary>
-    public StudentDistribution Distribution { get; init; } = StudentDistribution.Normal;
+    /// <summary>The factor of the covariance: a linear model's residual variance.</summary>
+    public double Dispersion { get; init; } = 1;
+
+    /// <summary>A linear model's residual degrees of freedom, for t and F tests; null for large-sample tests.</summary>
+    public long? Freedom { get; init; }
 
     /// <summary>Converts a deviance to minus twice the log-likelihood.</summary>
     public Func<double, double> Criterion { get; init; } = deviance => deviance;
 
+    /// <summary>The event that the model is about, such as "status = dead"; null for a numeric outcome.</summary>
+    public string? Event { get; init; }
+
+    private StudyQuestion Question => Study.State.Question;
+
     public TaskResult ToResult(string title, JsonObject details, params string[] notes)
     {
-        Coefficient[] all =
-        [
-            .. Fit.Columns.Select((column, i) => Coefficient.Of(column.Name, Fit.Coefficients[i], Math.Sqrt(Variances[i]), Distribution)),
-        ];
+        var all = Coefficients();
+        string[] ratios = Ratio is null ? [] : [Ratio, "ratio low", "ratio high"];
         var coefficients = new ResultTable(
             "coefficients",
             "Coefficients",
-            [
-                "term",
-                "coefficient",
-                "std. error",
-                "statistic",
-                "p",
-                "low",
-                "high",
-                .. Ratio is null ? [] : (string[])[Ratio, "ratio low", "ratio high"],
-            ],
-            [
-                .. all.Select(c =>
-                    (object?[])
-                        [
-                            c.Name,
-                            c.Value,
-                            c.Error,
-                            c.Statistic,
-                            c.Probability,
-                            c.Low,
-                            c.High,
-                            .. Ratios(c.Value, c.Low, c.High).Cast<object>(),
-                        ]
-                ),
-            ]
+            ["term", "coefficient", "std. error", "statistic", "p", "low", "high", .. ratios],
+            Array.ConvertAll(all, c =>
+                (object?[])
+                    [c.Name, c.Value, c.Error, c.Statistic, c.Probability, c.Low, c.High, .. Ratios(c.Value, c.Low, c.High).Cast<object>()]
+            )
         );
+        ModelLine[] lines = [.. Design.LinesOf(Study.Labels)];
         var printed = coefficients with
         {
-            Columns = ["term", "coefficient", "std. error", .. Ratio is null ? [] : (string[])[Ratio], "95 % CI", "p"],
+            Columns = ["term", "coefficient", "std. error", .. ratios.Take(1), "95 % CI", "p"],
+            Rows = Array.ConvertAll(lines, line => (object?[])[line.Label, .. CellsOf(line, all)]),
+        };
+        ResultTable[] tests = [.. Tests()];
+        var printedTests = tests[^1] with
+        {
             Rows =
             [
-                .. all.Select(c =>
-                    (object?[])
-                        [
-                            c.Name,
-                            Text(c.Value),
-                            Text(c.Error),
-                            .. Ratios(c.Value).Select(Text),
-                            IntervalOf(c),
-                            TestResult.TextOf(c.Probability),
-                        ]
-                ),
+                .. tests[^1].Rows.Select(row => (object?[])[row[0], $"{row[1]:0.00}", .. row[2..^1], TestResult.TextOf((double?)row[^1])]),
             ],
         };
-        TestResult[] tests =
-        [
-            .. Reduced.Where(model => model.Fit.Columns.Length < all.Length).Select(model => TestOf(model.Term, model.Fit)),
-        ];
-        var tested = new ResultTable(
-            "tests",
-            "Likelihood-ratio tests",
-            ["term", "chi-squared", "df", "p"],
-            [.. tests.Select(test => test.Cells)]
-        );
-        (details["formula"], details["robust"], details["logLikelihood"]) = (
-            Question.Formula,
-            Question.Robust,
-            JsonOutput.Number(Criterion(Fit.Deviance) / -2)
-        );
-        return new TaskResult($"{title}: {Question.Formula}", [coefficients, tested])
+        (details["formula"], details["robust"], details["event"]) = (Question.Formula, Question.Robust, Event);
+        details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
+        return new TaskResult($"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}", [coefficients, .. tests])
         {
-            Shown =
-            [
-                printed,
-                tested with
-                {
-                    Rows = [.. tests.Select(t => new object?[] { t.Name, $"{t.Statistic:0.00}", t.Freedom, TestResult.TextOf(t.P) })],
-                },
-            ],
+            Shown = [printed, printedTests],
             Details = details,
-            Notes = [.. notes, .. Notes()],
-            Figure = ForestPlot.Of(all[(Design.HasIntercept ? 1 : 0)..], Ratio),
+            Notes = [.. notes, .. Notes(all)],
+            Figure = ForestPlot.Of(lines[(Design.HasIntercept ? 1 : 0)..], all, Ratio),
         };
     }
 
-    private static string Text(double value) => NumberText.Of(value);
+    /// <summary>One per column of the design. That of a dropped column is undefined.</summary>
+    private Coefficient[] Coefficients()
+    {
+        double[] estimates = Fit.Basis?.Original(Fit.Coefficients) ?? Fit.Coefficients;
+        var distribution = Freedom is { } freedom ? new StudentDistribution(freedom) : StudentDistribution.Normal;
+        return Array.ConvertAll(Design.Columns, column =>
+            Array.FindIndex(Fit.Columns, kept => kept.Key == column.Key) is >= 0 and int i
+                ? Coefficient.Of(column.Name, estimates[i], Math.Sqrt(Dispersion * Covariance[i][i]), distribution)
+                : new Coefficient(column.Name, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN)
+        );
+    }
+
+    private static string Text(double value) => double.IsFinite(value) ? NumberText.Of(value) : ResultTable.TextOf(value);
 
     private double[] Ratios(params double[] values) => Ratio is null ? [] : Array.ConvertAll(values, Math.Exp);
 
-    private string IntervalOf(Coefficient c) => string.Join(" to ", (Ratio is null ? [c.Low, c.High] : Ratios(c.Low, c.High)).Select(Text));
+    private IEnumerable<string> CellsOf(ModelLine line, Coefficient[] all)
+    {
+        if (line.Column is not { } column || all[column] is not { Value: not double.NaN } c)
+        {
+            string remark = line.Column is null ? "" : "undefined";
+            return Enumerable.Repeat("", Ratio is null ? 3 : 4).Prepend(line.IsReference ? "reference" : remark);
+        }
 
-    private TestResult TestOf(string term, NewtonFit without) =>
-        TestResult.ChiSquared(
-            term,
-            Math.Max(0, Criterion(without.Deviance) - Criterion(Fit.Deviance)),
-            Fit.Columns.Length - without.Columns.Length
+        string interval = string.Join(" to ", (Ratio is null ? [c.Low, c.High] : Ratios(c.Low, c.High)).Select(Text));
+        return [Text(c.Value), Text(c.Error), .. Ratios(c.Value).Select(Text), interval, TestResult.TextOf(c.Probability)];
+    }
+
+    /// <summary>The likelihood-ratio tests, and for a linear model also the F tests.</summary>
+    private IEnumerable<ResultTable> Tests()
+    {
+        var models = Reduced.Select(m => (m.Term, m.Fit.Deviance, Lost: Fit.Columns.Length - m.Fit.Columns.Length)).Where(m => m.Lost > 0);
+        var ratios = models.Select(m =>
+            TestResult.ChiSquared(m.Term, Math.Max(0, Criterion(m.Deviance) - Criterion(Fit.Deviance)), m.Lost)
         );
+        yield return new("tests", "Likelihood-ratio tests", ["term", "chi-squared", "df", "p"], [.. ratios.Select(test => test.Cells)]);
+        if (Freedom is { } freedom)
+        {
+            var tests = models.Select(m => Inference.OfSquares(m.Term, Fit.Deviance / m.Deviance, m.Lost, freedom));
+            yield return new(
+                "anova",
+                "F tests",
+                ["term", "F", "df", "residual df", "p"],
+                [.. tests.Select(test => new object?[] { test.Name, test.Statistic, test.Freedom, freedom, test.P })]
+            );
+        }
+    }
 
-    private IEnumerable<string> Notes()
+    private IEnumerable<string> Notes(Coefficient[] all)
     {
         if (Design.References.Any())
         {
             yield return $"Reference categories: {string.Join(", ", Design.References)}.";
+        }
+
+        if (Array.Exists(all, c => double.IsNaN(c.Value)))
+        {
+            yield return "A coefficient is undefined if its cell is empty, or if the preceding terms determine it. It then counts as 0.";
         }
 
         if (Question.Weights is { } weights)
@@ -138,10 +140,10 @@ internal sealed record FittedModel(
 
         if (Question.Robust)
         {
-            yield return "Standard errors are robust (sandwich, HC0). The likelihood-ratio tests are not.";
+            yield return $"Standard errors are robust (sandwich, HC0). The {(Freedom is null ? "likelihood-ratio" : "F")} tests are not.";
         }
 
-        if (Fit.Columns.Length > ModelAnalysis.MaxTestedColumns)
+        if (Design.Columns.Length > ModelAnalysis.MaxTestedColumns)
         {
             yield return $"Single terms are tested only up to {ModelAnalysis.MaxTestedColumns} coefficients.";
         }

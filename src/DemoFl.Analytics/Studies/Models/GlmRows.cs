@@ -25,8 +25,8 @@ internal sealed record GlmRows(
         }
     }
 
-    /// <inheritdoc cref="ModelAnalysis.SumsOf" path="/summary"/>
-    public LikelihoodSums? SumsAt(double[] coefficients, int minRows, CancellationToken cancellation, bool ofResiduals = false)
+    /// <summary>The site's sums at some coefficients.</summary>
+    public LikelihoodSums SumsAt(double[] coefficients, CancellationToken cancellation, bool ofResiduals = false)
     {
         var (sums, x, total, largest) = (new LikelihoodSums(Columns.Length), new double[Columns.Length], 0.0, 0.0);
         for (int row = 0; row < Outcome.Length; row++)
@@ -48,6 +48,7 @@ internal sealed record GlmRows(
             (total, largest) = (total + weight, Math.Max(largest, weight));
         }
 
-        return ModelAnalysis.IsDominated(Outcome.Length, minRows, largest, total) ? null : sums;
+        sums.Weights = new RowWeights(Outcome.Length, largest, total);
+        return sums;
     }
 }

@@ -12,6 +12,9 @@ internal sealed class LikelihoodSums(int width, double[]? values = null)
     /// <summary>Minus twice the log-likelihood, up to a constant.</summary>
     public ref double Deviance => ref Values[0];
 
+    /// <summary>The weights of a site's rows in the information. They are not part of <see cref="Values"/>.</summary>
+    public RowWeights Weights { get; set; }
+
     public Span<double> Score => Values.AsSpan(1, width);
 
     /// <summary>The full symmetric matrix, by rows.</summary>

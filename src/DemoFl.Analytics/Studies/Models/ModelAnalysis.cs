@@ -10,9 +10,6 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Larger models get no test per term, because each test is another fit.</summary>
     public const int MaxTestedColumns = 20;
 
-    /// <summary>The largest share of a site's weight in one row. Beyond it, the information would show that row.</summary>
-    private const double MaxWeightShare = 0.9;
-
     private readonly RowExpression? _weights;
 
     protected ModelAnalysis(StudyQuestion question)
@@ -36,17 +33,11 @@ internal abstract class ModelAnalysis : Analysis
 
     protected ModelFormula Formula { get; }
 
-    protected static StudyRefusal Dominated =>
-        new("one row dominates the weights at a site, and the sums would expose it; transform skewed columns or check for separation");
-
-    /// <summary>A site's sums for one model; null if one row dominates them.</summary>
+    /// <summary>A site's sums for one model.</summary>
     /// <param name="rows">The site's rows.</param>
     /// <param name="fit">The columns and coefficients.</param>
     /// <param name="ofResiduals">Whether to replace the information by the outer products of the rows' scores.</param>
-    protected abstract LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit, bool ofResiduals);
-
-    public static bool IsDominated(int rows, int minRows, double largest, double total) =>
-        !double.IsFinite(total) || (rows >= Math.Max(2, minRows) && largest > MaxWeightShare * total);
+    protected delegate LikelihoodSums ModelSums(StudyRows rows, NewtonFit fit, bool ofResiduals);
 
     /// <summary>The case weights. Zero is refused, because weightless rows would pad the counts of a tiny subgroup.</summary>
     protected double[] WeightsOf(StudyRows rows) =>
@@ -54,19 +45,19 @@ internal abstract class ModelAnalysis : Analysis
         : Array.TrueForAll(rows[_weights], weight => weight > 0) ? rows[_weights]
         : throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
 
-    /// <summary>The linear predictor with the offsets.</summary>
-    protected double[] PredictorOf(StudyRows rows, NewtonFit fit)
+    /// <summary>The sum of the offsets.</summary>
+    protected double[] OffsetsOf(StudyRows rows)
     {
-        double[] predictor = new double[rows.Count];
-        foreach (var (column, coefficient) in fit.Columns.Zip(fit.Coefficients).Concat(Formula.Offsets.Select(offset => (offset, 1.0))))
-        {
-            LikelihoodSums.AddTo(predictor, coefficient, rows[column]);
-        }
-
-        return predictor;
+        double[] sum = new double[rows.Count];
+        Formula.Offsets.ForEach(offset => LikelihoodSums.AddTo(sum, 1, rows[offset]));
+        return sum;
     }
 
-    protected async Task<FittedModel> FitAsync(Study study, DesignMatrix design, double intercept)
+    /// <param name="study">The question.</param>
+    /// <param name="design">The columns.</param>
+    /// <param name="intercept">The intercept to start from.</param>
+    /// <param name="sumsOf">A site's sums.</param>
+    protected async Task<FittedModel> FitAsync(Study study, DesignMatrix design, double intercept, ModelSums sumsOf)
     {
         var full = Begin([.. Enumerable.Range(0, design.Columns.Length)]);
         var tested = design.Columns.Length <= MaxTestedColumns ? design.Droppable : [];
@@ -75,34 +66,37 @@ internal abstract class ModelAnalysis : Analysis
             ("all terms", Begin(design.HasIntercept ? [0] : [])),
             .. tested.Select(t => (t.Term, Begin(t.Remaining))),
         ];
-        await IterateAsync(study, [full, .. reduced.Select(model => model.Fit)], (rows, fit) => SumsOf(rows, fit, ofResiduals: false));
+        await IterateAsync(study, [full, .. reduced.Select(model => model.Fit)], (rows, fit) => sumsOf(rows, fit, ofResiduals: false));
 
         var covariance = CreateMatrix.DenseOfRowArrays(full.Covariance!);
         if (Question.Robust)
         {
-            double[] sums = await study.AskAsync(RoundOf([full], (rows, fit) => SumsOf(rows, fit, ofResiduals: true)));
-            var residuals = sums is [] ? throw Dominated : new LikelihoodSums(full.Columns.Length, sums);
+            double[] sums = await SumAsync(study, [full], (rows, fit) => sumsOf(rows, fit, ofResiduals: true));
+            var residuals = sums is [] ? throw Dominance.Refusal : new LikelihoodSums(full.Columns.Length, sums);
             covariance *= CreateMatrix.DenseOfRowArrays(residuals.Information) * covariance;
         }
 
-        return new FittedModel(Question, design, full, [.. covariance.Diagonal()], reduced);
+        return new FittedModel(study, design, full, full.Basis?.Original(covariance.ToRowArrays()) ?? covariance.ToRowArrays(), reduced);
 
-        NewtonFit Begin(int[] columns) =>
-            new(
-                Array.ConvertAll(columns, i => design.Columns[i]),
-                Array.ConvertAll(columns, i => i == 0 && design.HasIntercept ? intercept : 0)
-            );
+        NewtonFit Begin(int[] indices)
+        {
+            var columns = Array.ConvertAll(indices, i => design.Columns[i]);
+            return new(columns, Array.ConvertAll(indices, i => i == 0 && design.HasIntercept ? intercept : 0))
+            {
+                Basis = study.IsRelease3 ? null : new ColumnBasis(columns, design.IsInteraction),
+            };
+        }
     }
 
     /// <summary>Takes Newton steps until every model has converged.</summary>
-    public static async Task IterateAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf)
+    public static async Task IterateAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums> sumsOf)
     {
-        bool wasWithheld = false;
-        for (int step = 0; step < NewtonFit.MaxSteps; step++)
+        int withheld = 0;
+        while (withheld + fits.Max(fit => fit.Steps) < NewtonFit.MaxSteps)
         {
             if (!await StepAsync(study, fits, sumsOf))
             {
-                wasWithheld = Array.TrueForAll(fits, fit => fit.Halve()) ? true : throw Dominated;
+                withheld += Array.TrueForAll(fits, fit => fit.Halve()) ? 1 : throw Dominance.Refusal;
             }
             else if ((fits = Array.FindAll(fits, fit => fit.Covariance is null)) is [])
             {
@@ -110,38 +104,45 @@ internal abstract class ModelAnalysis : Analysis
             }
         }
 
-        throw wasWithheld ? Dominated : fits[0].Divergence;
+        throw withheld > 0 ? Dominance.Refusal : fits[0].Divergence;
     }
 
     /// <summary>Takes one step of every fit; false if a site withheld its sums.</summary>
-    private static async Task<bool> StepAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf)
+    private static async Task<bool> StepAsync(Study study, NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums> sumsOf)
     {
-        var round = RoundOf(fits, sumsOf);
-        if (study.Analysis.HidesCrossProducts)
-        {
-            round = round with { Redact = sums => fits.Single().StepAndSave(new(fits[0].Columns.Length, sums)) };
-        }
-
-        var (values, end) = (await study.AskAsync(round), 0);
+        bool isHidden = study.Analysis.HidesCrossProducts;
+        double[] values = await SumAsync(
+            study,
+            fits,
+            sumsOf,
+            isHidden ? sums => fits.Single().StepAndSave(new(fits[0].Columns.Length, sums)) : null
+        );
+        int end = 0;
         foreach (var fit in values is [] ? [] : fits)
         {
-            if (round.Redact is null)
+            if (isHidden)
             {
-                fit.Step(new(fit.Columns.Length, values[end..(end += LikelihoodSums.LengthOf(fit.Columns.Length))]));
+                fit.Restore(values);
             }
             else
             {
-                fit.Restore(values);
+                fit.Step(new(fit.Columns.Length, values[end..(end += LikelihoodSums.LengthOf(fit.Columns.Length))]));
             }
         }
 
         return values is not [];
     }
 
-    private static StudyRound.Reals RoundOf(NewtonFit[] fits, Func<StudyRows, NewtonFit, LikelihoodSums?> sumsOf) =>
-        new(fits.Sum(fit => LikelihoodSums.LengthOf(fit.Columns.Length)), rows =>
-        {
-            var sums = Array.ConvertAll(fits, fit => sumsOf(rows, fit));
-            return sums.All(sum => sum?.Values.All(double.IsFinite) == true) ? [.. sums.SelectMany(sum => sum!.Values)] : null;
-        });
+    private static Task<double[]> SumAsync(
+        Study study,
+        NewtonFit[] fits,
+        Func<StudyRows, NewtonFit, LikelihoodSums> sumsOf,
+        Func<double[], double[]>? redact = null
+    ) =>
+        Dominance.SumAsync(
+            study,
+            Array.ConvertAll(fits, fit => LikelihoodSums.LengthOf(fit.Columns.Length)),
+            rows => fits.Select(fit => sumsOf(rows, fit)).Select(sums => (sums.Values, sums.Weights)),
+            redact
+        );
 }

@@ -1,3 +1,4 @@
+using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -9,7 +10,9 @@ internal sealed class ModelFormula
     private const int MaxTerms = 100;
 
     private readonly ExpressionScope _scope;
-    private readonly Dictionary<string, int> _references = [];
+    private readonly string _text;
+    private readonly Dictionary<string, string> _references = [];
+    private readonly HashSet<string> _scaled = [];
     private readonly List<RowExpression> _named = [];
 
     /// <exception cref="ExpressionException">The formula is malformed, or does not fit the scope.</exception>
@@ -20,7 +23,7 @@ internal sealed class ModelFormula
             throw new ExpressionException(text!, "write a formula as outcome ~ a + b");
         }
 
-        (_scope, Response) = (scope, left);
+        (_scope, Response, _text) = (scope, left, text!);
         ulong[] terms = [.. Expand(right).OrderBy(ulong.PopCount)];
         int[] used = [.. Enumerable.Range(0, _named.Count).Where(i => terms.Any(term => Has(term, i)))];
         Variables = Array.ConvertAll(used, i => _named[i]);
@@ -41,9 +44,28 @@ internal sealed class ModelFormula
 
     public bool HasIntercept { get; private set; } = true;
 
-    /// <summary>The variable with its reference category first.</summary>
-    public RowExpression Releveled(RowExpression variable) =>
-        _references.GetValueOrDefault(variable.Key) is > 0 and int first
+    /// <summary>The reference category that the formula names for a variable, if any.</summary>
+    public string? ReferenceOf(RowExpression variable) => _references.GetValueOrDefault(variable.Key);
+
+    /// <summary>Whether a variable is written <c>scale(x)</c>. Its values are those of x until the pooled moments are known.</summary>
+    public bool IsScaled(RowExpression variable) => _scaled.Contains(variable.Key);
+
+    /// <summary>Binds an expression, or <c>scale</c> of one.</summary>
+    public RowExpression Bind(Syntax syntax)
+    {
+        if (syntax is not { Kind: SyntaxKind.Call, Value: "scale", Operands: [var inner] })
+        {
+            return _scope.Bind(syntax);
+        }
+
+        var plain = _scope.Bind(inner).RequireNumber();
+        _scaled.Add($"scale {plain.Key}");
+        return plain with { Name = syntax.Source, Key = $"scale {plain.Key}", Type = FieldType.Number, Levels = [] };
+    }
+
+    /// <summary>The variable with a category first; unchanged if it lacks that category.</summary>
+    public static RowExpression Releveled(RowExpression variable, string? reference) =>
+        variable.Levels.IndexOf(reference!) is > 0 and int first
             ? RareCategories.Recode(
                 variable,
                 l =>
@@ -57,6 +79,9 @@ internal sealed class ModelFormula
     private static IEnumerable<ulong> Interact(ulong[] left, ulong[] right) => left.SelectMany(_ => right, (a, b) => a | b);
 
     private static IEnumerable<ulong> Cross(ulong[] left, ulong[] right) => left.Concat(right).Concat(Interact(left, right));
+
+    private static IEnumerable<ulong> Nest(ulong[] outer, ulong[] inner) =>
+        outer.Concat(Interact([outer.Aggregate((a, b) => a | b)], inner));
 
     private static ulong[] Bounded(Syntax syntax, IEnumerable<ulong> terms) =>
         terms.Distinct().ToArray() is { Length: <= MaxTerms } few ? few : throw syntax.Error($"it has more than {MaxTerms} terms");
@@ -77,6 +102,8 @@ internal sealed class ModelFormula
                 (SyntaxKind.Operator, "-", [var a, var b]) => Expand(a).Except(Factors(b)),
                 (SyntaxKind.Operator, ":", [var a, var b]) => Interact(Factors(a), Factors(b)),
                 (SyntaxKind.Operator, "*", [var a, var b]) => Cross(Factors(a), Factors(b)),
+                (SyntaxKind.Operator, "/", [var a, { Kind: not SyntaxKind.Number } b]) => Nest(Factors(a), Factors(b)),
+                (SyntaxKind.Name, ".", _) => Others(),
                 (SyntaxKind.Operator, "^", [var a, { Kind: SyntaxKind.Number, Value: "2" or "3" } order])
                     when Factors(a) is { Length: > 1 } terms => Cross(
                     terms,
@@ -87,11 +114,19 @@ internal sealed class ModelFormula
                 ),
                 (SyntaxKind.Call, "offset", [var value]) => Offset(value),
                 (SyntaxKind.Call, "strata", _) => throw syntax.Error("survival models are always stratified by site, and by nothing else"),
-                _ => [1UL << IndexOf(syntax)],
+                (SyntaxKind.Call, "C" or "factor" or "as.factor" or "relevel", { Length: <= 2 }) => [TermOf(Categorical(syntax))],
+                _ => [TermOf(Bind(syntax))],
             }
         );
 
     private ulong[] Factors(Syntax syntax) => Expand(syntax) is { Length: > 0 } terms ? terms : throw syntax.Error("expected a variable");
+
+    /// <summary>The terms of a dot: every column that the outcome does not read.</summary>
+    private IEnumerable<ulong> Others()
+    {
+        var read = (Response.IsCall("Surv") ? Response.Operands : [Response]).SelectMany(part => Bind(part).Fields).ToHashSet();
+        return _scope.Columns.Where(column => !read.Overlaps(column.Fields)).Select(TermOf);
+    }
 
     private ulong[] Intercept(bool isPresent)
     {
@@ -105,19 +140,17 @@ internal sealed class ModelFormula
         return [];
     }
 
-    private int IndexOf(Syntax syntax)
+    /// <summary>A variable's main effect. A date counts as its days since 1970, as in R.</summary>
+    private ulong TermOf(RowExpression variable)
     {
-        var variable = syntax is { Kind: SyntaxKind.Call, Value: "C" or "factor" or "relevel", Operands.Length: <= 2 }
-            ? Categorical(syntax)
-            : _scope.Bind(syntax);
         if (!_named.Exists(known => known.Key == variable.Key))
         {
-            _named.Add(variable.HasLevels ? variable : variable.RequireNumber());
+            _named.Add(variable);
         }
 
         return _named.Count <= MaxVariables
-            ? _named.FindIndex(known => known.Key == variable.Key)
-            : throw syntax.Error($"a formula has at most {MaxVariables} variables");
+            ? 1UL << _named.FindIndex(known => known.Key == variable.Key)
+            : throw new ExpressionException(_text, $"a formula has at most {MaxVariables} variables");
     }
 
     /// <summary><c>C(x)</c>, <c>C(x, Treatment("b"))</c> or <c>relevel(x, ref = "b")</c>.</summary>
@@ -133,7 +166,7 @@ internal sealed class ModelFormula
         if (call.Operands is [_, var argument])
         {
             argument = argument.IsCall("Treatment") ? argument.Operands[0] : argument;
-            _references[factor.Key] = factor.LevelOf(argument.Argument("ref") ?? argument.Argument("reference") ?? argument);
+            _references[factor.Key] = factor.Levels[factor.LevelOf(argument.Argument("ref") ?? argument.Argument("reference") ?? argument)];
         }
 
         return factor;

@@ -21,7 +21,10 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     /// <summary>Bounds the Newton decrement, relative to the deviance and, for a near-perfect fit, to its first value.</summary>
     public (double Current, double First) Tolerances { get; init; } = (1e-17, 1e-22);
 
-    public RowExpression[] Columns => columns;
+    /// <summary>The basis that the coefficients refer to, which the first rounds may refine; null for the columns as they are.</summary>
+    public ColumnBasis? Basis { get; init; }
+
+    public RowExpression[] Columns => Basis?.Columns ?? columns;
 
     /// <summary>The point to evaluate next; after convergence, the estimate.</summary>
     public double[] Coefficients { get; set; } = start;
@@ -39,7 +42,21 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     public double[][]? Covariance { get; set; }
 
     /// <summary>The refusal for a fit that has used up its steps.</summary>
-    public StudyRefusal Divergence => _moving < 0 ? new($"the fit did not converge in {MaxSteps} rounds") : Diverges(columns[_moving].Name);
+    public StudyRefusal Divergence => _moving < 0 ? new($"the fit did not converge in {MaxSteps} rounds") : Diverges(Columns[_moving].Name);
+
+    public static StudyRefusal Collinear(RowExpression column, RowExpression[] others) =>
+        new(
+            others is []
+                ? $"'{column.Name}' does not vary among the rows that are compared; leave it out"
+                : $"'{column.Name}' is collinear with {string.Join(", ", others.Select(other => $"'{other.Name}'"))}; leave one of them out"
+        );
+
+    /// <summary>A site's values of the columns that the coefficients multiply.</summary>
+    public double[][] ValuesAt(StudyRows rows)
+    {
+        double[][] values = Array.ConvertAll(Columns, column => rows[column]);
+        return Basis?.Of(values) ?? values;
+    }
 
     /// <summary>Goes halfway back to the last accepted point; false if there is none.</summary>
     public bool Halve()
@@ -51,6 +68,13 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     /// <exception cref="StudyRefusal">The information is singular.</exception>
     public void Step(LikelihoodSums sums)
     {
+        if (Accepted is null && Basis?.Refine(sums.Information) == true)
+        {
+            // Only an intercept starts away from 0, and no basis changes the first column.
+            Coefficients = Coefficients[..Columns.Length];
+            return;
+        }
+
         Advance(sums);
         RequireRegular();
     }
@@ -89,12 +113,9 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
     {
         if (_dependent is [.. var others, var dependent])
         {
-            string name = columns[dependent].Name;
-            throw Accepted is not null ? Diverges(name)
-            : others is [] ? new StudyRefusal($"'{name}' does not vary among the rows that are compared; leave it out")
-            : new StudyRefusal(
-                $"'{name}' is collinear with {string.Join(", ", others.Select(i => $"'{columns[i].Name}'"))}; leave one of them out"
-            );
+            throw Accepted is null
+                ? Collinear(Columns[dependent], Array.ConvertAll(others, i => Columns[i]))
+                : Diverges(Columns[dependent].Name);
         }
     }
 
@@ -117,7 +138,7 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
         FirstDeviance = Accepted is null ? Math.Abs(sums.Deviance) : FirstDeviance;
         (Accepted, Deviance) = (Coefficients, sums.Deviance);
         Coefficients = [.. Coefficients.Zip(change, (a, b) => a + b)];
-        _moving = Enumerable.Range(0, columns.Length).OrderBy(i => columns[i].Fields.IsEmpty ? 0 : Math.Abs(change[i])).LastOrDefault(-1);
+        _moving = Enumerable.Range(0, Columns.Length).OrderBy(i => Columns[i].Fields.IsEmpty ? 0 : Math.Abs(change[i])).LastOrDefault(-1);
         if (score.Zip(change, (a, b) => a * b).Sum() <= (Tolerances.Current * Math.Abs(Deviance)) + (Tolerances.First * FirstDeviance))
         {
             Covariance = factor.Inverse();

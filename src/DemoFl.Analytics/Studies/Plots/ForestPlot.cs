@@ -3,44 +3,53 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>Estimates with their 95 % intervals. Ratios are on a logarithmic axis.</summary>
+/// <summary>Estimates with their 95 % intervals, and the reference categories. Ratios are on a logarithmic axis.</summary>
 internal static class ForestPlot
 {
     private const int Left = 280,
         Right = 590,
-        RowHeight = 26,
+        RowHeight = 24,
         MaxLabel = 40;
 
-    public static string Of(Coefficient[] terms, string? ratio)
+    public static string Of(ModelLine[] lines, Coefficient[] coefficients, string? ratio)
     {
-        var (from, to) = (terms.Select(c => c.Low).Append(0).Min(), terms.Select(c => c.High).Append(0).Max());
+        Coefficient[] drawn = [.. lines.Select(CoefficientOf).OfType<Coefficient>()];
+        var (from, to) = (drawn.Select(c => c.Low).Append(0).Min(), drawn.Select(c => c.High).Append(0).Max());
         if (!double.IsNormal(to - from))
         {
             return "";
         }
 
-        int bottom = RowHeight * (terms.Length + 1);
+        int bottom = RowHeight * (lines.Length + 1);
         var canvas = new SvgCanvas("Forest plot", bottom + 50);
         var ticks = ratio is null ? NiceBinEdges.Between(from, to, 2) : RatioTicks(from, to);
-        canvas.Axis(
-            Left,
-            Right,
-            bottom,
-            ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))),
-            $"{ratio ?? "coefficient"} (95 % CI)"
-        );
+        string measure = ratio is null ? "Coefficient" : char.ToUpperInvariant(ratio[0]) + ratio[1..];
+        canvas.Axis(Left, Right, bottom, ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))), $"{measure} (95 % CI)");
         canvas.Line([(X(0), RowHeight / 2), (X(0), bottom)], width: 0.5);
-        foreach (var (index, c) in terms.Index())
+        foreach (var (index, line) in lines.Index())
         {
-            double y = RowHeight * (index + 1);
-            canvas.Text(0, y, c.Name.Length > MaxLabel ? $"{c.Name[..MaxLabel]}..." : c.Name, "start");
-            canvas.Line([(X(c.Low), y), (X(c.High), y)], 1.5, SvgCanvas.ColourOf(0));
-            canvas.Line([(X(c.Value) - 4, y), (X(c.Value) + 4, y)], 8, SvgCanvas.ColourOf(0));
-            canvas.Text(SvgCanvas.Width, y, $"{Text(c.Value)} ({Text(c.Low)} to {Text(c.High)})", "end");
+            var (y, isCategory) = (RowHeight * (index + 1.0), line.Label.StartsWith("  ", StringComparison.Ordinal));
+            canvas.Text(isCategory ? 16 : 0, y, SvgCanvas.Shortened(line.Label.Trim(), MaxLabel), "start");
+            if (CoefficientOf(line) is { } c)
+            {
+                canvas.Line([(X(c.Low), y), (X(c.High), y)], 1.5, SvgCanvas.ColourOf(0));
+                canvas.Line([(X(c.Value) - 4, y), (X(c.Value) + 4, y)], 8, SvgCanvas.ColourOf(0));
+                canvas.Text(SvgCanvas.Width, y, $"{Text(c.Value)} ({Text(c.Low)} to {Text(c.High)})", "end");
+            }
+            else if (line.IsReference)
+            {
+                canvas.Line([(X(0) - 3, y), (X(0) + 3, y)], 6);
+                canvas.Text(SvgCanvas.Width, y, "reference", "end");
+            }
+            else if (line.Column is not null)
+            {
+                canvas.Text(SvgCanvas.Width, y, "undefined", "end");
+            }
         }
 
         return canvas.ToString();
 
+        Coefficient? CoefficientOf(ModelLine line) => line.Column is { } i && !double.IsNaN(coefficients[i].Value) ? coefficients[i] : null;
         double X(double value) => double.Lerp(Left + 8, Right - 8, (value - from) / (to - from));
         double Shown(double value) => ratio is null ? value : Math.Exp(value);
         string Text(double value) => NumberText.Of(Shown(value), 3);

@@ -1,49 +1,84 @@
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>Survival curves with their 95 % bands, above the numbers at risk.</summary>
+/// <summary>Survival curves with their 95 % bands, a legend and the test, above the numbers at risk.</summary>
 internal static class SurvivalPlot
 {
-    private const int Left = 130,
+    private const int Left = 160,
         Right = 770,
         Top = 15,
-        Bottom = 315,
-        RowHeight = 20;
+        Bottom = 335,
+        RowHeight = 20,
+        MaxLabel = 20;
 
-    public static string Of(SurvivalCurve[] curves, double[] ticks, string time)
+    public static string Of((string Label, SurvivalCurve Curve)[] groups, double[] ticks, string time, TestResult? test)
     {
-        double end = curves.Max(curve => curve.Points[^1].Time);
+        double end = groups.Max(group => group.Curve.Points[^1].Time);
         if (end == 0)
         {
             return "";
         }
 
-        var canvas = new SvgCanvas("Survival curves", Bottom + 70 + (RowHeight * curves.Length));
+        var canvas = new SvgCanvas("Survival curves", Bottom + 80 + (RowHeight * groups.Length));
         canvas.Axis(Left, Right, Bottom, ticks.Select(tick => (X(tick), tick)), time);
-        canvas.Text(0, Y(0.5), "Survival", "start");
-        canvas.Text(0, Bottom + 50, "At risk", "start");
-        for (double share = 0; share <= 1; share += 0.25)
+        canvas.Line([(Left, Top), (Left, Bottom)]);
+        canvas.Upright(Left - 50, Y(0.5), "Survival probability");
+        foreach (double share in Enumerable.Range(0, 6).Select(fifth => fifth / 5.0))
         {
-            canvas.Line([(Left, Y(share)), (Right, Y(share))], width: 0.15);
-            canvas.Text(Left - 8, Y(share), $"{share:0.00}", "end");
+            canvas.Line([(Left - 5, Y(share)), (Left, Y(share))]);
+            canvas.Text(Left - 9, Y(share), $"{share:0.0}", "end");
         }
 
-        foreach (var (index, curve) in curves.Index())
+        canvas.Text(0, Bottom + 58, "Number at risk", "start", isBold: true);
+        foreach (var (index, (label, curve)) in groups.Index())
         {
-            var (colour, y) = (SvgCanvas.ColourOf(index), Bottom + 70 + (RowHeight * index));
+            var (colour, y) = (SvgCanvas.ColourOf(index), Bottom + 80 + (RowHeight * index));
             canvas.Band([.. Steps(curve, p => p.High), .. Steps(curve, p => p.Low).Reverse()], colour);
             canvas.Line(Steps(curve, p => p.Survival), 2, colour);
-            canvas.Text(0, y, curve.Group, "start", colour);
-            foreach (var point in ticks.Select(curve.At).OfType<SurvivalPoint>().Distinct())
+            canvas.Text(0, y, SvgCanvas.Shortened(label, MaxLabel), "start", colour);
+            foreach (var point in AtRisk(curve))
             {
-                canvas.Text(X(point.Time), y, $"{point.AtRisk}", colour: colour);
+                canvas.Text(X(point.Time), y, $"{point.AtRisk}");
             }
+        }
+
+        if (test is not null)
+        {
+            // Curves that stay high leave the lower left corner free, and those that fall early the upper right one.
+            bool fallsEarly = groups.Any(g =>
+                g.Curve.Points.Exists(p => p.Time <= 0.35 * end && p.Survival < 0.1 + (0.07 * groups.Length))
+            );
+            var (x, top) = fallsEarly ? (Right - 230, Top + 10) : (Left + 20, Bottom - (RowHeight * (groups.Length + 1)));
+            foreach (var (index, (label, _)) in groups.Index())
+            {
+                canvas.Line([(x, top + (RowHeight * index)), (x + 24, top + (RowHeight * index))], 2, SvgCanvas.ColourOf(index));
+                canvas.Text(x + 32, top + (RowHeight * index), SvgCanvas.Shortened(label, 2 * MaxLabel), "start");
+            }
+
+            canvas.Text(x, top + (RowHeight * groups.Length), $"Log-rank {test.Probability}", "start");
         }
 
         return canvas.ToString();
 
         double X(double value) => double.Lerp(Left, Right, value / end);
-        static double Y(double share) => double.Lerp(Bottom, Top, share);
-        IEnumerable<(double, double)> Steps(SurvivalCurve curve, Func<SurvivalPoint, double> value) =>
-            curve.Points.SelectMany((p, i) => new[] { (X(p.Time), Y(value(curve.Points[Math.Max(0, i - 1)]))), (X(p.Time), Y(value(p))) });
+        static double Y(double share) => double.Lerp(Bottom, Top, double.IsNaN(share) ? 0 : share);
+
+        // Where intervals are merged, the number stands at the last edge before the tick.
+        IEnumerable<SurvivalPoint> AtRisk(SurvivalCurve curve) =>
+            ticks
+                .Where(tick => tick <= curve.Points[^1].Time)
+                .Select(tick => curve.At(tick) ?? curve.Points.FindLast(point => point.Time <= tick)!)
+                .DistinctBy(point => point.Time);
+
+        IEnumerable<(double, double)> Steps(SurvivalCurve curve, Func<SurvivalPoint, double> value)
+        {
+            double before = 1;
+            foreach (
+                var point in curve.Points.Where((p, i) => i == 0 || i == curve.Points.Count - 1 || value(p) != value(curve.Points[i - 1]))
+            )
+            {
+                yield return (X(point.Time), Y(before));
+                yield return (X(point.Time), Y(before = value(point)));
+            }
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text;
 
@@ -15,8 +16,19 @@ internal sealed class SvgCanvas(string title, int height)
 
     public static string ColourOf(int series) => Palette[series % Palette.Length];
 
-    public void Text(double x, double y, string text, string anchor = "middle", string colour = "currentColor") =>
-        Add($"""<text x="{x:0.#}" y="{y + 4:0.#}" text-anchor="{anchor}" fill="{colour}">{WebUtility.HtmlEncode(text)}</text>""");
+    /// <summary>Cuts a label to a number of characters as a reader counts them.</summary>
+    public static string Shortened(string label, int length) =>
+        new StringInfo(label) is var text && text.LengthInTextElements > length ? $"{text.SubstringByTextElements(0, length - 1)}…" : label;
+
+    public void Text(double x, double y, string text, string anchor = "middle", string colour = "currentColor", bool isBold = false) =>
+        AddText(
+            $"x=\"{x:0.#}\" y=\"{y + 4:0.#}\" text-anchor=\"{anchor}\" fill=\"{colour}\"{(isBold ? " font-weight=\"bold\"" : "")}",
+            text
+        );
+
+    /// <summary>The title of a vertical axis.</summary>
+    public void Upright(double x, double y, string text) =>
+        AddText($"transform=\"translate({x:0.#} {y:0.#}) rotate(-90)\" text-anchor=\"middle\" fill=\"currentColor\"", text);
 
     public void Line(IEnumerable<(double X, double Y)> points, double width = 1, string colour = "currentColor") =>
         Add($"""<polyline points="{TextOf(points)}" fill="none" stroke="{colour}" stroke-width="{width}"/>""");
@@ -42,6 +54,9 @@ internal sealed class SvgCanvas(string title, int height)
         + $"<title>{WebUtility.HtmlEncode(title)}</title>{_body}</svg>";
 
     private static string TextOf(IEnumerable<(double X, double Y)> points) => string.Join(' ', points.Select(p => $"{p.X:0.#},{p.Y:0.#}"));
+
+    private void AddText(string attributes, string text) =>
+        Add($"<text {attributes}>{WebUtility.HtmlEncode(TextTable.Printable(text))}</text>");
 
     private void Add(string element) => _body.Append(element).Append('\n');
 }

@@ -20,22 +20,36 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
     public override RowExpression SortedBy => _outcome.Time;
 
+    /// <summary>Risks are compared only within a site's risk sets.</summary>
+    public override bool PoolsWeights => false;
+
     public override async Task<TaskResult> RunAsync(Study study)
     {
-        long events = (await _outcome.CountEventsAsync(study, Tabulation.Of()))[0];
-        var model = await FitAsync(study, await DesignMatrix.OfAsync(study, Formula, hasBaseline: true), intercept: 0);
-        string method = $"{events:N0} events ({BinaryOutcome.EventOf(_outcome.Event)}). Stratified by site, with Efron's method for ties.";
-        return (model with { Ratio = "hazard ratio" }).ToResult("Cox regression", new JsonObject { ["events"] = events }, method);
+        var outcome = _outcome.Oriented(study);
+        long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
+        var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline: true);
+        var model = await FitAsync(study, design, intercept: 0, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event) }).ToResult(
+            "Cox regression",
+            new JsonObject { ["events"] = events },
+            $"{events:N0} events. Stratified by site, with Efron's method for ties."
+        );
     }
 
-    protected override LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit, bool ofResiduals)
+    private LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, NewtonFit fit, bool ofResiduals)
     {
-        var (times, events) = _outcome.ValuesOf(rows);
-        double[] predictor = PredictorOf(rows, fit);
+        var ((times, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
+        foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
+        {
+            LikelihoodSums.AddTo(predictor, coefficient, column);
+        }
+
         LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
-        var stratum = new EfronLikelihood(times, events, WeightsOf(rows), predictor, Array.ConvertAll(fit.Columns, column => rows[column]));
-        return IsDominated(rows.Count, Question.MinRows, stratum.Risks.DefaultIfEmpty().Max(), stratum.Risks.Sum()) ? null
-            : ofResiduals ? stratum.Residuals()
-            : stratum.Sums();
+        var stratum = new EfronLikelihood(times, events, WeightsOf(rows), predictor, columns);
+        var sums = ofResiduals ? stratum.Residuals() : stratum.Sums();
+
+        // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
+        sums.Weights = RowWeights.Of(stratum.Risks) with { Rows = (int)events.Sum() };
+        return sums;
     }
 }

@@ -14,8 +14,8 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
     private readonly double[] _x = new double[columns.Length];
     private readonly double[] _mean = new double[columns.Length];
 
-    /// <summary>Centring changes no result, and avoids cancellation in the information.</summary>
-    private readonly double[] _centres = Array.ConvertAll(columns, column => column.DefaultIfEmpty().Average());
+    /// <summary>Centring changes no result, and avoids cancellation in the information. A constant column becomes exactly 0.</summary>
+    private readonly double[] _centres = Array.ConvertAll(columns, c => c is [] ? 0 : c[0] + c.Average(x => x - c[0]));
 
     /// <summary>Each row's weight times its relative hazard.</summary>
     public double[] Risks { get; } = [.. predictor.Select((value, row) => weights[row] * Math.Exp(value))];

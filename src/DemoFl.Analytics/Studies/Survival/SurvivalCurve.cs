@@ -1,8 +1,34 @@
+using DemoFl.Tables;
+
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>The estimate at the end of an interval, with that interval's events and censored rows.</summary>
-internal sealed record SurvivalPoint(double Time, long AtRisk, long Events, long Censored, double Survival, double Error)
+/// <summary>The rows that leave a curve in one interval: before its end, or at it and so still at risk there.</summary>
+internal readonly record struct Exits(long CensoredBefore, long EventsBefore, long CensoredAtEnd, long EventsAtEnd)
 {
+    /// <summary>The cells of an interval. On a grid that holds all times, only the last two are counted.</summary>
+    public const int Cells = 4;
+
+    public long Before => CensoredBefore + EventsBefore;
+
+    public long All => Before + CensoredAtEnd + EventsAtEnd;
+
+    public static Exits Of(long[] n) => n.Length == Cells ? new(n[0], n[1], n[2], n[3]) : new(0, 0, n[0], n[1]);
+}
+
+/// <summary>The estimate at the end of an interval.</summary>
+/// <param name="Time">The interval's end.</param>
+/// <param name="AtRisk">The rows whose time is at least that.</param>
+/// <param name="Exits">The interval's events and censored rows.</param>
+/// <param name="Survival">The estimate.</param>
+/// <param name="Error">Greenwood's standard error; undefined once nobody survives.</param>
+internal sealed record SurvivalPoint(double Time, long AtRisk, Exits Exits, double Survival, double Error)
+{
+    /// <summary>Kaplan-Meier's estimate if the rows censored inside each interval left before all of its events.</summary>
+    public double Least { get; init; } = Survival;
+
+    /// <summary>The same if they left after them.</summary>
+    public double Most { get; init; } = Survival;
+
     public double Low => Bound(1);
 
     public double High => Bound(-1);
@@ -12,61 +38,91 @@ internal sealed record SurvivalPoint(double Time, long AtRisk, long Events, long
         Error == 0 ? Survival : Math.Pow(Survival, Math.Exp(side * Inference.Z * Error / (Survival * -Math.Log(Survival))));
 }
 
-/// <summary>A group's Kaplan-Meier curve in the actuarial form, with Greenwood's standard errors.</summary>
+/// <summary>
+/// A group's Kaplan-Meier curve on a grid, with Greenwood's standard errors. Only the order of events and censoring inside an interval is
+/// unknown. There a censored row counts half, as in the actuarial estimate.
+/// </summary>
 internal sealed class SurvivalCurve
 {
-    /// <summary>The ways to leave an interval: censored or by an event, before its end or at it (and so still at risk).</summary>
-    public const int Exits = 4;
+    /// <summary>R takes an estimate this close to one half as equal to it.</summary>
+    private const double Tolerance = 1.5e-8;
 
-    /// <param name="group">The group's name.</param>
-    /// <param name="edges">The intervals' ends. An interval includes its end.</param>
-    /// <param name="exits">The rows by <see cref="CellOf"/>, with one more interval for those beyond the last edge.</param>
+    /// <summary>Whether the split of events between an interval's inside and its end is estimated.</summary>
+    private readonly bool _isNoisy;
+
+    /// <param name="edges">The intervals' ends.</param>
+    /// <param name="exits">One per interval, and one more for the rows beyond the last edge.</param>
     /// <param name="minAtRisk">The curve ends before fewer rows than this are at risk.</param>
-    public SurvivalCurve(string group, double[] edges, long[] exits, int minAtRisk)
+    /// <param name="isNoisy">Whether the events at an edge come from noisy counts.</param>
+    public SurvivalCurve(double[] edges, Exits[] exits, int minAtRisk, bool isNoisy)
     {
-        var (remaining, survival, greenwood) = (exits.Sum(), 1.0, 0.0);
-        (Group, Points) = (group, [new SurvivalPoint(0, remaining, 0, 0, 1, 0)]);
-        foreach (var (edge, n) in edges.Zip(exits.Chunk(Exits)).Take(ShownIntervals(exits, minAtRisk)))
+        var (remaining, survival, least, most, greenwood) = (exits.Sum(n => n.All), 1.0, 1.0, 1.0, 0.0);
+        (_isNoisy, Points) = (isNoisy, edges is [0, ..] ? [] : [new SurvivalPoint(0, remaining, default, 1, 0)]);
+        foreach (var (edge, n) in edges.Zip(exits).Take(ShownIntervals(exits, minAtRisk)))
         {
-            var (censored, events, atRisk) = (n[0] + n[2], n[1] + n[3], remaining - n[0] - n[1]);
-            double exposed = remaining - (censored / 2.0);
-            survival *= 1 - (events / exposed);
-            greenwood += events / (exposed * (exposed - events));
-            remaining -= n.Sum();
-            Points.Add(new SurvivalPoint(edge, atRisk, events, censored, survival, survival > 0 ? survival * Math.Sqrt(greenwood) : 0));
+            var (atRisk, exposed) = (remaining - n.Before, remaining - (n.CensoredBefore / 2.0));
+            double atEnd = 1 - ((double)n.EventsAtEnd / atRisk);
+            survival *= (1 - (n.EventsBefore / exposed)) * atEnd;
+            least *= (1 - ((double)n.EventsBefore / (remaining - n.CensoredBefore))) * atEnd;
+            most *= (1 - ((double)n.EventsBefore / remaining)) * atEnd;
+            greenwood += (n.EventsBefore / (exposed * (exposed - n.EventsBefore))) + (n.EventsAtEnd / (atEnd * atRisk * atRisk));
+            remaining -= n.All;
+            Points.Add(new SurvivalPoint(edge, atRisk, n, survival, survival * Math.Sqrt(greenwood)) { Least = least, Most = most });
         }
+
+        IsExact = !isNoisy && Points.TrueForAll(point => point.Exits.Before == 0);
     }
 
-    public string Group { get; }
-
+    /// <summary>The first is at time 0.</summary>
     public List<SurvivalPoint> Points { get; }
 
-    /// <summary>The first grid time at which at most half survive; null if the curve ends before that.</summary>
-    public double? Median => Points.Find(point => point.Survival <= 0.5)?.Time;
+    /// <summary>Whether every row that leaves the curve does so at a grid time.</summary>
+    public bool IsExact { get; }
 
-    /// <summary>The last point up to a time; null beyond the curve's end.</summary>
-    public SurvivalPoint? At(double time) => time > Points[^1].Time ? null : Points.FindLast(point => point.Time <= time);
+    /// <summary>The range of the median that the grid allows. An end is null if the curve stops before it.</summary>
+    public (double? From, double? To) Median => (HalfOf(p => p.Least, isEarliest: true), HalfOf(p => p.Most, isEarliest: false));
 
-    public static int CellOf(int interval, bool isEvent, bool isAtEnd) => (interval * Exits) + (isAtEnd ? 2 : 0) + (isEvent ? 1 : 0);
+    /// <summary>The median's 95 % interval (Brookmeyer and Crowley, Biometrics 38, 1982), widened to the grid.</summary>
+    public (double? Low, double? High) MedianInterval => (HalfOf(p => p.Low, isEarliest: true), HalfOf(p => p.High, isEarliest: false));
 
-    /// <summary>Pools all rows beyond the curve's end in one cell, which leaves the curve as it is.</summary>
-    public static long[] WithoutTail(long[] exits, int minAtRisk)
+    /// <summary>The estimate at any time; null beyond the curve's end, or inside an interval that rows leave at unknown times.</summary>
+    public SurvivalPoint? At(double time)
     {
-        int end = Exits * ShownIntervals(exits, minAtRisk);
-        return
-        [
-            .. exits.Select(
-                (count, cell) =>
-                    cell < end ? count
-                    : cell == end ? exits[end..].Sum()
-                    : 0
-            ),
-        ];
+        int next = Points.FindIndex(point => point.Time > time || Rounding.AreEqual(point.Time, time, TimeGrid.Error));
+        if (next < 0 || Rounding.AreEqual(Points[next].Time, time, TimeGrid.Error))
+        {
+            return Points.ElementAtOrDefault(next);
+        }
+
+        return _isNoisy || Points[next].Exits.Before > 0 ? null : Points[next - 1] with { Time = time, AtRisk = Points[next].AtRisk };
     }
 
-    private static int ShownIntervals(long[] exits, int minAtRisk)
+    /// <summary>Pools all rows beyond the curve's end in one cell, which leaves the curve as it is.</summary>
+    public static long[] WithoutTail(long[] counts, int cells, int minAtRisk)
     {
-        long remaining = exits.Sum();
-        return exits.Chunk(Exits).TakeWhile(n => (remaining -= n.Sum()) + n[2] + n[3] >= minAtRisk).Count();
+        int end = cells * ShownIntervals([.. counts.Chunk(cells).Select(Exits.Of)], minAtRisk);
+        long[] kept = [.. counts[..end], counts[end..].Sum(), .. new long[counts.Length]];
+        return kept[..counts.Length];
+    }
+
+    private static int ShownIntervals(Exits[] exits, int minAtRisk)
+    {
+        long remaining = exits.Sum(n => n.All);
+        return exits.TakeWhile(n => (remaining -= n.All) + n.All - n.Before >= minAtRisk).Count();
+    }
+
+    /// <summary>When a curve falls to one half. As in R, that is the middle of a stretch at exactly one half.</summary>
+    private double? HalfOf(Func<SurvivalPoint, double> curve, bool isEarliest)
+    {
+        int reached = Points.FindIndex(point => curve(point) <= 0.5 + Tolerance);
+        int passed = Points.FindIndex(point => curve(point) < 0.5 - Tolerance);
+        if (reached < 0 || passed < 0)
+        {
+            return reached >= 0 && isEarliest ? TimeOf(reached) : null;
+        }
+
+        return (TimeOf(reached) + TimeOf(passed)) / 2;
+
+        double TimeOf(int i) => Points[isEarliest && i > 0 && (_isNoisy || Points[i].Exits.EventsBefore > 0) ? i - 1 : i].Time;
     }
 }

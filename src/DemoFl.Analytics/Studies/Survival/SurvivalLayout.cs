@@ -1,88 +1,156 @@
 using System.Text.Json.Nodes;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>Presents survival curves: every interval for programs, a few times for people.</summary>
-internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, SurvivalCurve[] curves, double[] grid)
+internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowExpression? by, SurvivalCurve[] curves, TimeGrid grid)
 {
-    public TaskResult ToResult(long[] events, TestResult? test)
+    /// <summary>A median whose range is at most this share of it is also given as one number, the range's end.</summary>
+    private const double NarrowRange = 0.05;
+
+    private readonly (string Name, string Label, SurvivalCurve Curve)[] _groups =
+    [
+        .. curves.Select((curve, i) => by is null ? ("all", "all", curve) : (by.Levels[i], study.Labels.Of(by, i), curve)),
+    ];
+
+    private bool IsExact => Array.TrueForAll(curves, curve => curve.IsExact);
+
+    /// <param name="events">Each group's events; null if they are suppressed.</param>
+    /// <param name="chosen">The times to report; none for round ones.</param>
+    /// <param name="test">The log-rank test, if there are groups.</param>
+    public TaskResult ToResult(long?[] events, double[] chosen, TestResult? test)
     {
-        var points = curves.SelectMany(curve => curve.Points, (curve, point) => (curve.Group, At: point)).ToArray();
-        var all = new ResultTable(
-            "survival",
-            "Survival",
-            ["group", "time", "at risk", "events", "censored", "survival", "std. error", "low", "high"],
-            [
-                .. points.Select(p =>
-                    new object?[]
-                    {
-                        p.Group,
-                        p.At.Time,
-                        p.At.AtRisk,
-                        p.At.Events,
-                        p.At.Censored,
-                        p.At.Survival,
-                        p.At.Error,
-                        p.At.Low,
-                        p.At.High,
-                    }
-                ),
-            ]
-        );
         double[] ticks = Ticks();
-        var printed =
-            from p in points
-            where p.At.Time > 0 && (study.IsStrict || ticks.Contains(p.At.Time))
-            select new object?[]
-            {
-                p.Group,
-                p.At.Time,
-                p.At.AtRisk,
-                $"{p.At.Survival:0.000}",
-                $"{p.At.Error:0.0000}",
-                $"{p.At.Low:0.000} to {p.At.High:0.000}",
-            };
-        var groups = new ResultTable(
-            "groups",
-            "Groups",
-            ["group", "n", "events", "median"],
-            [.. curves.Zip(events, (c, n) => new object?[] { c.Group, c.Points[0].AtRisk, n, c.Median })]
+        var (times, printedTimes) = Times(curve =>
+            chosen is not [] ? chosen
+            : study.IsStrict ? curve.Points.Skip(1).Select(point => point.Time)
+            : ticks.Where(tick => tick > 0 && tick <= curve.Points[^1].Time)
         );
-        string[] notes =
-        [
-            .. test is null ? [] : (string[])[$"{test with { Name = "Log-rank test, stratified by site" }}"],
-            $"Events: {BinaryOutcome.EventOf(outcome.Event)}. A median is the end of its interval, or blank if the curve ends earlier.",
-            $"Actuarial estimate in steps of {ResultTable.TextOf(grid[0])}, with Greenwood errors and log-log intervals.",
-            study.IsStrict
-                ? $"Intervals are merged to at least {study.MinRows} events, and a curve ends while more than that are still to come."
-                : $"A curve ends before fewer than {study.MinRows} are at risk.",
-        ];
+        var (groups, printedGroups) = Groups(events);
+        string formula = study.State.Question.Formula!,
+            happened = BinaryOutcome.EventOf(outcome.Event);
         return new TaskResult(
-            $"Kaplan-Meier: {study.State.Question.Formula}",
-            [all, groups, new("tests", "Tests", TestResult.Columns, test is null ? [] : [test.Cells])]
+            $"Kaplan-Meier: {formula} (event: {happened})",
+            [Points(), groups, new("tests", "Tests", TestResult.Columns, test is null ? [] : [test.Cells]), times]
         )
         {
-            Shown = [groups, all with { Columns = ["group", "time", "at risk", "survival", "std. error", "95 % CI"], Rows = [.. printed] }],
-            Notes = notes,
+            Shown = [printedGroups, printedTimes],
+            Notes = [.. Notes(test)],
             Details = new JsonObject
             {
-                ["formula"] = study.State.Question.Formula,
-                ["events"] = events.Sum(),
-                ["step"] = grid[0],
+                ["formula"] = formula,
+                ["event"] = happened,
+                ["events"] = events.Contains(null) ? null : events.Sum(),
+                ["step"] = TimeGrid.Multiples(grid.Step, 1)[0],
+                ["exact"] = IsExact,
             },
-            Figure = SurvivalPlot.Of(curves, ticks, outcome.Time.Name),
+            Figure = SurvivalPlot.Of(Array.ConvertAll(_groups, g => (g.Label, g.Curve)), ticks, study.Labels.Of(outcome.Time), test),
         };
     }
 
-    /// <summary>Four to eight evenly spaced grid times with the fewest significant digits, such as whole years on a monthly grid.</summary>
+    private static string Text(double? time) => ResultTable.TextOf(time);
+
+    private ResultTable Points()
+    {
+        var rows =
+            from g in _groups
+            from p in g.Curve.Points
+            let events = p.Exits.EventsBefore + p.Exits.EventsAtEnd
+            select new object?[] { g.Name, p.Time, p.AtRisk, events, p.Exits.All - events, p.Survival, p.Error, p.Low, p.High };
+        return new(
+            "survival",
+            "Survival",
+            ["group", "time", "at risk", "events", "censored", "survival", "std. error", "low", "high"],
+            [.. rows]
+        );
+    }
+
+    private (ResultTable ForPrograms, ResultTable Printed) Groups(long?[] events)
+    {
+        var (rows, printed) = (new List<object?[]>(), new List<object?[]>());
+        foreach (var ((name, label, curve), count) in _groups.Zip(events))
+        {
+            var ((from, to), (low, high), size) = (curve.Median, curve.MedianInterval, curve.Points[0].AtRisk);
+            rows.Add([name, size, count, to - from <= NarrowRange * to ? to : null, from, to, low, high]);
+            string later = $"over {Text(curve.Points[^1].Time)}";
+            string median =
+                from is null ? later
+                : to is null ? $"at least {Text(from)}"
+                : string.Join(" to ", new[] { Text(from), Text(to) }.Distinct());
+            string interval = low is null ? later : $"{Text(low)} to {(high is null ? later : Text(high))}";
+            printed.Add([label, size, count, .. curve.Points.Count > 1 || from is not null ? (string[])[median, interval] : ["", ""]]);
+        }
+
+        string[] columns = ["group", "n", "events", "median"];
+        var table = new ResultTable("groups", "Groups", [.. columns, "median from", "median to", "median low", "median high"], rows);
+        return (table, table with { Columns = [.. columns, "95 % CI"], Rows = printed });
+    }
+
+    private (ResultTable ForPrograms, ResultTable Printed) Times(Func<SurvivalCurve, IEnumerable<double>> timesOf)
+    {
+        var (rows, printed) = (new List<object?[]>(), new List<object?[]>());
+        foreach (var ((name, label, curve), time) in _groups.SelectMany(group => timesOf(group.Curve), (group, time) => (group, time)))
+        {
+            var p = curve.At(time);
+            rows.Add([name, time, p?.AtRisk, p?.Survival, p?.Error, p?.Low, p?.High]);
+            string[] estimate = p switch
+            {
+                null => [time > curve.Points[^1].Time ? "after the curve's end" : "inside an interval", "", ""],
+                { Error: double.NaN } => ["0.000", "undefined", "undefined"],
+                _ => [$"{p.Survival:0.000}", $"{p.Error:0.0000}", $"{p.Low:0.000} to {p.High:0.000}"],
+            };
+            printed.Add([label, time, p?.AtRisk, .. estimate]);
+        }
+
+        string[] columns = ["group", "time", "at risk", "survival", "std. error"];
+        var table = new ResultTable("times", "Survival", [.. columns, "low", "high"], rows);
+        return (table, table with { Columns = [.. columns, "95 % CI"], Rows = printed });
+    }
+
+    private IEnumerable<string> Notes(TestResult? test)
+    {
+        if (test is not null)
+        {
+            yield return $"{test with { Name = "Log-rank test, stratified by site" }}";
+        }
+
+        yield return "Greenwood errors and log-log intervals. At risk are the rows whose time is at least the one shown.";
+        yield return IsExact
+            ? "The estimate is exact: every time lies on the grid."
+            : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half there, and a median is a range.";
+        yield return study.IsStrict
+            ? $"Intervals are merged to at least {study.MinRows} events, and a curve ends while more than that are still to come. "
+                + "Events exactly at a time shown are counted with noise, so a number at risk can be a few rows off."
+            : $"A curve ends before fewer than {study.MinRows} are at risk.";
+    }
+
+    /// <summary>Four to ten evenly spaced round times at which the numbers at risk are known, such as whole years in months.</summary>
     private double[] Ticks()
     {
-        double[] covered = [0, .. grid.TakeWhile(time => time <= curves.Max(curve => curve.Points[^1].Time))];
-        int shortest = 1 + ((covered.Length - 1) / 9);
-        int stride = Enumerable
-            .Range(shortest, shortest + 1)
-            .Where(n => n <= grid.Length)
-            .MinBy(n => $"{grid[n - 1]}".Trim('0', '.').Length);
-        return [.. covered.Where((_, i) => i % stride == 0)];
+        double end = curves.Max(curve => curve.Points[^1].Time);
+        if (end == 0)
+        {
+            return [0];
+        }
+
+        // An exact curve is known between its edges too. Years in days have no round multiple of their step.
+        double round = NiceBinEdges.Between(0, end, 4)[1];
+        int shortest = 1 + (int)(end / grid.Step / 10);
+        var steps = Enumerable.Range(shortest, (3 * shortest / 2) + 1).Select(stride => TimeGrid.Multiples(stride * grid.Step, 1)[0]);
+        bool isInMonths = study.Labels.Of(outcome.Time).Contains("month", StringComparison.OrdinalIgnoreCase);
+        double step = steps.Concat(IsExact && round > grid.Step ? [round] : []).MinBy(Oddness);
+        return [0, .. TimeGrid.Multiples(step, (int)((end / step) + 1e-9))];
+
+        int Oddness(double step)
+        {
+            string digits = $"{step}".Replace(".", "", StringComparison.Ordinal).Trim('0');
+            bool isCalendar = isInMonths ? step is 3 or 6 or 12 or 24 or 60 : step is 365 or 365.25 && grid.Step > 1;
+            return isCalendar ? -1
+                : digits is "1" or "2" or "5" ? 0
+                : digits.Length;
+        }
     }
 }

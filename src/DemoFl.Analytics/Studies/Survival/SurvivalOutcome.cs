@@ -14,17 +14,34 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
 
     public Tabulation EventsOf(Tabulation cells) => cells.Where(Event, "event", happened => happened != 0);
 
-    /// <summary>The exact events of each cell.</summary>
-    /// <exception cref="StudyRefusal">A cell has too few.</exception>
-    public async Task<long[]> CountEventsAsync(Study study, Tabulation cells)
+    /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>
+    public SurvivalOutcome Oriented(Study study) => this with { Event = BinaryOutcome.Oriented(study, Event, followsWords: true) };
+
+    /// <summary>The exact events of each cell; null at level strict for a cell with too few.</summary>
+    /// <exception cref="StudyRefusal">All cells together have too few.</exception>
+    public async Task<long?[]> CountEventsAsync(Study study, Tabulation cells)
     {
-        string scope = cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
-        return await study.HaveEnoughAsync(EventsOf(cells), Tabulation.Of().Varying(Time)) switch
+        Tabulation[] screened =
+        [
+            EventsOf(cells),
+            Tabulation.Of().Varying(Time),
+            .. study.IsRelease3 ? [] : new[] { EventsOf(Tabulation.Of()) },
+        ];
+        bool[][] enough = await study.TestAsync([.. screened.Select(table => (table, (Func<long, bool>)(n => study.IsEnough(n))))]);
+        if (enough[study.IsRelease3 ? 0 : 2].Contains(false))
         {
-            [false, _] => throw new StudyRefusal($"too few events{scope} ({study.Minimum}); widen the filter or merge groups"),
-            [_, false] => throw new StudyRefusal($"too few rows differ from the rest in '{Time.Name}' ({study.Minimum}); check the column"),
-            _ => (await study.CountAsync(EventsOf(cells)))[0],
-        };
+            string scope = study.IsRelease3 && cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
+            throw new StudyRefusal($"too few events{scope} ({study.Minimum}); widen the filter");
+        }
+
+        if (!enough[1][0])
+        {
+            throw new StudyRefusal($"too few rows differ from the rest in '{Time.Name}' ({study.Minimum}); check the column");
+        }
+
+        bool[] shown = Array.ConvertAll(enough[0], isEnough => isEnough || !study.IsStrict);
+        long[] events = (await study.CountAsync(EventsOf(cells).Only(shown)))[0];
+        return [.. events.Zip(shown, (count, isShown) => isShown ? count : (long?)null)];
     }
 
     /// <summary>A site's times and event indicators.</summary>

@@ -58,7 +58,8 @@ internal static class StudyCommands
             """,
             "a point of a curve",
             Text("--formula", "Surv(TIME, EVENT) ~ GROUP, or ~ 1 for one curve.", isRequired: true),
-            Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a round number that fits the data.")
+            Text("--step", "The grid's spacing in the unit of TIME, e.g. 365/12. Default: a grid that fits the data."),
+            Text("--times", "The times at which to report survival, e.g. 365,1825. Default: a few round ones.")
         );
 
     public static Command Cox() =>

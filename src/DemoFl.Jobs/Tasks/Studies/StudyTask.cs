@@ -35,11 +35,12 @@ internal abstract class StudyTask : QueryTask
             Columns = values.TextOf("columns"),
             By = values.TextOf("by"),
             Step = values.TextOf("step"),
+            Times = values.TextOf("times"),
         };
 
     public override Job Create(JobValues values)
     {
-        var run = new StudyRun(QuestionOf(values));
+        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)]);
         return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name, Attempts);
     }
 

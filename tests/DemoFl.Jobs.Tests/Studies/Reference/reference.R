@@ -1,5 +1,5 @@
 # Writes a synthetic trial (trial.csv) and R's answers on its pooled rows (expected.txt). Run it in this folder; it needs the packages
-# survival and sandwich. In expected.txt, a job's settings are followed by lines of table | column | values.
+# survival and sandwich. In expected.txt, a job's settings are followed by lines of table | column | values; without a table, of a JSON field.
 library(survival)
 library(sandwich)
 set.seed(1)
@@ -21,7 +21,7 @@ write.csv(d[-1], "trial.csv", row.names = FALSE, quote = FALSE, na = "")
 
 sink("expected.txt")
 job <- function(...) cat("\n", paste(..., sep = " | "), "\n", sep = "")
-line <- function(table, column, values) cat(table, " | ", column, " | ", paste(signif(values, 10), collapse = " "), "\n", sep = "")
+line <- function(table, column, values) cat(table, " | ", column, " | ", paste(ifelse(is.na(values), NaN, signif(values, 10)), collapse = " "), "\n", sep = "")
 estimates <- function(fit, covariance = vcov(fit)) {
   line("coefficients", "coefficient", coef(fit))
   line("coefficients", "std. error", sqrt(diag(covariance)))
@@ -80,14 +80,67 @@ test <- survdiff(Surv(time, died) ~ stage + strata(site), d)
 line("tests", "statistic", test$chisq)
 line("tests", "p", pchisq(test$chisq, 2, lower.tail = FALSE))
 
-# With censoring and events in different intervals, the actuarial estimate is the product-limit estimate.
-job("survival", "formula=Surv(2 * time - died, died) ~ 1", "step=1")
-curve <- summary(survfit(Surv(2 * time - died, died) ~ 1, d, conf.type = "log-log"), times = 0:80)
-shown <- curve$n.risk >= 10
-line("survival", "at risk", curve$n.risk[shown])
-line("survival", "survival", curve$surv[shown])
-line("survival", "std. error", curve$std.err[shown])
-line("survival", "low", curve$lower[shown])
+# Events and censored rows share times, and some times are 0. The default grid must find days, visits and years.
+for (unit in c("1", "1/365.25", "90")) {
+  job("survival", sprintf("formula=Surv((time - 1) * %s, died) ~ 1", unit))
+  step <- eval(str2lang(unit))
+  curve <- summary(survfit(Surv((time - 1) * step, died) ~ 1, d, conf.type = "log-log"), times = 0:40 * step)
+  shown <- curve$n.risk >= 10
+  line("survival", "at risk", curve$n.risk[shown])
+  line("survival", "survival", curve$surv[shown])
+  line("survival", "std. error", curve$std.err[shown])
+  line("survival", "low", curve$lower[shown])
+}
+
+job("survival", "formula=Surv(time, died) ~ arm", "times=12, 2 * 12, 6.5")
+curves <- survfit(Surv(time, died) ~ arm, d, conf.type = "log-log")
+at <- summary(curves, times = c(6.5, 12, 24))
+line("times", "at risk", at$n.risk)
+line("times", "survival", at$surv)
+line("times", "high", at$upper)
+medians <- quantile(curves, 0.5)
+line("groups", "median", medians$quantile)
+line("groups", "median low", medians$lower)
+line("groups", "median high", medians$upper)
+
+job("survival", "formula=Surv(time, died == 1 and (arm == 'a' or age < 32)) ~ arm")
+line("tests", "statistic", survdiff(Surv(time, died == 1 & (arm == "a" | age < 32)) ~ arm + strata(site), d)$chisq)
+
+# Large offsets. R's own QR decomposition is accurate to about nine digits here.
+job("regression", "formula=I(score / 1000) ~ year + I(year^2) + arm * stamp", "derive=year = 2010 + floor(age / 7); stamp = 1.7e9 + 60 * time")
+fit <- lm(I(score / 1000) ~ year + I(year^2) + arm * stamp, transform(d, year = 2010 + floor(age / 7), stamp = 1.7e9 + 60 * time))
+estimates(fit)
+line("anova", "F", c(summary(fit)$fstatistic[1], drop1(fit, test = "F")$`F value`[-1]))
+line("anova", "p", c(anova(update(fit, . ~ 1), fit)$`Pr(>F)`[2], drop1(fit, test = "F")$`Pr(>F)`[-1]))
+for (field in c("r.squared", "adj.r.squared", "sigma")) {
+  line("", c(r.squared = "rSquared", adj.r.squared = "adjustedRSquared", sigma = "residualSd")[field], summary(fit)[[field]])
+}
+line("", "aic", AIC(fit))
+
+job("regression", "formula=died ~ year + I(year^2) + entry", "derive=year = 2010 + floor(age / 7)", "robust=true")
+# The sandwich loses digits on raw years, so it is taken of centred ones and converted.
+fit <- glm(died ~ year + I(year^2) + entry, binomial, transform(d, year = floor(age / 7), entry = as.numeric(entry) - 18600), control = tight)
+raw <- rbind(c(1, -2010, 2010^2, -18600), c(0, 1, -4020, 0), c(0, 0, 1, 0), c(0, 0, 0, 1))
+line("coefficients", "coefficient", raw %*% coef(fit))
+line("coefficients", "std. error", sqrt(diag(raw %*% sandwich(fit) %*% t(raw))))
+
+job("cox", "formula=Surv(time, died) ~ year + I(year^2)", "derive=year = 2010 + floor(age / 7)")
+fit <- coxph(Surv(time, died) ~ year + I(year^2) + strata(site), transform(d, year = floor(age / 7)), eps = 1e-11)
+line("coefficients", "coefficient", raw[2:3, 2:3] %*% coef(fit))
+
+for (terms in c("stage:arm", "arm/stage", "scale(age) * arm")) {
+  job("regression", paste("formula=score ~", terms))
+  fit <- lm(paste("score ~", terms), d)
+  rows <- switch(terms, "stage:arm" = c(1, 2, 5, 3, 6, 4, 7), "arm/stage" = c(1, 2, 3, 5, 4, 6), 1:4)
+  line("coefficients", "coefficient", coef(fit)[rows])
+  line("coefficients", "std. error", sqrt(diag(vcov(fit)))[rows])
+}
+
+job("regression", "formula=score ~ arm * stage", "where=arm == 'a' or stage != 'I'")
+estimates(lm(score ~ arm * stage, subset(d, arm == "a" | stage != "I")))
+
+job("regression", "formula=scale(score) ~ . - exit - marker - w + as.factor(w)")
+estimates(lm(scale(score) ~ arm + stage + age + entry + time + died + visits + as.factor(w), d))
 
 for (by in c("arm", "stage")) {
   job("table-one", paste0("by=", by), "columns=age, floor(marker), died")

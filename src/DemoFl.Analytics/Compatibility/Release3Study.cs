@@ -1,0 +1,68 @@
+using DemoFl.Learning;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// The study rounds of release 3, for its stored runs and while one of its nodes is connected. Parties replay a question, so they must
+/// agree on every round. The length of the first dry run fixes the format.
+/// </summary>
+internal static class Release3Study
+{
+    public const int Format = 1;
+
+    /// <summary>The length of a first dry run that begins a study in the current format.</summary>
+    public const int OfferLength = QueryLevels.DryRunLength + 1;
+
+    public const int MaxIntervals = 1_000;
+
+    private const long Dropped = 0,
+        Merged = 1,
+        Kept = 2;
+
+    public static SubjectQuestion Offer(SubjectQuestion dryRun, string drawback) =>
+        dryRun with
+        {
+            Terms = dryRun.Terms with { Length = OfferLength },
+            Release3Terms = dryRun.Terms,
+            Release3Drawback = drawback,
+        };
+
+    public static int FormatOf(RoundOrder first) => first.Length == OfferLength ? StudyState.Current : Format;
+
+    /// <summary>A grid of round steps, which starts after time 0.</summary>
+    public static TimeGrid GridOf(Study study, GroupMoments time, double? step)
+    {
+        double width = step ?? TimeGrid.RoundStep(study, time, auditedIntervals: 80);
+        return new TimeGrid(width, TimeGrid.Multiples(width, study.IsStrict ? TimeGrid.CoarseIntervals(time, width) : MaxIntervals));
+    }
+
+    /// <summary>Each category's fate. Rare categories are joined in one, with the smallest others as needed.</summary>
+    public static long[] FatesOf(CategoryCounts counts)
+    {
+        var rare = counts.Present.FindAll(level => !counts.IsSafe([level]));
+        while (rare.Count > 0 && !counts.IsSafe(rare))
+        {
+            if (rare.Count == counts.Present.Count)
+            {
+                return new long[counts.Levels];
+            }
+
+            rare.Add(counts.Present.Except(rare).MinBy(counts.RowsOf));
+        }
+
+        long[] fates = new long[counts.Levels];
+        counts.Present.ForEach(level => fates[level] = Kept);
+        rare.ForEach(level => fates[level] = Merged);
+        return fates;
+    }
+
+    /// <summary>The categories that the fates leave, each as the original ones that it joins.</summary>
+    public static int[][] GroupsOf(long[] fates) =>
+        [
+            .. Enumerable
+                .Range(0, fates.Length)
+                .Where(level => fates[level] != Dropped)
+                .GroupBy(level => fates[level] == Merged ? -1 : level, (_, levels) => levels.ToArray()),
+        ];
+}

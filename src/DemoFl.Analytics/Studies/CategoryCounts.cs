@@ -1,0 +1,88 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The screened counts of a factor, from which the coordinator decides which categories to merge.</summary>
+/// <param name="study">The question.</param>
+/// <param name="cells">The rows by category and then by group.</param>
+internal sealed class CategoryCounts(Study study, long[][] cells)
+{
+    public int Levels => cells.Length;
+
+    /// <summary>The categories that are not known to be empty.</summary>
+    public List<int> Present { get; } = [.. Enumerable.Range(0, cells.Length).Where(level => study.IsStrict || cells[level].Sum() > 0)];
+
+    public long RowsOf(int level) => cells[level].Sum();
+
+    /// <summary>Whether these categories together have enough rows in every group, or are known to have none there.</summary>
+    public bool IsSafe(List<int> levels) =>
+        cells[0].Select((_, group) => levels.Sum(level => cells[level][group])).All(n => study.IsEnoughOrNone(n, levels.Count));
+
+    /// <summary>Joins rare categories of a scale with each other until they suffice, and the rest with the smaller neighbour.</summary>
+    public List<List<int>> JoinNeighbours()
+    {
+        var (groups, rare) = (new List<List<int>>(), new List<int>());
+        foreach (int level in Present)
+        {
+            if (!IsSafe([level]))
+            {
+                rare.Add(level);
+                if (IsSafe(rare))
+                {
+                    groups.Add(rare);
+                    rare = [];
+                }
+            }
+            else if (groups is [.., var below] && below.Sum(RowsOf) <= RowsOf(level))
+            {
+                below.AddRange(rare);
+                groups.Add([level]);
+                rare = [];
+            }
+            else
+            {
+                groups.Add([.. rare, level]);
+                rare = [];
+            }
+        }
+
+        groups.LastOrDefault()?.AddRange(rare);
+
+        // A group in which a category is empty can have gained a few rows. With noise, a category that is safe alone stays so.
+        while (!study.IsStrict && groups.FindIndex(group => !IsSafe(group)) is >= 0 and int small)
+        {
+            if (groups.Count == 1)
+            {
+                return [];
+            }
+
+            bool joinsNext = small == 0 || (small < groups.Count - 1 && groups[small + 1].Sum(RowsOf) < groups[small - 1].Sum(RowsOf));
+            int first = joinsNext ? small : small - 1;
+            groups[first].AddRange(groups[first + 1]);
+            groups.RemoveAt(first + 1);
+        }
+
+        return groups;
+    }
+
+    /// <summary>Joins rare categories in a last one, with the smallest others as needed.</summary>
+    /// <param name="other">A category that already stands for the rest, and joins them; -1 for none.</param>
+    public List<List<int>> JoinInOther(int other)
+    {
+        var rare = Present.FindAll(level => !IsSafe([level]));
+        if (rare.Count > 0 && Present.Contains(other) && !rare.Contains(other))
+        {
+            rare.Add(other);
+        }
+
+        while (rare.Count > 0 && !IsSafe(rare))
+        {
+            if (rare.Count == Present.Count)
+            {
+                return [];
+            }
+
+            rare.Add(Present.Except(rare).MinBy(RowsOf));
+        }
+
+        return [.. Present.Except(rare).Select(level => new List<int> { level }).Append(rare).Where(group => group.Count > 0)];
+    }
+}

@@ -1,0 +1,109 @@
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// The columns in which a model is solved. Cross products square a design's condition number, so nearly dependent columns, such as a year
+/// and its square, are replaced by their residuals on the preceding ones, which centres them too. Repeating that on the new cross products
+/// is as accurate as a QR decomposition of the rows (Fukaya et al., "Shifted Cholesky QR", SIAM J. Sci. Comput. 42, 2020).
+/// </summary>
+/// <param name="columns">The design's columns.</param>
+/// <param name="mayDrop">Whether a column that the others determine is dropped, as in R. Otherwise the question is refused.</param>
+internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpression> mayDrop)
+{
+    /// <summary>Residuals whose squares are at least this share of their column's need no other basis.</summary>
+    private const double WellConditioned = 1e-5;
+
+    /// <summary>A smaller share cannot be read from cross products. It takes another pass.</summary>
+    private const double Unresolved = 1e-12;
+
+    /// <summary>A column whose squared residual is below this share of its original squares is determined by the preceding ones.</summary>
+    private const double Aliased = 1e-18;
+
+    private const int MaxPasses = 8;
+
+    /// <summary>The unit lower triangular matrix that turns a row into the basis; null for the identity.</summary>
+    private double[][]? _transform;
+
+    private double[] _squares = [];
+    private int _passes;
+
+    /// <summary>The design's columns that have not been dropped.</summary>
+    public RowExpression[] Columns { get; private set; } = columns;
+
+    /// <summary>Improves the basis, given the information in the current one; false if that is good enough.</summary>
+    /// <exception cref="StudyRefusal">A column that must stay is determined by the preceding ones.</exception>
+    public bool Refine(double[][] information)
+    {
+        int[] all = [.. Enumerable.Range(0, Columns.Length)];
+        _squares = _transform is null ? Array.ConvertAll(all, i => information[i][i]) : _squares;
+        var (transform, residuals) = Orthogonalise(information);
+        int[] aliased = Array.FindAll(all, i => residuals[i] <= Aliased * _squares[i]);
+        if (++_passes > MaxPasses || (aliased is [] && Array.TrueForAll(all, i => residuals[i] > WellConditioned * information[i][i])))
+        {
+            return false;
+        }
+
+        foreach (int i in aliased.Where(i => !mayDrop(Columns[i])))
+        {
+            var others = all[..i].Where(j => Math.Abs(transform[i][j]) * Math.Sqrt(_squares[j]) > 1e-4 * Math.Sqrt(_squares[i]));
+            throw NewtonFit.Collinear(Columns[i], [.. others.Select(j => Columns[j])]);
+        }
+
+        (Columns, _transform) = ([.. all.Except(aliased).Select(i => Columns[i])], aliased is [] ? transform : null);
+        return true;
+    }
+
+    /// <summary>A site's values of the basis columns, given those of <see cref="Columns"/>.</summary>
+    public double[][] Of(double[][] values) =>
+        _transform is null ? values : Array.ConvertAll(_transform, weights => Combine(values, weights));
+
+    /// <summary>Turns coefficients of the basis into those of <see cref="Columns"/>.</summary>
+    public double[] Original(double[] coefficients) => _transform is null ? coefficients : Combine(_transform, coefficients);
+
+    /// <summary>The same for their covariance.</summary>
+    public double[][] Original(double[][] covariance)
+    {
+        double[][] half = Array.ConvertAll(covariance, Original);
+        return [.. half.Select((_, i) => Original(Array.ConvertAll(half, row => row[i])))];
+    }
+
+    private static double[] Combine(double[][] vectors, double[] weights)
+    {
+        double[] sum = new double[vectors[0].Length];
+        foreach (var (vector, weight) in vectors.Zip(weights).Where(term => term.Second != 0))
+        {
+            LikelihoodSums.AddTo(sum, weight, vector);
+        }
+
+        return sum;
+    }
+
+    /// <summary>Gram-Schmidt by the factorisation L D L': the next transform, and each column's squared residual.</summary>
+    private (double[][] Transform, double[] Residuals) Orthogonalise(double[][] information)
+    {
+        int width = Columns.Length;
+        var (transform, lower, residuals) = (new double[width][], new double[width][], new double[width]);
+        for (int i = 0; i < width; i++)
+        {
+            transform[i] = [.. _transform?[i] ?? Enumerable.Range(0, width).Select(j => i == j ? 1.0 : 0)];
+            (lower[i], residuals[i]) = (new double[i], information[i][i]);
+            for (int j = 0; j < i; j++)
+            {
+                double product = information[i][j];
+                for (int k = 0; k < j; k++)
+                {
+                    product -= lower[i][k] * lower[j][k] * residuals[k];
+                }
+
+                lower[i][j] = residuals[j] > 0 ? product / residuals[j] : 0;
+                residuals[i] -= lower[i][j] * product;
+                LikelihoodSums.AddTo(transform[i], -lower[i][j], transform[j]);
+            }
+
+            residuals[i] = Math.Max(residuals[i], Unresolved * information[i][i]);
+        }
+
+        return (transform, residuals);
+    }
+}

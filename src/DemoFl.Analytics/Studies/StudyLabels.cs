@@ -1,0 +1,70 @@
+using System.Text.Json.Nodes;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The meaning of a question's variables, and their names for people. Tables for programs keep the schema's names.</summary>
+internal sealed class StudyLabels(TableSchema schema, ColumnNotes[]? notes)
+{
+    /// <summary>The original categories of each merged one, by variable name and merged label.</summary>
+    private readonly OrderedDictionary<(string Variable, string Category), string[]> _merged = [];
+
+    /// <summary>A label for categories of a scale that are adjacent.</summary>
+    public static string Join(string[] categories) =>
+        categories.Length > 3 ? $"{categories[0]} to {categories[^1]}" : string.Join(" + ", categories);
+
+    /// <summary>The notes of the categorical field that a variable's categories come from; null if they are computed.</summary>
+    public ColumnNotes? NotesOf(RowExpression factor) =>
+        factor.Fields.Count == 1 && schema.Fields[factor.Fields.Min] is { HasLevels: true } field && factor.Type == field.Type
+            ? NotesAt(factor.Fields.Min)
+            : null;
+
+    /// <summary>Computed categories, such as those of <c>cut</c>, are ordered.</summary>
+    public bool IsOrdered(RowExpression factor) => NotesOf(factor)?.IsOrdered ?? true;
+
+    /// <summary>The schema's title with the unit, such as "Age (years)". A computed variable keeps its text.</summary>
+    public string Of(RowExpression variable)
+    {
+        if (variable.Fields.Count != 1 || schema.Fields[variable.Fields.Min] is not { } field || field.Name != variable.Name)
+        {
+            return variable.Name;
+        }
+
+        string title = NotesAt(variable.Fields.Min).Title ?? field.Name;
+        bool namesUnit = field.Unit is null || title.Contains($"({field.Unit})", StringComparison.OrdinalIgnoreCase);
+        return namesUnit || title.Equals(field.Unit, StringComparison.OrdinalIgnoreCase) ? title : $"{title} ({field.Unit})";
+    }
+
+    /// <summary>The label of a category.</summary>
+    public string Of(RowExpression factor, int level)
+    {
+        string category = factor.Levels[level];
+        return !_merged.TryGetValue((factor.Name, category), out string[]? parts) ? LabelOf(category)
+            : category == Join(parts) ? Join(Array.ConvertAll(parts, LabelOf))
+            : category;
+
+        string LabelOf(string value) =>
+            NotesOf(factor)?.Labels?.ElementAtOrDefault(schema.Fields[factor.Fields.Min].Levels.IndexOf(value)) ?? value;
+    }
+
+    public void AddMerged(RowExpression factor, string category, string[] parts) => _merged[(factor.Name, category)] = parts;
+
+    /// <summary>The merged category that holds an original one, if any.</summary>
+    public string? MergedInto(RowExpression factor, string category) =>
+        _merged.FirstOrDefault(merged => merged.Key.Variable == factor.Name && merged.Value.Contains(category)).Key.Category;
+
+    /// <summary>The original categories of each merged one, by variable.</summary>
+    public JsonObject MergedToJson()
+    {
+        var json = new JsonObject();
+        foreach (var ((variable, category), parts) in _merged)
+        {
+            (json[variable] ??= new JsonObject())[category] = JsonOutput.ArrayOf(parts);
+        }
+
+        return json;
+    }
+
+    private ColumnNotes NotesAt(int field) => notes?.ElementAtOrDefault(field) ?? new ColumnNotes();
+}

@@ -1,0 +1,120 @@
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Counts the events and censored rows of each group by interval, and makes curves of them.</summary>
+/// <param name="study">The question.</param>
+/// <param name="outcome">The times and events.</param>
+/// <param name="by">The groups; null for one.</param>
+/// <param name="grid">The intervals.</param>
+internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpression? by, TimeGrid grid)
+{
+    private readonly int[] _groups = [.. Enumerable.Range(0, by?.Levels.Length ?? 1)];
+
+    /// <summary>Curves on the whole grid, for level audited.</summary>
+    public async Task<SurvivalCurve[]> CurvesAsync() =>
+        Array.ConvertAll(await CountAsync(Array.ConvertAll(_groups, _ => grid.Edges)), exits => new SurvivalCurve(
+            grid.Edges,
+            exits,
+            study.MinRows,
+            false
+        ));
+
+    /// <summary>Curves whose intervals have enough events, for level strict. The few events at an edge are counted only with noise.</summary>
+    /// <param name="events">Each group's events; null if they are too few.</param>
+    /// <param name="chosen">The edges to keep in preference to others.</param>
+    public async Task<SurvivalCurve[]> MergedCurvesAsync(long?[] events, double[] chosen)
+    {
+        long[][] noisy = await study.ScreenAsync(Array.ConvertAll(_groups, group => outcome.EventsOf(IntervalsOf(group, grid.Edges))));
+        double[][] edges = [.. noisy.Zip(events, (counts, total) => total is null ? [] : Merged(counts, total.Value, chosen))];
+        var exits = await CountAsync(edges);
+        if (!study.IsRelease3)
+        {
+            var atEdges = _groups.Select(g =>
+                outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))
+            );
+            exits = [.. exits.Zip(await study.ScreenAsync([.. atEdges]), (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
+        }
+
+        return [.. edges.Zip(exits, (kept, counts) => new SurvivalCurve(kept, counts, study.MinRows, isNoisy: true))];
+    }
+
+    private static bool IsEdge(double[] edges, double time) => Rounding.Search(edges, time, TimeGrid.Error) >= 0;
+
+    /// <summary>Moves events to the interval's end. Within the noise of none or all, it is none or all.</summary>
+    private Exits Split(Exits exits, long noisy)
+    {
+        long all = exits.EventsBefore;
+        long nearest = 2 * noisy > all ? all : 0;
+        long atEnd = study.IsSome(Math.Abs(noisy - nearest)) ? Math.Clamp(noisy, 0, all) : nearest;
+        return exits with { EventsBefore = all - atEnd, EventsAtEnd = atEnd };
+    }
+
+    /// <summary>Keeps the edges with enough events since the last kept one and up to the next: first the chosen ones, then others.</summary>
+    private double[] Merged(long[] noisy, long total, double[] chosen)
+    {
+        var ends = Enumerable.Range(1, grid.Edges.Length);
+        var preferred = Keep(ends.Where(end => IsEdge(chosen, grid.Edges[end - 1])), []);
+        return [.. Keep(ends, preferred).Select(end => grid.Edges[end - 1])];
+
+        List<int> Keep(IEnumerable<int> candidates, List<int> required)
+        {
+            var kept = new List<int>();
+            foreach (int end in candidates)
+            {
+                int next = required.Find(other => other >= end);
+                bool leavesEnough = next > 0 ? HasEnough(end, next) : study.IsEnough(total - noisy[..end].Sum(), end);
+                if (next == end || (HasEnough(kept.LastOrDefault(), end) && leavesEnough))
+                {
+                    kept.Add(end);
+                }
+            }
+
+            return kept;
+        }
+
+        bool HasEnough(int first, int end) => study.IsEnough(noisy[first..end].Sum(), end - first);
+    }
+
+    private async Task<Exits[][]> CountAsync(double[][] edges)
+    {
+        int cells = grid.HoldsAllTimes ? Exits.Cells / 2 : Exits.Cells;
+        long[][] counts = await study.CountAsync(Array.ConvertAll(_groups, group => ExitsOf(group, edges[group], cells)));
+        return Array.ConvertAll(counts, group => group.Chunk(cells).Select(Exits.Of).ToArray());
+    }
+
+    /// <summary>The cells of <see cref="Exits"/> for each interval.</summary>
+    private Tabulation ExitsOf(int group, double[] edges, int cells)
+    {
+        var intervals = IntervalsOf(group, edges);
+        string[] labels = [.. intervals.Labels.SelectMany(label => Enumerable.Repeat(label, cells))];
+        return new Tabulation([outcome.Event, .. intervals.Variables], labels, Classify)
+        {
+            Redact = counts => SurvivalCurve.WithoutTail(counts, cells, study.MinRows),
+        };
+
+        Func<int, int> Classify(StudyRows rows)
+        {
+            var (intervalOf, (times, events)) = (intervals.Classify(rows), outcome.ValuesOf(rows));
+            return row => intervalOf(row) is >= 0 and int at ? (at * cells) + CellOf(times[row], events[row] == 1) : -1;
+        }
+
+        // A group without edges may have too few events to count them.
+        int CellOf(double time, bool isEvent)
+        {
+            bool isApart = cells == Exits.Cells && !(study.IsStrict && (isEvent || study.IsRelease3)) && IsEdge(edges, time);
+            return (isApart ? 2 : 0) + (isEvent && edges is not [] ? 1 : 0);
+        }
+    }
+
+    private Tabulation IntervalsOf(int group, double[] edges)
+    {
+        var all = new Tabulation([outcome.Time], [.. edges.Select(edge => $"{edge}"), "later"], rows =>
+        {
+            double[] times = outcome.ValuesOf(rows).Times;
+            return row => Rounding.Search(edges, times[row], TimeGrid.Error) is var found && found < 0 ? ~found : found;
+        });
+        return by is null ? all : all.Where(by, by.Levels[group], level => level == group);
+    }
+}

@@ -1,0 +1,96 @@
+using System.Globalization;
+using DemoFl.Learning;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The public times at which curves are estimated.</summary>
+/// <param name="Step">The spacing.</param>
+/// <param name="Edges">The ends of the intervals, ascending. An interval includes its end.</param>
+internal sealed record TimeGrid(double Step, double[] Edges)
+{
+    /// <summary>The relative error of a grid time, which has 14 digits. A time of 1/12 is on the grid of that step.</summary>
+    public const double Error = 1e-13;
+
+    /// <summary>The most intervals of a grid that holds every time: over 30 years in days. They need half as many cells as others.</summary>
+    private const int MaxExactIntervals = 11_500;
+
+    private const int MaxIntervals = MaxExactIntervals / 2;
+
+    /// <summary>The units in which times are recorded, descending: visits, rounded numbers, and days as parts of longer units.</summary>
+    private static readonly double[] Units =
+    [
+        .. new[] { 86_400, 3_600, 1_000, 365.25, 365, 180, 100, 90, 60, 30.4375, 30, 28, 24, 21, 14, 12, 10, 7, 6, 5, 4, 3, 2, 1 },
+        .. new[] { 2, 4, 7, 10, 12, 24, 30, 365 / 12.0, 30.4375, 30.44, 52, 60, 100, 365, 365.25, 1_000 }.Select(parts => 1 / parts),
+    ];
+
+    /// <summary>Whether every time up to the last edge is known to be an edge.</summary>
+    public bool HoldsAllTimes { get; init; }
+
+    /// <summary>The grid with the given step, or else the coarsest one that holds every time, or else one of round steps.</summary>
+    /// <param name="study">The question.</param>
+    /// <param name="time">The variable.</param>
+    /// <param name="step">The analyst's step, if any.</param>
+    /// <param name="chosen">Further edges.</param>
+    public static async Task<TimeGrid> OfAsync(Study study, RowExpression time, double? step, double[] chosen)
+    {
+        var moments = (await GroupMoments.OfAsync(study, [time], Tabulation.Of()))[0][0];
+        if (study.IsRelease3)
+        {
+            return Release3Study.GridOf(study, moments, step);
+        }
+
+        double? unit = await UnitAsync(study, time, step is { } given ? [given] : Units);
+        double round = RoundStep(study, moments, auditedIntervals: 250);
+        bool isExact = unit is not null && !study.IsStrict;
+
+        // Every interval adds noise at level strict, so only visits, and not days, decide its grid.
+        step ??=
+            isExact ? unit
+            : unit >= round / 6 ? unit * Math.Max(1, Math.Round(round / unit.Value))
+            : round;
+
+        // By Chebyshev's inequality, fewer than m rows lie beyond this, and a curve ends before them.
+        double last = moments.Mean + Math.Sqrt(moments.Squares / study.MinRows);
+        int intervals = study.IsStrict
+            ? CoarseIntervals(moments, step!.Value)
+            : (int)Math.Clamp((last / step!.Value) + 2, 1, isExact ? MaxExactIntervals : MaxIntervals);
+        double[] edges = [0, .. Multiples(step.Value, intervals)];
+        var further = chosen.Where(t => Rounding.Search(edges, t, Error) < 0 && (t < edges[^1] || study.IsStrict));
+        return new TimeGrid(step.Value, [.. edges.Concat(further).Order()]) { HoldsAllTimes = isExact };
+    }
+
+    /// <summary>A round step for the usual range of the times. At level strict it is coarse, because every interval adds noise.</summary>
+    public static double RoundStep(Study study, GroupMoments time, int auditedIntervals) =>
+        NiceBinEdges.Between(0, HorizonOf(time), study.IsStrict ? (int)Math.Clamp(Math.Sqrt(study.Rows) / 3, 5, 50) : auditedIntervals)[1];
+
+    /// <summary>The intervals at level strict.</summary>
+    public static int CoarseIntervals(GroupMoments time, double step) =>
+        (int)Math.Clamp(2 * HorizonOf(time) / step, 1, Release3Study.MaxIntervals);
+
+    /// <summary>Rounding through text makes 12 steps of 365/12 exactly 365.</summary>
+    public static double[] Multiples(double step, int count)
+    {
+        var invariant = CultureInfo.InvariantCulture;
+        return [.. Enumerable.Range(1, count).Select(i => double.Parse((i * step).ToString("G14", invariant), invariant))];
+    }
+
+    private static double HorizonOf(GroupMoments time) => Math.Abs(time.Mean) + (2 * time.StandardDeviation);
+
+    /// <summary>The first unit of which all times are multiples, and whose grid is long enough. The counts are not kept.</summary>
+    private static async Task<double?> UnitAsync(Study study, RowExpression time, double[] units)
+    {
+        var tests = units.SelectMany(unit =>
+            new (Tabulation, Func<long, bool>)[]
+            {
+                (Tabulation.Of().Where(time, $"off {unit}", t => !Rounding.AreEqual(t, Math.Round(t / unit) * unit, Error / 4)), n =>
+                    !study.IsSome(n)
+                ),
+                (Tabulation.Of().Where(time, $"beyond {unit}", t => t > unit * MaxExactIntervals), n => n < study.MinRows),
+            }
+        );
+        bool[][] passed = await study.TestAsync([.. tests]);
+        return units.Where((_, i) => passed[2 * i][0] && passed[(2 * i) + 1][0]).Cast<double?>().FirstOrDefault();
+    }
+}

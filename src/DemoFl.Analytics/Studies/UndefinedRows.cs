@@ -1,0 +1,43 @@
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Warns of rows that lack a computed value although no cell is missing: log(0), a division by 0, a value outside a cut.</summary>
+internal static class UndefinedRows
+{
+    public static async Task WarnAsync(Study study)
+    {
+        RowExpression[] computed =
+        [
+            .. study
+                .Analysis.Variables.Concat(study.Cohort.Required)
+                .Append(study.Cohort.Filter)
+                .OfType<RowExpression>()
+                .Where(variable => variable.Column is null && !variable.Fields.IsEmpty)
+                .DistinctBy(variable => variable.Key),
+        ];
+        if (study.IsRelease3 || computed is [])
+        {
+            return;
+        }
+
+        var round = new StudyRound.Counts(computed.Length, !study.IsStrict, rows =>
+            computed.Select(variable => rows.CountUndefined(variable, study.Cohort.Filter, withNoise: study.IsStrict))
+        );
+        foreach (var (variable, count) in computed.Zip(await study.AskAsync(round)))
+        {
+            if (study.IsSome((long)count))
+            {
+                study.Warnings.Add(
+                    $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} {(count == 1 ? "row" : "rows")} without "
+                        + "a missing cell, which then count as missing. "
+                        + (
+                            variable.Type == Tables.FieldType.Category
+                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges."
+                                : "Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0."
+                        )
+                );
+            }
+        }
+    }
+}
