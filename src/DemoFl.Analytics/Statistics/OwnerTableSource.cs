@@ -1,3 +1,4 @@
+using DemoFl.Privacy;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
@@ -24,6 +25,12 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
 
     /// <summary>False if one user owns all parties' data, so that queries are neither logged nor restricted by earlier ones.</summary>
     internal bool KeepsBook { get; init; } = true;
+
+    /// <summary>Tells the owner of a new request.</summary>
+    internal Action<OwnerRequest>? OnRequest { get; init; }
+
+    /// <summary>The requests that wait for the owner, and the decisions.</summary>
+    internal OwnerRequests Requests => new(Book) { Arrived = OnRequest };
 
     /// <summary>The path of the disclosure log for this dataset or shard.</summary>
     public string Book => FindBook?.Invoke() ?? BookOf(Path, Parts, Part);
