@@ -65,6 +65,18 @@ public sealed partial class OwnerBook
         }
     }
 
+    /// <summary>Updates a file beside the log under its lock. A change advances the signed head, so that a rollback is noticed.</summary>
+    /// <param name="update">Returns whether it has changed the file.</param>
+    internal void UpdateBeside(Func<bool> update)
+    {
+        using var fileLock = Lock();
+        var pages = Pages();
+        if (update())
+        {
+            WriteNext(pages);
+        }
+    }
+
     /// <summary>Logs a filter of training. The same filter may be repeated after a few rows have changed, like any training.</summary>
     internal void EnterFilter(LoggedQuestion filter, bool refusesClose)
     {

@@ -53,6 +53,9 @@ internal sealed class OwnerRequests(string disclosureLog)
     /// <summary>The stored request with the same terms, for any version of the data; null if there is none.</summary>
     public OwnerRequest? Find(OwnerRequest request) => Read(PathOf(request.Id));
 
+    /// <summary>The state of the request with this ID; null if there is none.</summary>
+    public RequestState? StateOf(string id) => Read(PathOf(id))?.State;
+
     /// <summary>The owner's decision. A request that is new, or is for another version of the data, is kept as pending.</summary>
     public RequestState Submit(OwnerRequest request)
     {

@@ -65,6 +65,14 @@ internal static class IdentifierFinder
         && column.Cells.Any(c => c.Count > 1)
         && column.Cells.Any(c => c.Text.Any(char.IsDigit));
 
+    /// <summary>Whether a column could identify persons, whichever other column is the key.</summary>
+    public static bool IsLikeOne(ColumnTally column, bool isFirst) =>
+        IsRepeated(column)
+        || (
+            Find([column], target: null) is not null
+            && (isFirst || column.Kinds.Numbers == 0 || Names.Contains(NameWords.Of(column.Name).LastOrDefault("")))
+        );
+
     /// <summary>
     /// A column of unique values that is named like an identifier, or is first and holds text or row numbers; null if none.
     /// </summary>

@@ -9,6 +9,7 @@ namespace DemoFl.Tables;
 public sealed class SchemaRows : IDisposable
 {
     private readonly TableReader _table;
+    private readonly TableMapping _mapping;
     private readonly DataRows _rows;
     private readonly FieldCells?[] _cells;
     private readonly int[] _columns;
@@ -19,6 +20,7 @@ public sealed class SchemaRows : IDisposable
         (_table, Schema, _values, _columns) = (table, schema, new double[schema.Fields.Length], new int[schema.Fields.Length]);
         _rows = new DataRows(table, options, mapping.KeepsTotals, mapping.KeepsFirstRow);
         _cells = new FieldCells?[schema.Fields.Length];
+        _mapping = mapping;
         foreach (var (index, field) in schema.Fields.Index())
         {
             _columns[index] = ColumnOf(table, field.Name, mapping.Of(field.Name).Column);
@@ -77,6 +79,9 @@ public sealed class SchemaRows : IDisposable
     {
         set => _table.KeepsBlankRows = value;
     }
+
+    /// <summary>The file at the current row.</summary>
+    internal TableReader Table => _table;
 
     /// <summary>The current row's 1-based line or sheet row.</summary>
     public int Line => _table.Line;
@@ -199,6 +204,21 @@ public sealed class SchemaRows : IDisposable
 
     /// <summary>Sentences about the rows skipped so far.</summary>
     internal IEnumerable<string> RowNotes() => _rows.Notes();
+
+    /// <summary>The index of a field's column in <see cref="Table"/>; -1 if absent.</summary>
+    internal int PositionOf(int field) => _columns[field];
+
+    internal FieldMapping MappingOf(int field) => _mapping.Of(Schema.Fields[field].Name);
+
+    /// <summary>How a field reads its column; null if the column is absent or excluded.</summary>
+    internal ColumnReading? ReadingOf(int field)
+    {
+        var mapped = Schema.Fields.Where((other, i) => _columns[i] == _columns[field] && _mapping.Fields.ContainsKey(other.Name));
+        bool bypassesMapping = !_mapping.Fields.ContainsKey(Schema.Fields[field].Name) && mapped.Any();
+        return _columns[field] < 0 || Schema.Fields[field].IsExcluded
+            ? null
+            : ColumnReading.Of(ColumnOf(field), Schema.Fields[field], field == Schema.Identifier, bypassesMapping);
+    }
 
     /// <summary>Sentences about decimal marks that are assumed. Call it before reading a row.</summary>
     internal IEnumerable<string> MarkNotes() =>

@@ -1,0 +1,131 @@
+using DemoFl.Privacy;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Lets the owner decide how columns are read, since a schema can regroup rows, drop them or probe their values. A column has one first
+/// reading, which is pinned whether it fits or not. Any other needs the owner's acceptance.
+/// </summary>
+internal sealed class ColumnReadings
+{
+    private const string Kind = "reading";
+
+    private readonly OwnerTableSource _source;
+    private readonly TableSchema _schema;
+    private readonly (int Field, ColumnReading Reading)[] _asked;
+    private readonly ColumnReading[] _accepted;
+    private readonly Dictionary<string, bool> _holds = new() { [""] = true };
+    private readonly ILookup<int, string> _concerns;
+
+    private ColumnReadings(OwnerTableSource source, SchemaRows rows, IEnumerable<int> fields, CancellationToken cancellation)
+    {
+        (_source, _schema) = (source, rows.Schema);
+        _asked = [.. fields.Distinct().Select(field => (Field: field, Reading: rows.ReadingOf(field)!)).Where(a => a.Reading is not null)];
+
+        // The owner may have checked the schema where the table's folder is writable, and the node see it read-only or in parts.
+        string[] books = [source.Book, OwnerTableSource.BookOf(source.Path, parts: 1, part: 0)];
+        _accepted = [.. books.Distinct().SelectMany(book => ReadingPins.Read(ReadingPins.AcceptedOf(book)).Pins, (_, pin) => pin.Reading)];
+
+        var pins = ReadingPins.Read(ReadingPins.PinnedOf(source.Book));
+        int[] undecided = [.. _asked.Where(a => InForce(pins, a.Reading) is []).Select(a => a.Field)];
+        using var surveyed = undecided is [] ? null : source.Open(_schema, undecided);
+        _concerns = surveyed is null ? undecided.ToLookup(f => f, _ => "") : ReadingSurvey.Concerns(surveyed, undecided, cancellation);
+    }
+
+    /// <summary>A line for the owner on each field: its reading, or the difference from the pinned one. Nothing is recorded.</summary>
+    public static string[] Describe(OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
+    {
+        using var rows = source.Open(schema, fields);
+        var (readings, pins) = (new ColumnReadings(source, rows, fields, default), ReadingPins.Read(ReadingPins.PinnedOf(source.Book)));
+        return [.. readings._asked.Select(asked => readings.LineOf(pins, asked)).Distinct()];
+    }
+
+    /// <summary>Records that the owner accepts how the schema reads these fields.</summary>
+    public static void Accept(OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
+    {
+        using var rows = source.Open(schema, fields);
+        ReadingPins.Accept(source.Book, fields.Select(rows.ReadingOf).OfType<ColumnReading>());
+    }
+
+    /// <summary>Pins the first readings, before any answer or refusal can depend on them.</summary>
+    /// <returns>The request for the readings that the owner has not accepted, not yet submitted; null if there are none.</returns>
+    public static OwnerRequest? Pin(OwnerTableSource source, SchemaRows rows, IEnumerable<int> fields, CancellationToken cancellation)
+    {
+        var readings = new ColumnReadings(source, rows, fields, cancellation);
+        var key = rows.Schema.Identifier is { } identifier ? rows.ReadingOf(identifier) : null;
+        OwnerRequest? request = null;
+        ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
+        {
+            request = readings.Pin(pins);
+            if (key is not null && readings.IsFirst(pins, key))
+            {
+                pins.Add(new ReadingPin(key));
+            }
+        });
+        return request;
+    }
+
+    private OwnerRequest? Pin(ReadingPins pins)
+    {
+        // The terms name the schema's fields and not the file's columns, so that the ID is the same at every site.
+        var terms = _asked.Select(a => $"{_schema.Fields[a.Field].Name}: {a.Reading.Describe()}\n").Order(StringComparer.Ordinal);
+        var request = new OwnerRequest(Kind, string.Concat(terms), Title: "") { Author = _source.Author };
+        var open = new List<(string Column, string Line)>();
+        foreach (var (field, reading) in _asked)
+        {
+            bool isFirst = IsFirst(pins, reading);
+            if (Array.Exists(InForce(pins, reading), reading.IsSameAs))
+            {
+                // The node's own file must know the column, too: losing the owner's must not allow another first reading.
+                pins.Pins.AddRange(pins.Pins.Exists(pin => pin.Reading.Column == reading.Column) ? [] : [new ReadingPin(reading)]);
+            }
+            else if (isFirst && !_concerns.Contains(field) && !reading.Properties.ContainsKey(ColumnReading.BypassesMapping))
+            {
+                pins.Add(new ReadingPin(reading));
+            }
+            else if (Holds(request.Id))
+            {
+                pins.Add(new ReadingPin(reading, request.Id));
+            }
+            else
+            {
+                // A refused first reading is pinned, too. Otherwise a series of them could probe which values occur.
+                open.Add((reading.Column, LineOf(pins, (field, reading))));
+                pins.Pins.AddRange(isFirst ? [new ReadingPin(reading, request.Id)] : []);
+                continue;
+            }
+
+            pins.KeysOf(reading.Column, _schema.Fields[field]);
+        }
+
+        return open is []
+            ? null
+            : request with
+            {
+                Title = $"A schema's reading of {FieldDraft.Quoted(open.Select(o => o.Column).Distinct())}",
+                Details = [.. open.Select(o => o.Line).Distinct()],
+            };
+    }
+
+    private bool Holds(string request) =>
+        _holds.TryGetValue(request, out bool holds) ? holds : _holds[request] = _source.Requests.StateOf(request) == RequestState.Approved;
+
+    private bool IsFirst(ReadingPins pins, ColumnReading reading) =>
+        !_accepted.Concat(pins.Pins.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);
+
+    private ColumnReading[] InForce(ReadingPins pins, ColumnReading reading) =>
+        [
+            .. _accepted.Where(other => other.Column == reading.Column),
+            .. pins.Pins.Where(pin => pin.Reading.Column == reading.Column && Holds(pin.Request)).Select(pin => pin.Reading),
+        ];
+
+    private string LineOf(ReadingPins pins, (int Field, ColumnReading Reading) asked)
+    {
+        var (field, reading) = asked;
+        string[]? changes = InForce(pins, reading).Select(other => reading.ChangesFrom(other).ToArray()).MinBy(list => list.Length);
+        return changes is null or []
+            ? string.Join(' ', _concerns[field].Prepend($"'{reading.Column}' is read with {reading.Describe()}."))
+            : $"'{reading.Column}' is read differently: {string.Join("; ", changes)}.";
+    }
+}

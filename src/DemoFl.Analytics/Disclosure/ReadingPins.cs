@@ -1,0 +1,133 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using DemoFl.Privacy;
+using DemoFl.Storage;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning;
+
+/// <summary>A reading that a node has met, or that the owner has accepted.</summary>
+/// <param name="Reading">The reading.</param>
+/// <param name="Request">The ID of the request that must be approved for the reading to hold; empty if it holds by itself.</param>
+internal sealed record ReadingPin(ColumnReading Reading, string Request = "");
+
+/// <summary>
+/// The names that key a column's sketches and sticky noise. A raw cell keeps the label under which it was first read, whatever later
+/// schemas call it. Earlier releases keyed by the schema's labels, so their entries stay valid.
+/// </summary>
+/// <param name="Field">The first name that a schema gave the column.</param>
+/// <param name="Labels">The labels of its classes, in the order in which they were met.</param>
+/// <param name="Cells">The index in <paramref name="Labels"/> for the salted hash of a raw cell.</param>
+internal sealed record ColumnKeys(string Field, List<string> Labels, Dictionary<ulong, int> Cells)
+{
+    /// <summary>The index in <see cref="Labels"/> for each category, all distinct. Adds the cells and labels that are new.</summary>
+    /// <param name="categories">A schema's categories.</param>
+    /// <param name="cells">The hash of one raw cell of each; null for a category without rows.</param>
+    public int[] Resolve(IReadOnlyList<string> categories, ulong?[] cells)
+    {
+        var (indices, taken) = (new int[categories.Count], new HashSet<int>());
+        for (int i = 0; i < indices.Length; i++)
+        {
+            indices[i] = cells[i] is { } cell && Cells.TryGetValue(cell, out int known) && taken.Add(known) ? known : -1;
+        }
+
+        for (int i = 0; i < indices.Length; i++)
+        {
+            for (string label = categories[i]; indices[i] < 0; label += "'")
+            {
+                if (!Labels.Contains(label))
+                {
+                    Labels.Add(label);
+                }
+
+                indices[i] = Labels.IndexOf(label) is var index && taken.Add(index) ? index : -1;
+            }
+
+            if (cells[i] is { } cell)
+            {
+                Cells.TryAdd(cell, indices[i]);
+            }
+        }
+
+        return indices;
+    }
+}
+
+/// <summary>The contents of a file of readings beside a disclosure log. Not thread-safe.</summary>
+/// <param name="Pins">Oldest first.</param>
+/// <param name="Keys">By the column's name in the file.</param>
+internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, ColumnKeys> Keys)
+{
+    /// <summary>The node's file, which it writes under the log's lock.</summary>
+    public static string PinnedOf(string book) => $"{book}.readings";
+
+    /// <summary>The owner's file. It holds only parts of schemas and needs no lock, so that another user than the node's can write it.</summary>
+    public static string AcceptedOf(string book) => $"{book}.accepted";
+
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public static ReadingPins Read(string path)
+    {
+        try
+        {
+            return File.Exists(path)
+                ? JsonSerializer.Deserialize(File.ReadAllBytes(path), ReadingPinsJson.Default.ReadingPins) ?? throw new JsonException()
+                : new ReadingPins([], []);
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException($"{path} is damaged; restore it from a backup.", e);
+        }
+    }
+
+    /// <summary>Changes the node's file under the log's lock.</summary>
+    public static void Update(OwnerBook book, string path, Action<ReadingPins> change) =>
+        ExactGroup.Enter(() =>
+            book.UpdateBeside(() =>
+            {
+                var pins = Read(PinnedOf(path));
+                byte[] before = pins.ToBytes();
+                change(pins);
+                byte[] after = pins.ToBytes();
+                if (after.SequenceEqual(before))
+                {
+                    return false;
+                }
+
+                DurableFile.Write(PinnedOf(path), file => file.Write(after), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+                return true;
+            })
+        );
+
+    /// <summary>Adds readings to the owner's file.</summary>
+    public static void Accept(string book, IEnumerable<ColumnReading> readings)
+    {
+        var accepted = Read(AcceptedOf(book));
+        if (readings.Count(reading => accepted.Add(new ReadingPin(reading))) > 0)
+        {
+            DurableFile.WriteShared(AcceptedOf(book), file => file.Write(accepted.ToBytes()));
+        }
+    }
+
+    /// <summary>Returns whether the pin is new.</summary>
+    public bool Add(ReadingPin pin)
+    {
+        bool isNew = !Pins.Exists(other => other.Request == pin.Request && other.Reading.IsSameAs(pin.Reading));
+        Pins.AddRange(isNew ? [pin] : []);
+        return isNew;
+    }
+
+    /// <summary>A column's keys. Those of a new column are the field's name and categories.</summary>
+    public ColumnKeys KeysOf(string column, SchemaField field) =>
+        Keys.TryGetValue(column, out var keys) ? keys : Keys[column] = new ColumnKeys(field.Name, [.. field.Levels], []);
+
+    private byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ReadingPinsJson.Default.ReadingPins);
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    WriteIndented = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(ReadingPins))]
+internal sealed partial class ReadingPinsJson : JsonSerializerContext;

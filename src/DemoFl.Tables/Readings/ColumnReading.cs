@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+
+namespace DemoFl.Tables;
+
+/// <summary>
+/// How a schema reads one column of a file: every property that decides which cells are valid, missing or equal. Names, labels, the order
+/// of categories and a model's preprocessing are not part of it.
+/// </summary>
+/// <param name="Column">The column's name in the file.</param>
+/// <param name="Properties">The values of each property, by its name in a schema file.</param>
+internal sealed record ColumnReading(string Column, Dictionary<string, string[]> Properties)
+{
+    /// <summary>Marks a second name for a column, to which the owner's mapping does not apply.</summary>
+    public const string BypassesMapping = "bypassesYourMapping";
+
+    /// <summary>Every other property of a field's canonical form is part of its reading, also one that is added later.</summary>
+    private static readonly string[] Ignored = ["name", "description", "fill", "indicator", "scaled", "center", "scale", "question"];
+
+    public static ColumnReading Of(string column, SchemaField field, bool isKey, bool bypassesMapping)
+    {
+        var document = JsonNode.Parse(SchemaText.Of(field with { Unit = field.Unit ?? UnitOf(field) }))!["fields"]![0]!.AsObject();
+        var properties = document
+            .Where(p => p.Value is not null && !Ignored.Contains(p.Key))
+            .SelectMany(p => p.Value is JsonObject nested ? nested.Where(inner => inner.Value is not null) : [p])
+            .ToDictionary(p => p.Key, p => ValuesOf(p.Key, p.Value!));
+        if (isKey)
+        {
+            properties["primaryKey"] = ["true"];
+        }
+
+        if (bypassesMapping)
+        {
+            properties[BypassesMapping] = ["true"];
+        }
+
+        return new ColumnReading(column, properties);
+    }
+
+    public bool IsSameAs(ColumnReading other) => Column == other.Column && !ChangesFrom(other).Any();
+
+    /// <summary>The properties in one line.</summary>
+    public string Describe() => string.Join("; ", Properties.Select(p => $"{p.Key} {Shown(p.Value)}"));
+
+    /// <summary>One phrase for each property that differs.</summary>
+    public IEnumerable<string> ChangesFrom(ColumnReading earlier) =>
+        from name in earlier.Properties.Keys.Union(Properties.Keys)
+        let before = earlier.Properties.GetValueOrDefault(name, [])
+        let now = Properties.GetValueOrDefault(name, [])
+        where !before.SequenceEqual(now)
+        select Change(name, before, now);
+
+    private static string Change(string name, string[] before, string[] now)
+    {
+        string[] added = [.. now.Except(before)],
+            removed = [.. before.Except(now)];
+        return (before.Intersect(now).Any(), added, removed) switch
+        {
+            (false, _, _) or (_, [], []) => $"{name} was {Shown(before)} and is now {Shown(now)}",
+            (_, _, []) => $"{name} gains {Shown(added)}",
+            (_, [], _) => $"{name} loses {Shown(removed)}",
+            _ => $"{name} gains {Shown(added)} and loses {Shown(removed)}",
+        };
+    }
+
+    /// <summary>A number's name can imply its unit, which decides whether a cell such as "5 mg" is valid.</summary>
+    private static string? UnitOf(SchemaField field) => field.IsNumeric ? UnitName.Of(field.Name).Unit : null;
+
+    /// <summary>The first true or false value keeps its place, because it alone also matches other spellings.</summary>
+    private static string[] ValuesOf(string name, JsonNode value)
+    {
+        string[] values = value is JsonArray list ? [.. list.Select(item => $"{item}").Distinct()] : [$"{value}"];
+        int fixedCount = name is "trueValues" or "falseValues" ? 1 : 0;
+        return [.. values.Take(fixedCount), .. values.Skip(fixedCount).Order(StringComparer.Ordinal)];
+    }
+
+    private static string Shown(string[] values) => values is [] ? "not set" : FieldDraft.Quoted(values);
+}
