@@ -1,11 +1,74 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
+using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
 
 /// <summary>Tells an owner what questions would reveal about single rows of theirs, together and with the earlier answers.</summary>
 internal static class DisclosurePreview
 {
-    /// <summary>Sentences for the owner alone, each disclosure once. Nothing is recorded.</summary>
-    public static string[] Of(OwnerTableSource source, IReadOnlyList<(string Name, StudyQuestion Question)> questions, CancellationToken cancellation) =>
-        [];
+    /// <summary>Sentences for the owner alone, each disclosure once. Nothing is recorded. The questions share their schema.</summary>
+    /// <exception cref="InvalidDataException">The table does not fit the schema.</exception>
+    public static string[] Of(OwnerTableSource source, IReadOnlyList<(string Name, StudyQuestion Question)> questions, CancellationToken cancellation)
+    {
+        if (questions is [])
+        {
+            return [];
+        }
+
+        var studies = questions.Select(question => new Study(StudyState.Of(question.Question))).ToArray();
+        int[] fields = [.. studies.SelectMany(study => study.Cohort.Fields).Distinct().Order()];
+        var book = OwnerBook.Open(source.Book);
+        using var rows = source.Open(studies[0].Analysis.Schema, fields);
+        var table = OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
+        var asked = studies.Zip(questions, (study, question) =>
+            study.Weights() with
+            {
+                Name = question.Name,
+                Columns = study.Cohort.Fields.ToDictionary(field => field, table.NameOf),
+            }
+        );
+        var log = new WeightLog(source, book);
+        var (test, all) = log.Test(log.Read(), [.. asked], table, cancellation);
+        return Of(test, all, all.Length - questions.Count, questions.Max(question => question.Question.MinRows));
+    }
+
+    /// <summary>The findings of a test in words.</summary>
+    public static string[] Of(LinearTest? test, QuestionWeights[] questions, int firstNew, int minRows)
+    {
+        if (test is null)
+        {
+            return ["There are too many groups and columns to check what the answers reveal about single rows."];
+        }
+
+        return
+        [
+            .. ByQuestions(test.Combined(), found =>
+                $"{Names(found)} {(found[0].Questions is [_] ? "reveals" : "together reveal")} {Columns(found)} of {Rows(found)} of your rows."
+            ),
+            .. ByQuestions(test.CloseGroups(minRows), found =>
+                $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by {found.Min(e => e.Rows)} of your rows. "
+                + $"That reveals their sums of {Columns(found)}."
+            ),
+            .. ByQuestions(test.Alone(), found =>
+                $"{Names(found)} singles out {Rows(found)} of your rows. That reveals their {Columns(found)}, unless other sites have "
+                + "similar rows or a rare category is merged."
+            ),
+        ];
+
+        string Names(Exposure[] found) =>
+            Listed(found[0].Questions.Select(i => i < firstNew ? $"the earlier answer to '{questions[i].Name}'" : $"'{questions[i].Name}'"))
+                is var names
+            && names.StartsWith('t')
+                ? $"T{names[1..]}"
+                : names;
+        static string Columns(Exposure[] found) => Listed(found.Select(exposure => exposure.Column).Distinct());
+        static int Rows(Exposure[] found) => found.DistinctBy(exposure => exposure.Row).Count();
+    }
+
+    private static IEnumerable<string> ByQuestions(IEnumerable<Exposure> exposures, Func<Exposure[], string> describe) =>
+        exposures.GroupBy(exposure => string.Join(',', exposure.Questions), (_, found) => describe([.. found]));
+
+    private static string Listed(IEnumerable<string> items) =>
+        items.ToArray() is [_, .., var last] all ? $"{string.Join(", ", all[..^1])} and {last}" : items.Single();
 }

@@ -13,7 +13,13 @@ internal sealed class QueryLog(OwnerTableSource source)
 {
     private (string Group, TableQuery Query)? _recorded;
 
+    /// <summary>Whether the owner has approved the question in spite of a rule.</summary>
+    private bool _isWaived;
+
     public OwnerBook Book { get; } = source.KeepsBook ? OwnerBook.Open(source.Book) : OwnerBook.Transient();
+
+    /// <summary>The rules of level strict.</summary>
+    public EarlierAnswers Earlier => field ??= new(source, Book);
 
     public CountNoise Noise => new(Book.Key);
 
@@ -25,6 +31,7 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>Takes a snapshot of these fields.</summary>
     public OwnerTable Read(TableSchema schema, ImmutableArray<int> fields, CancellationToken cancellation)
     {
+        Earlier.Schema = schema.ToJson();
         using var rows = source.Open(schema, fields);
         return OwnerTable.Read(rows, fields, source.Path, Book.Salt, row => row % source.Parts == source.Part, cancellation);
     }
@@ -32,8 +39,25 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
     public void Check(RoundOrder order, TableQuery? query, ulong? noisyQuestion = null) =>
         ExactGroup.Enter(() =>
-            Book.Check(query is null ? null : EntryOf(order, query), query?.Level == Protection.Audited ? null : noisyQuestion)
-        );
+        {
+            if (query is not null && IsRestricted(query))
+            {
+                _isWaived |= Earlier.Check(order, query, noisyQuestion);
+            }
+            else
+            {
+                Book.Check(null, query is null ? noisyQuestion : null);
+            }
+        });
+
+    /// <summary>Returns if the owner has approved a question that fails a rule, or need not be asked.</summary>
+    public void RequireApproval(RoundOrder order, TableQuery query, string reason)
+    {
+        if (source.AsksOwner)
+        {
+            Earlier.RequireApproval(order, query, reason);
+        }
+    }
 
     /// <summary>Logs an exact answer before it leaves. Repeating the last call costs nothing.</summary>
     public void Record(RoundOrder order, TableQuery query)
@@ -44,16 +68,16 @@ internal sealed class QueryLog(OwnerTableSource source)
             return;
         }
 
-        if (EntryOf(order, query) is { } entry)
+        if (IsRestricted(query))
         {
-            ExactGroup.Enter(() => Book.Enter(entry));
+            ExactGroup.Enter(() => Earlier.Record(order, query));
         }
 
         var question = new LoggedQuestion(
             order.Run.ToString(),
             source.Author,
             query.Text,
-            QueryLevels.NameOf(query.Level),
+            query.IsApproved ? "approved" : QueryLevels.NameOf(query.Level),
             query.MinRows,
             QueryLevels.PartiesOf(order),
             [.. query.Subsets.Prepend(query.Rows).Select(rows => query.Table.SketchOf(query.Fields, rows))]
@@ -63,14 +87,7 @@ internal sealed class QueryLog(OwnerTableSource source)
     }
 
     /// <summary>Logs an answer with sticky noise, by a digest of the question and its data.</summary>
-    public void RecordNoisy(ulong question) => ExactGroup.Enter(() => Book.EnterNoised(question));
+    public void RecordNoisy(ulong question) => ExactGroup.Enter(() => Book.EnterNoised(question, _isWaived));
 
-    private static ExactAnswers? EntryOf(RoundOrder order, TableQuery query) =>
-        query.Level == Protection.Audited
-            ? null
-            : new(
-                ExactGroup.Of(order),
-                query.MinRows,
-                query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true)
-            );
+    private bool IsRestricted(TableQuery query) => source.KeepsBook && (query.IsApproved || query.Level != Protection.Audited);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
@@ -14,6 +15,12 @@ internal sealed record TableQuery(Protection Level, string Text, int MinRows, Ow
 {
     /// <summary>Further row sets with sums of their own, such as groups. They are flagged, but never refused.</summary>
     public IReadOnlyList<int[]> Subsets { get; init; } = [];
+
+    /// <summary>The weight vectors of its sums, for the linear test; null until they are known.</summary>
+    public QuestionWeights? Weights { get; init; }
+
+    /// <summary>Whether it is part of an approved plan: never refused, but binding for later questions at level strict.</summary>
+    public bool IsApproved { get; init; }
 
     /// <summary>The sketches to compare at level strict; null to compare the rows with every earlier subset and the whole table.</summary>
     public ImmutableSortedDictionary<string, ColumnVersion>? Sketches { get; init; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using DemoFl.Privacy;
 using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Learning;
 
@@ -96,6 +97,28 @@ internal sealed class OwnerTable
 
         return table;
     }
+
+    /// <summary>Computes a variable by a row's index. Not thread-safe.</summary>
+    public static Func<int, double> ReaderOf(RowExpression variable, Func<int, double[]> columnOf)
+    {
+        var sources = variable.Fields.Select(field => (Field: field, Values: columnOf(field))).ToArray();
+        double[] row = new double[variable.Fields.Max + 1];
+        return index =>
+        {
+            foreach (var (field, values) in sources)
+            {
+                row[field] = values[index];
+            }
+
+            return variable.Evaluate(row);
+        };
+    }
+
+    /// <summary>Whether a field has been read.</summary>
+    public bool Has(int field) => _columns.ContainsKey(field);
+
+    /// <summary>The file's name of a field's column.</summary>
+    public string NameOf(int field) => _versions[field].Name;
 
     /// <summary>A digest of a row set.</summary>
     public ulong RowHashesOf(IEnumerable<int> rows) => rows.Aggregate(0UL, (digest, row) => digest + RowHashes[row]);

@@ -26,6 +26,12 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>False if one user owns all parties' data, so that queries are neither logged nor restricted by earlier ones.</summary>
     internal bool KeepsBook { get; init; } = true;
 
+    /// <summary>Whether the owner accepts level audited, and so is not asked to approve what a question at strict reveals.</summary>
+    internal bool IsAudited { get; init; }
+
+    /// <summary>Whether a question that would expose rows needs the owner's approval.</summary>
+    internal bool AsksOwner => KeepsBook && !IsAudited;
+
     /// <summary>Tells the owner of a new request.</summary>
     internal Action<OwnerRequest>? OnRequest { get; init; }
 

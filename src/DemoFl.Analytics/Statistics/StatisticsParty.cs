@@ -44,6 +44,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
 
         var (_, log, query) = Read(plan, cancellation);
         query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
+        log.Earlier.Cancellation = cancellation;
         ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
         if (isDryRun)
         {
@@ -86,13 +87,15 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             answer[plan.Parts[AnswerPart.Dropped].Start] = complete.Length - rows.Length;
         }
 
-        if (plan.Parts.Has(AnswerPart.WithheldProducts) && log.Book.RefusalOf(entry!) is not null)
+        var weights = isGuarded ? StatisticsWeights.OfCorrelations(plan, query.Text, table, rows) : null;
+        var compared = query with { Subsets = [rows], Sketches = entry?.Columns, Weights = weights };
+        if (plan.Parts.Has(AnswerPart.WithheldProducts) && (log.Book.RefusalOf(entry!) is not null || !log.Earlier.Admits(compared)))
         {
             Withhold(answer.AsSpan(plan.Parts[AnswerPart.WithheldProducts].Start));
         }
         else if (!fields.IsEmpty)
         {
-            log.Record(order, query with { Subsets = [rows], Sketches = entry?.Columns });
+            log.Record(order, compared);
         }
 
         int[] binned = [.. plan.Numbers.Where(field => plan.Parts.Has(AnswerPart.WithheldBins, field))];
@@ -125,7 +128,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             var log = new QueryLog(source());
             var table = log.Read(plan.Schema, plan.Fields, cancellation);
             var query = new TableQuery(plan.State.Level.ToProtection(), TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
-            _read = new Snapshot(plan.State.Schema, log, query with { Sketches = table.VersionOf(plan.Fields) });
+            _read = new Snapshot(plan.State.Schema, log, query with { Sketches = table.VersionOf(plan.Fields), Weights = StatisticsWeights.OfTotals(plan, query.Text) });
         }
 
         return _read;

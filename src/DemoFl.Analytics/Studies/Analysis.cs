@@ -40,6 +40,9 @@ internal abstract class Analysis
     /// <summary>The variables whose groups the log compares with other questions: a computed category can act as a filter.</summary>
     public virtual IEnumerable<RowExpression> Groupings => Variables.Where(variable => variable is { HasLevels: true, Column: null });
 
+    /// <summary>What the method multiplies with what, for the linear test. By default, every variable with every other.</summary>
+    public virtual IEnumerable<Products> Weights => [new([.. Variables.Select(variable => new[] { variable })], [.. Variables])];
+
     /// <summary>A site sorts its rows by this variable, descending; null to keep their order.</summary>
     public virtual RowExpression? SortedBy => null;
 
@@ -92,6 +95,12 @@ internal abstract class Analysis
         list.Split(',', StringSplitOptions.TrimEntries) is var names && names.All(name => Schema.Fields.Any(field => field.Name == name))
             ? Array.ConvertAll(names, Scope.Bind)
             : Array.ConvertAll(ExpressionParser.ParseList(list), Scope.Bind);
+}
+
+/// <summary>Sums of each term times each value, over the cohort's rows that also have <see cref="Complete"/>.</summary>
+internal sealed record Products(RowExpression[][] Terms, RowExpression[] Values)
+{
+    public RowExpression[] Complete { get; init; } = [];
 }
 
 /// <summary>Ends a question without a result. The message gives the cause and a way out.</summary>

@@ -47,7 +47,7 @@ internal static class RareCategories
         var mapped = ExpressionOperators.Map(FieldType.Category, factor, level =>
             codes[(int)level] is >= 0 and int code ? code : double.NaN
         );
-        return factor with { Evaluate = mapped.Evaluate, Key = $"{factor.Key}[{string.Join(',', codes)}]", Levels = [.. labels] };
+        return factor with { Evaluate = mapped.Evaluate, Key = $"{factor.Key}[{string.Join(',', codes)}]", Levels = [.. labels], Codes = factor.Codes?.Select(code => code < 0 ? -1 : codes[code]).ToArray() ?? codes };
     }
 
     /// <summary>Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped.</summary>
@@ -78,7 +78,9 @@ internal static class RareCategories
             : [.. kept.OrderBy(level => fates[level]).GroupBy(level => fates[level], (_, levels) => levels.ToArray())];
         var codes = groups.SelectMany((group, code) => group.Select(level => (level, code))).ToDictionary();
         string[] labels = Array.ConvertAll(groups, group => LabelOf(Array.ConvertAll(group, level => factor.Levels[level])));
-        return groups is [] ? null : Recode(factor, level => codes.GetValueOrDefault(level, -1), labels);
+        var merged = Recode(factor, level => codes.GetValueOrDefault(level, -1), labels);
+        study.Categories[factor.Source] = merged.Codes!;
+        return groups is [] ? null : merged;
 
         string LabelOf(string[] parts)
         {

@@ -12,7 +12,13 @@ internal sealed record RowSelection(StudyRows Rows, TableQuery Query, ulong Dige
     /// <summary>Logs the round, then answers it. A dry run only checks the log.</summary>
     public PartyAnswer Answer(RoundOrder order, StudyRound round, QueryLog log, CancellationToken cancellation)
     {
-        Rows.Cancellation = cancellation;
+        Rows.Cancellation = log.Earlier.Cancellation = cancellation;
+        if (round.Objection is { } reason)
+        {
+            log.RequireApproval(order, Query, reason);
+            return log.Blank;
+        }
+
         if (round == StudyRound.DryRun)
         {
             log.Check(order, Query, Digest);

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
@@ -67,7 +68,16 @@ internal sealed class Study
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }
 
+    /// <summary>The rows that pass the filter, and lack a required value.</summary>
+    public RowCount Missing { get; private set; }
+
     public List<string> Warnings { get; } = [];
+
+    /// <summary>The <see cref="RowExpression.Codes"/> of each factor after merging, by its source.</summary>
+    public Dictionary<string, int[]> Categories { get; } = [];
+
+    /// <summary>Whether the replay has passed <see cref="DeclareWeightsAsync"/>.</summary>
+    public bool HasDeclaredWeights { get; private set; }
 
     public bool IsStrict => State.Question.IsStrict;
 
@@ -85,6 +95,31 @@ internal sealed class Study
 
     /// <summary>Whether such a count differs from zero by more than its noise.</summary>
     public bool IsSome(long count) => count > (IsStrict ? 3 * _smallest.Deviation : 0);
+
+    /// <summary>The weight vectors of the question's sums, with the categories as merged so far.</summary>
+    public QuestionWeights Weights()
+    {
+        var sets = Analysis.Weights.Select(set => new WeightSet(
+            [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Distinct()],
+            [.. set.Terms.Select(term => Array.ConvertAll(term, v => new WeightVariable(v.Source, v.HasLevels ? Categories.GetValueOrDefault(v.Source) : null)))],
+            [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
+        ));
+        var question = State.Question;
+        return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
+    }
+
+    /// <summary>Fixes the groups and columns before their sums. At level strict, each site then tests them against its earlier answers.</summary>
+    public async Task DeclareWeightsAsync()
+    {
+        HasDeclaredWeights = true;
+        if (IsStrict && !IsRelease3)
+        {
+            await AskAsync(StudyRound.DryRun);
+        }
+    }
+
+    /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
+    public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
 
     /// <summary>Counts cells that may be small: with noise at level strict, otherwise exactly.</summary>
     public Task<long[][]> ScreenAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: IsStrict);
@@ -175,6 +210,7 @@ internal sealed class Study
             throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
         }
 
+        Missing = missing;
         Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
         await UndefinedRows.WarnAsync(this);
         return WithProvenance(await Analysis.RunAsync(this), missing, sites);

@@ -132,20 +132,7 @@ internal sealed class StudyRows
             .Aggregate(0UL, (hash, letter) => Mixing.Of(hash ^ letter));
 
     /// <summary>Computes a variable by a row's index in the table.</summary>
-    private Func<int, double> TableReaderOf(RowExpression variable)
-    {
-        var sources = variable.Fields.Select(field => (Field: field, Values: Table[field])).ToArray();
-        double[] row = new double[variable.Fields.Max + 1];
-        return index =>
-        {
-            foreach (var (field, values) in sources)
-            {
-                row[field] = values[index];
-            }
-
-            return variable.Evaluate(row);
-        };
-    }
+    private Func<int, double> TableReaderOf(RowExpression variable) => OwnerTable.ReaderOf(variable, field => Table[field]);
 
     private void Keep(RowExpression variable, Func<double, bool> holds)
     {

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text;
+using DemoFl.Storage;
 
 namespace DemoFl.Privacy;
 
@@ -12,7 +14,7 @@ public sealed partial class OwnerBook
         return new OwnerBook("", empty.Key, empty);
     }
 
-    /// <summary>Throws if the log is stale, or if <see cref="Enter"/> or <see cref="EnterNoised"/> would. Records nothing.</summary>
+    /// <summary>Throws if the log is stale, or if it would refuse these entries. Records nothing.</summary>
     internal void Check(ExactAnswers? answers, ulong? noisyQuestion = null)
     {
         var pages = Pages();
@@ -21,6 +23,40 @@ public sealed partial class OwnerBook
         {
             RequireNoisyRoom(pages, question);
         }
+    }
+
+    /// <summary>The rule about earlier answers that these entries would break, or null. Throws if the log is stale.</summary>
+    internal string? ObjectionTo(ExactAnswers answers, ulong? noisyQuestion)
+    {
+        _ = Pages();
+        try
+        {
+            Check(answers, noisyQuestion);
+            return null;
+        }
+        catch (BookRefusalException refusal)
+        {
+            return refusal.Message;
+        }
+    }
+
+    /// <summary>The file with the definitions of the weight vectors that exact answers have used, one question a line.</summary>
+    internal static string WeightsPathOf(string book) => $"{book}.weights";
+
+    internal string[] ReadWeights() => _transient is null && File.Exists(WeightsPathOf(_path)) ? File.ReadAllLines(WeightsPathOf(_path)) : [];
+
+    /// <summary>Adds a line unless it is there; false if others were added since the caller read this many.</summary>
+    internal bool TryEnterWeights(string line, int known)
+    {
+        using var fileLock = Lock();
+        string[] lines = ReadWeights();
+        if (_transient is null && lines.Length == known && !lines.Contains(line))
+        {
+            byte[] text = Encoding.UTF8.GetBytes(string.Concat(lines.Append(line).Select(entry => $"{entry}\n")));
+            DurableFile.Write(WeightsPathOf(_path), file => file.Write(text), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
+        return lines.Length == known;
     }
 
     /// <summary>Records the exact preparation of training.</summary>
@@ -95,12 +131,16 @@ public sealed partial class OwnerBook
         }
     }
 
+    /// <summary>An answer that an entry covers adds nothing, even if an approved one is close to it.</summary>
+    private static string? RefusalOf(ExactAnswers answers, ImmutableArray<ExactAnswers> entries) =>
+        entries.Any(answers.AreIn) ? null : entries.Select(answers.RefusalAfter).FirstOrDefault(reason => reason is not null);
+
     /// <summary>The entries with a new one; null if they already cover it.</summary>
-    private ImmutableArray<ExactAnswers>? With(ExactAnswers answers, ImmutableArray<ExactAnswers> entries)
+    private static ImmutableArray<ExactAnswers>? With(ExactAnswers answers, ImmutableArray<ExactAnswers> entries, bool isApproved = false)
     {
-        if (entries.Select(answers.RefusalAfter).FirstOrDefault(reason => reason is not null) is { } refusal)
+        if (!isApproved && RefusalOf(answers, entries) is { } refusal)
         {
-            throw new BookRefusalException($"{refusal} ({Name} is the disclosure log)");
+            throw new BookRefusalException(refusal);
         }
 
         if (entries.Any(answers.AreIn))
@@ -109,7 +149,7 @@ public sealed partial class OwnerBook
         }
 
         var kept = entries.RemoveAll(earlier => earlier.AreIn(answers));
-        return kept.Length < MostAnswers
+        return kept.Length < MostAnswers || isApproved
             ? kept.Add(answers)
             : throw new BookRefusalException(
                 $"its dataset has answered exact sums of {MostAnswers} versions or column sets, which is the maximum; "

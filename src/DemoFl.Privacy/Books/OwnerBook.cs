@@ -68,11 +68,14 @@ public sealed partial class OwnerBook
     /// <summary>Records exact answers before they are sent.</summary>
     /// <exception cref="BookRefusalException">Earlier disclosures forbid the answers.</exception>
     /// <inheritdoc cref="Open" path="/exception"/>
-    public void Enter(ExactAnswers answers)
+    public void Enter(ExactAnswers answers) => Enter(answers, isApproved: false);
+
+    /// <summary>Records exact answers. Those that the owner has approved are never refused.</summary>
+    internal void Enter(ExactAnswers answers, bool isApproved)
     {
         using var fileLock = Lock();
         var pages = Pages();
-        if (With(answers, pages.Answers) is { } entries)
+        if (With(answers, pages.Answers, isApproved) is { } entries)
         {
             WriteNext(pages with { Answers = entries });
         }
@@ -82,11 +85,14 @@ public sealed partial class OwnerBook
     /// <param name="question">A hash of the query and of the data that it reads.</param>
     /// <exception cref="BookRefusalException">The limit on distinct noisy queries is reached.</exception>
     /// <inheritdoc cref="Open" path="/exception"/>
-    public void EnterNoised(ulong question)
+    public void EnterNoised(ulong question) => EnterNoised(question, isApproved: false);
+
+    /// <summary>Records a noisy query. One that the owner has approved may exceed the limit.</summary>
+    internal void EnterNoised(ulong question, bool isApproved)
     {
         using var fileLock = Lock();
         var pages = Pages();
-        if (pages.Noised.Contains(question))
+        if (pages.Noised.Contains(question) || (isApproved && pages.Noised.Length >= MostNoised))
         {
             return;
         }
@@ -172,7 +178,7 @@ public sealed partial class OwnerBook
         Store(pages with { Marks = pages.Marks.Add(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))) });
 
     private static string? RefusalOf(ExactAnswers answers, DisclosureLogFile pages) =>
-        pages.Answers.Select(answers.RefusalAfter).FirstOrDefault(r => r is not null);
+        RefusalOf(answers, pages.Answers);
 
     private DisclosureLogFile Load() => _transient ?? DisclosureLogFile.Read(_path);
 

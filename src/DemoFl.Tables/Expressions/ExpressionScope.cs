@@ -50,7 +50,7 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             { Kind: SyntaxKind.Name } => Named(syntax),
             { Kind: SyntaxKind.Call, Value: "I", Operands: [var inner] } => Bind(inner) with { Name = syntax.Source },
-            _ => Compute(syntax) with { Name = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
+            _ => Compute(syntax) with { Name = syntax.Source, Source = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
         };
         return bound.Key.Length <= MaxExpandedLength ? bound : throw syntax.Error("it is too long once derived columns are written out");
     }
@@ -87,7 +87,7 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             var known = Columns.Select(column => column.Name);
             return bool.TryParse(name.Value, out bool truth)
-                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Key = $"{truth}" }
+                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Source = name.Value, Key = $"{truth}" }
                 : throw name.Error($"there is no such column (a category needs quotes); known are {string.Join(", ", known)}");
         }
 
@@ -97,6 +97,7 @@ internal sealed class ExpressionScope(TableSchema schema)
             : new RowExpression(field.Type, row => row[index])
             {
                 Name = field.Name,
+                Source = field.Name,
                 Key = $"#{index}",
                 Fields = [index],
                 Column = field,

@@ -15,6 +15,12 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
     /// <summary>Equal for expressions that differ only in spelling, or in naming a derived column rather than repeating it.</summary>
     public string Key { get; init; } = "";
 
+    /// <summary>A text that binds to the same values, up to <see cref="Codes"/> and to standardisation.</summary>
+    public string Source { get; init; } = "";
+
+    /// <summary>After a recoding, the category of each of the source's, or -1 for none; otherwise null.</summary>
+    public int[]? Codes { get; init; }
+
     /// <summary>The schema fields that it reads.</summary>
     public ImmutableSortedSet<int> Fields { get; init; } = [];
 
@@ -23,6 +29,9 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
 
     /// <summary>The categories by index; empty for numbers and dates.</summary>
     public ImmutableArray<string> Levels { get; init; } = Type == FieldType.YesNo ? ["false", "true"] : [];
+
+    /// <summary>Whether every value is known to be 0 or 1.</summary>
+    public bool IsIndicator => Type == FieldType.YesNo || Column is { Type: FieldType.Integer, Minimum: 0, Maximum: 1 };
 
     public bool HasLevels => !Levels.IsEmpty;
 

@@ -29,6 +29,12 @@ internal sealed class TableOne : Analysis
 
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
+    /// <summary>The groups weigh every column, and every column weighs the groups. Unless rows must be complete, each has its own rows.</summary>
+    public override IEnumerable<Products> Weights =>
+        from columns in Question.IsStrict ? [_columns] : _columns.Chunk(1)
+        from products in (Products[])[new([_by], columns), new([.. columns.Chunk(1)], _by)]
+        select products with { Complete = columns };
+
     public override long MaxValues =>
         (1L + _by.Sum(by => by.Levels.Length)) * (1 + _columns.Sum(c => c.HasLevels ? c.Levels.Length : QuartileSearch.MaxCounts));
 
@@ -43,6 +49,21 @@ internal sealed class TableOne : Analysis
             : null);
         RowExpression[] factors = [.. shown.OfType<RowExpression>().Where(c => c.HasLevels)];
         RowExpression[] numbers = [.. shown.OfType<RowExpression>().Where(c => !c.HasLevels)];
+
+        if (by is not [])
+        {
+            RowExpression[] indicators = [.. factors.SelectMany(DesignMatrix.IndicatorsOf)];
+            await IsolationTest.RequireAsync(study, indicators, numbers);
+        }
+
+        await study.DeclareWeightsAsync();
+        if (study.IsStrict && study.IsSome(study.Missing.Rows))
+        {
+            study.Warnings.Add(
+                $"The table describes complete cases: {study.Missing} rows lack a value in some column, and are left out of every line. "
+                    + "To describe all rows, ask in a plan or at level audited, or give incomplete columns a table of their own."
+            );
+        }
 
         long[][] cells = await study.CountAsync([groups, .. factors.Select(factor => Tabulation.Of([.. by, factor]))]);
         var moments = await GroupMoments.OfAsync(study, numbers, groups);

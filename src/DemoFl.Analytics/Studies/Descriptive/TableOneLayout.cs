@@ -96,7 +96,7 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, and need {4L * study.MinRows} values.";
         string tests =
             $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
-        return new TaskResult(by is null ? "Table 1" : $"Table 1 by {study.Labels.Of(by)}", tables)
+        return new TaskResult($"Table 1{(by is null ? "" : $" by {study.Labels.Of(by)}")}{(study.IsStrict ? " (complete cases)" : "")}", tables)
         {
             Shown = [printed],
             Notes = by is null ? [quartiles] : [tests, quartiles],

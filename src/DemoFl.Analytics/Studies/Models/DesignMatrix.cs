@@ -11,14 +11,12 @@ internal sealed class DesignMatrix
     /// <summary>The minimum rows per coefficient, so that the sums are too few to reconstruct rows.</summary>
     public const int RowsPerCoefficient = 10;
 
-    private readonly RowExpression[] _variables;
-
     /// <summary>Each column with its term, and the category of each of the term's variables; -1 for a number.</summary>
     private readonly List<(int[] Term, int[] Levels, RowExpression Value)> _columns = [];
 
-    private DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
+    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
     {
-        _variables = variables;
+        Variables = variables;
         List<int[]> spanned =
             formula.HasIntercept || hasBaseline
                 ?
@@ -57,11 +55,14 @@ internal sealed class DesignMatrix
         Columns = [.. _columns.Select(column => column.Value)];
     }
 
+    /// <summary>The formula's variables, merged and with their references first.</summary>
+    public RowExpression[] Variables { get; }
+
     public RowExpression[] Columns { get; }
 
     public bool HasIntercept => _columns is [{ Term: [] }, ..];
 
-    public IEnumerable<string> References => _variables.Where(v => v.HasLevels).Select(v => $"{v.Name} = {v.Levels[0]}");
+    public IEnumerable<string> References => Variables.Where(v => v.HasLevels).Select(v => $"{v.Name} = {v.Levels[0]}");
 
     /// <summary>Each term that no interaction contains, with the columns that remain without it, as in R's <c>drop1</c>.</summary>
     public IEnumerable<(string Term, int[] Remaining)> Droppable =>
@@ -81,7 +82,7 @@ internal sealed class DesignMatrix
             if (term is not [var one] || levels[0] < 0)
             {
                 var parts = term.Zip(levels, (v, level) =>
-                    labels.Of(_variables[v]) + (level < 0 ? "" : $": {labels.Of(_variables[v], level)}")
+                    labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
                 );
                 yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts)) { Column = index };
                 continue;
@@ -89,14 +90,14 @@ internal sealed class DesignMatrix
 
             if (index == 0 || _columns[index - 1].Term != term)
             {
-                yield return new ModelLine(labels.Of(_variables[one]));
+                yield return new ModelLine(labels.Of(Variables[one]));
                 if (levels[0] > 0)
                 {
-                    yield return new ModelLine($"  {labels.Of(_variables[one], 0)}") { IsReference = true };
+                    yield return new ModelLine($"  {labels.Of(Variables[one], 0)}") { IsReference = true };
                 }
             }
 
-            yield return new ModelLine($"  {labels.Of(_variables[one], levels[0])}") { Column = index };
+            yield return new ModelLine($"  {labels.Of(Variables[one], levels[0])}") { Column = index };
         }
     }
 
@@ -138,7 +139,7 @@ internal sealed class DesignMatrix
             }
         }
 
-        return new DesignMatrix(formula, await ScaleAsync(study, formula, variables), hasBaseline);
+        return design;
     }
 
     /// <summary>Standardises the variables that are written <c>scale(x)</c>, by the mean and standard deviation of the rows used.</summary>
@@ -181,24 +182,29 @@ internal sealed class DesignMatrix
         }
     }
 
+    /// <summary>One column for each category; none for a number.</summary>
+    public static IEnumerable<RowExpression> IndicatorsOf(RowExpression variable) =>
+        variable.Levels.Select((label, level) => Indicator(variable, level, label));
+
+    private static RowExpression Indicator(RowExpression variable, int level, string label) =>
+        ExpressionOperators.Map(FieldType.YesNo, variable, x => x == level ? 1 : 0) with
+        {
+            Name = $"{variable.Name}[{label}]",
+            Key = $"{variable.Key}={level}",
+            Fields = variable.Fields,
+        };
+
     private static (int Level, RowExpression Value)[] Code(RowExpression variable, bool dropsReference)
     {
-        var indicators = variable.Levels.Select(
-            (label, level) =>
-                ExpressionOperators.Map(FieldType.Number, variable, x => x == level ? 1 : 0) with
-                {
-                    Name = $"{variable.Name}[{(dropsReference ? "T." : "")}{label}]",
-                    Key = $"{variable.Key}={level}",
-                    Fields = variable.Fields,
-                }
-        );
+        var indicators = variable.Levels.Select((label, level) => Indicator(variable, level, dropsReference ? $"T.{label}" : label));
         return variable.HasLevels ? [.. indicators.Index().Skip(dropsReference ? 1 : 0)] : [(-1, variable)];
     }
 
     private static RowExpression Product(RowExpression[] factors)
     {
-        return new(FieldType.Number, Multiply)
+        return new(Array.TrueForAll(factors, f => f.IsIndicator) ? FieldType.YesNo : FieldType.Number, Multiply)
         {
+            Levels = [],
             Name = string.Join(':', factors.Select(f => f.Name)),
             Key = string.Join(':', factors.Select(f => f.Key)),
             Fields = [.. factors.SelectMany(f => f.Fields)],
@@ -216,12 +222,12 @@ internal sealed class DesignMatrix
         }
     }
 
-    private string NameOf(int[] term) => string.Join(':', term.Select(variable => _variables[variable].Name));
+    private string NameOf(int[] term) => string.Join(':', term.Select(variable => Variables[variable].Name));
 
     /// <summary>The cells that a term's coefficients rest on. One that is known to be empty has no coefficient, and reveals no row.</summary>
     private (Tabulation, Func<long, bool>) SupportOf(Study study, int[] term)
     {
-        var kinds = term.Select(variable => _variables[variable]).ToLookup(variable => variable.HasLevels);
+        var kinds = term.Select(variable => Variables[variable]).ToLookup(variable => variable.HasLevels);
         var cells = Tabulation.Of([.. kinds[true]]);
         return kinds[false].Any()
             ? (cells.Varying(Product([.. kinds[false]])), rows => study.IsEnough(rows))

@@ -62,7 +62,7 @@ internal sealed record FittedModel(
                 .. tests[^1].Rows.Select(row => (object?[])[row[0], $"{row[1]:0.00}", .. row[2..^1], TestResult.TextOf((double?)row[^1])]),
             ],
         };
-        (details["formula"], details["robust"], details["event"]) = (Question.Formula, Question.Robust, Event);
+        (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, Question.Robust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
         return new TaskResult($"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}", [coefficients, .. tests])
         {

@@ -33,6 +33,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Variables => [_outcome, .. Formula.Variables, .. Multipliers];
 
+    protected override RowExpression Outcome => _outcome;
+
     public override async Task<TaskResult> RunAsync(Study study)
     {
         if (await study.HaveEnoughAsync(Tabulation.Of().Varying(_outcome)) is [false])
@@ -40,7 +42,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
             throw new StudyRefusal($"too few rows differ from the rest in '{_outcome.Name}' ({study.Minimum}); widen the filter");
         }
 
-        var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline: false);
+        var design = await DesignAsync(study, hasBaseline: false);
         var outcome = BinaryOutcome.Oriented(study, (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0], followsWords: false);
         double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(rows, outcome)]);
         double intercept = totals is []

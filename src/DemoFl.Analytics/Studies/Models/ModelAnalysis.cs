@@ -31,7 +31,31 @@ internal abstract class ModelAnalysis : Analysis
         }
     }
 
+    public override IEnumerable<Products> Weights
+    {
+        get
+        {
+            RowExpression[] multiplier = _weights is null ? [] : [_weights];
+            var terms = Formula.Terms.Select(term => Array.ConvertAll(term, i => Formula.Variables[i])).Append([Outcome]).Append([]);
+            return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])];
+        }
+    }
+
     protected ModelFormula Formula { get; }
+
+    /// <summary>The outcome or event, which the score multiplies with every column.</summary>
+    protected abstract RowExpression Outcome { get; }
+
+    /// <summary>The design, once it has passed the rules on small cells and the linear test.</summary>
+    protected async Task<DesignMatrix> DesignAsync(Study study, bool hasBaseline)
+    {
+        var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
+        var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
+        RowExpression[] columns = [.. design.Columns, .. outcome.IsIndicator ? [outcome] : (RowExpression[])[]];
+        await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome));
+        await study.DeclareWeightsAsync();
+        return new DesignMatrix(Formula, await DesignMatrix.ScaleAsync(study, Formula, design.Variables), hasBaseline);
+    }
 
     /// <summary>A site's sums for one model.</summary>
     /// <param name="rows">The site's rows.</param>

@@ -162,6 +162,7 @@ internal sealed class ModelFormula
             : _scope.Bind(call with { Value = "factor", Operands = call.Operands[..1] }) with
             {
                 Name = plain.Name,
+                Source = $"factor({call.Operands[0].Source})",
             };
         if (call.Operands is [_, var argument])
         {

@@ -18,6 +18,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Variables => [_outcome.Time, _outcome.Event, .. Formula.Variables, .. Multipliers];
 
+    protected override RowExpression Outcome => _outcome.Event;
+
     public override RowExpression SortedBy => _outcome.Time;
 
     /// <summary>Risks are compared only within a site's risk sets.</summary>
@@ -27,7 +29,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
     {
         var outcome = _outcome.Oriented(study);
         long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
-        var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline: true);
+        var design = await DesignAsync(study, hasBaseline: true);
         var model = await FitAsync(study, design, intercept: 0, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
         return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event) }).ToResult(
             "Cox regression",

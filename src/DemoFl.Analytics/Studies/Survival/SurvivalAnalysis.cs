@@ -41,6 +41,8 @@ internal sealed class SurvivalAnalysis : Analysis
 
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
+    public override IEnumerable<Products> Weights => [new([_by, [_outcome.Event], [.. _by, _outcome.Event]], [.. Variables])];
+
     /// <summary>A count needs one word, and not the six of a real number, so <see cref="TimeGrid"/> has room for more intervals.</summary>
     public override long MaxValues => (long)Exits.Cells * (Release3Study.MaxIntervals + 1) * Tabulation.Of(_by).Labels.Length;
 
@@ -48,6 +50,7 @@ internal sealed class SurvivalAnalysis : Analysis
     {
         var outcome = _outcome.Oriented(study);
         var by = await RareCategories.MergeAsync(study, _by);
+        await study.DeclareWeightsAsync();
         long?[] events = await outcome.CountEventsAsync(study, Tabulation.Of(by));
         var grid = await TimeGrid.OfAsync(study, outcome.Time, _step, _times);
         var counts = new ExitCounts(study, outcome, by.SingleOrDefault(), grid);

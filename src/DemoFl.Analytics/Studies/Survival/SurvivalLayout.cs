@@ -42,7 +42,7 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             Details = new JsonObject
             {
                 ["formula"] = formula,
-                ["event"] = happened,
+                ["outcomeEvent"] = happened,
                 ["events"] = events.Contains(null) ? null : events.Sum(),
                 ["step"] = TimeGrid.Multiples(grid.Step, 1)[0],
                 ["exact"] = IsExact,

@@ -1,0 +1,96 @@
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>Values of a site's rows that follow from exact answers.</summary>
+/// <param name="Column">The file's column.</param>
+/// <param name="Questions">The indices of questions whose answers suffice.</param>
+/// <param name="Row">The one row whose value follows; null for a sum over a few.</param>
+/// <param name="Rows">The number of rows.</param>
+internal sealed record Exposure(string Column, int[] Questions, int? Row, int Rows = 1);
+
+/// <summary>
+/// Finds what new questions reveal about single rows, together with earlier ones. For each column, it puts all weight vectors that are
+/// applied to that column side by side. It sees one site's rows, which is cautious: other sites' rows can only lower a leverage.
+/// </summary>
+internal sealed class LinearTest
+{
+    /// <summary>Bounds the work, which grows with the square of the vectors.</summary>
+    public const int MaxVectors = 2_000;
+
+    private readonly WeightVectors _vectors;
+    private readonly int _firstNew;
+    private readonly double[][] _gram;
+
+    /// <summary>The rows that all vectors together isolate. Those of one column can isolate no other.</summary>
+    private readonly (int Row, double[] Values)[] _candidates;
+
+    private readonly Dictionary<string, Projection> _projections = [];
+
+    /// <param name="vectors">The vectors of the earlier questions, then of the new ones; at most <see cref="MaxVectors"/>.</param>
+    /// <param name="firstNew">The index of the first new question.</param>
+    /// <param name="cancellation">Ends the passes over the rows.</param>
+    public LinearTest(WeightVectors vectors, int firstNew, CancellationToken cancellation)
+    {
+        var matrix = vectors.ToMatrix(cancellation);
+        (_vectors, _firstNew, _gram) = (vectors, firstNew, matrix.Gram());
+        _candidates = [.. matrix.IsolatedBy(new Projection(_gram))];
+    }
+
+    private IEnumerable<WeightUse[]> Columns =>
+        _vectors.Uses.GroupBy(use => use.Column, (_, uses) => uses.ToArray()).Where(uses => Array.Exists(uses, IsNew));
+
+    /// <summary>
+    /// The rows that only a combination of sets isolates. One set does so for a site's only patient in a common category, whom the other
+    /// sites' rows hide; the test within the question has checked that.
+    /// </summary>
+    public IEnumerable<Exposure> Combined() =>
+        from uses in Columns
+        from row in Isolated(uses)
+        where !uses.GroupBy(use => use.Set).Any(set => Isolates(set, row.Values))
+        select new Exposure(uses[0].Column, Needed(uses, row.Values), row.Row);
+
+    /// <summary>The rows that a new set isolates on its own.</summary>
+    public IEnumerable<Exposure> Alone() =>
+        from uses in Columns
+        from row in Isolated(uses)
+        from set in uses.Where(IsNew).GroupBy(use => use.Set).Where(set => Isolates(set, row.Values)).Take(1)
+        select new Exposure(uses[0].Column, [set.First().Question], row.Row);
+
+    /// <summary>Groups of different sets that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.</summary>
+    public IEnumerable<Exposure> CloseGroups(int minRows) =>
+        from uses in Columns
+        let groups = uses.Where(use => !use.IsSample && _vectors.IsIndicator(use.Vector)).DistinctBy(use => use.Vector).ToArray()
+        from pair in groups.SelectMany((_, i) => groups.Take(i), (later, earlier) => (Later: later, Earlier: earlier))
+        where (IsNew(pair.Later) || IsNew(pair.Earlier)) && pair.Later.Set != pair.Earlier.Set
+        let common = _gram[pair.Later.Vector][pair.Earlier.Vector]
+        let distance = _gram[pair.Later.Vector][pair.Later.Vector] + _gram[pair.Earlier.Vector][pair.Earlier.Vector] - (2 * common)
+        where distance >= 2 && distance < Math.Min(minRows, common)
+        select new Exposure(uses[0].Column, [.. new[] { pair.Earlier.Question, pair.Later.Question }.Distinct().Order()], null, (int)distance);
+
+    private bool IsNew(WeightUse use) => use.Question >= _firstNew;
+
+    /// <summary>The rows that the vectors isolate, and that the earlier ones did not.</summary>
+    private IEnumerable<(int Row, double[] Values)> Isolated(WeightUse[] uses) =>
+        _candidates.Where(row => Isolates(uses, row.Values) && !Isolates(uses.Where(use => !IsNew(use)), row.Values));
+
+    /// <summary>Questions that isolate a row, none of which can be spared. The earliest are preferred.</summary>
+    private int[] Needed(WeightUse[] uses, double[] row)
+    {
+        var needed = uses.Select(use => use.Question).ToHashSet();
+        foreach (int spared in needed.OrderDescending().ToArray())
+        {
+            if (Isolates(uses.Where(use => use.Question != spared && needed.Contains(use.Question)), row))
+            {
+                needed.Remove(spared);
+            }
+        }
+
+        return [.. needed.Order()];
+    }
+
+    private bool Isolates(IEnumerable<WeightUse> uses, double[] row)
+    {
+        int[] columns = [.. uses.Select(use => use.Vector).Distinct().Order()];
+        string key = string.Join(',', columns);
+        return (_projections.TryGetValue(key, out var known) ? known : _projections[key] = new Projection(_gram, columns)).Isolates(row);
+    }
+}

@@ -1,0 +1,120 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using DemoFl.Analytics.Studies;
+using MathNet.Numerics.Distributions;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>A tall matrix that is computed a block of rows at a time, so that memory does not grow with rows times columns.</summary>
+/// <param name="rows">The number of rows.</param>
+/// <param name="width">The number of columns.</param>
+/// <param name="blockAt">The columns of <see cref="Block"/> rows from an index on, with zeros after the last row.</param>
+/// <param name="cancellation">Checked for each block.</param>
+internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> blockAt, CancellationToken cancellation)
+{
+    /// <summary>A multiple of every vector length. A block of 200 columns fits the second-level cache.</summary>
+    public const int Block = 256;
+
+    /// <summary>The random projections that estimate a leverage (Drineas et al., JMLR 13, 2012).</summary>
+    private const int Projections = 8;
+
+    /// <summary>An estimate falls below this share of the leverage once in ten million rows.</summary>
+    private const double WorstEstimate = 0.01;
+
+    private IEnumerable<(int First, double[][] Columns)> Blocks =>
+        Enumerable
+            .Range(0, (rows + Block - 1) / Block)
+            .Select(index =>
+            {
+                cancellation.ThrowIfCancellationRequested();
+                return (index * Block, blockAt(index * Block));
+            });
+
+    /// <summary>The cross products X'X.</summary>
+    public double[][] Gram()
+    {
+        double[][] gram = [.. Enumerable.Range(0, width).Select(_ => new double[width])];
+        foreach (var (_, columns) in Blocks)
+        {
+            for (int i = 0; i < width; i += 2)
+            {
+                for (int j = 0; j <= i; j += 4)
+                {
+                    AddTile(gram, columns, i, j);
+                }
+            }
+        }
+
+        return [.. gram.Select((row, i) => row.Select((value, j) => j <= i ? value : gram[j][i]).ToArray())];
+    }
+
+    /// <summary>The rows that a projection isolates, with their values. Few can be, since leverages add up to the rank.</summary>
+    public IEnumerable<(int Row, double[] Values)> IsolatedBy(Projection projection)
+    {
+        double[][] directions =
+        [
+            .. Enumerable.Range(0, Projections).Select(_ => projection.Direction([.. Normal.Samples(0, 1).Take(width)], width)),
+        ];
+        var (projected, squares) = (new double[Block], new double[Block]);
+        foreach (var (first, columns) in Blocks)
+        {
+            Array.Clear(squares);
+            foreach (double[] direction in directions)
+            {
+                Array.Clear(projected);
+                for (int j = 0; j < width; j++)
+                {
+                    LikelihoodSums.AddTo(projected, direction[j], columns[j]);
+                }
+
+                for (int row = 0; row < Block; row++)
+                {
+                    squares[row] += projected[row] * projected[row];
+                }
+            }
+
+            for (int row = 0; row < Block; row++)
+            {
+                if (
+                    squares[row] >= Projections * WorstEstimate * Projection.MaxLeverage
+                    && RowOf(columns, row) is var values
+                    && projection.Isolates(values)
+                )
+                {
+                    yield return (first + row, values);
+                }
+            }
+        }
+    }
+
+    private static double[] RowOf(double[][] columns, int row) => Array.ConvertAll(columns, column => column[row]);
+
+    /// <summary>Adds two by four products, whose sums stay in registers. Beyond the last column, that column stands in.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void AddTile(double[][] gram, double[][] columns, int i, int j)
+    {
+        ReadOnlySpan<Vector<double>> a = At(columns, i), b = At(columns, i + 1);
+        ReadOnlySpan<Vector<double>> w = At(columns, j), x = At(columns, j + 1), y = At(columns, j + 2), z = At(columns, j + 3);
+        Vector<double> aw = default, ax = default, ay = default, az = default, bw = default, bx = default, by = default, bz = default;
+        for (int k = 0; k < a.Length; k++)
+        {
+            (aw, bw) = (Vector.MultiplyAddEstimate(a[k], w[k], aw), Vector.MultiplyAddEstimate(b[k], w[k], bw));
+            (ax, bx) = (Vector.MultiplyAddEstimate(a[k], x[k], ax), Vector.MultiplyAddEstimate(b[k], x[k], bx));
+            (ay, by) = (Vector.MultiplyAddEstimate(a[k], y[k], ay), Vector.MultiplyAddEstimate(b[k], y[k], by));
+            (az, bz) = (Vector.MultiplyAddEstimate(a[k], z[k], az), Vector.MultiplyAddEstimate(b[k], z[k], bz));
+        }
+
+        ReadOnlySpan<Vector<double>> sums = [aw, ax, ay, az, bw, bx, by, bz];
+        for (int at = 0; at < sums.Length; at++)
+        {
+            if (i + (at / 4) < gram.Length && j + (at % 4) < gram.Length)
+            {
+                gram[i + (at / 4)][j + (at % 4)] += Vector.Sum(sums[at]);
+            }
+        }
+    }
+
+    private static ReadOnlySpan<Vector<double>> At(double[][] columns, int index) =>
+        MemoryMarshal.Cast<double, Vector<double>>(columns[Math.Min(index, columns.Length - 1)].AsSpan(0, Block));
+}

@@ -1,0 +1,74 @@
+using System.Text.Json;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>The weight vectors of a dataset's answers at level strict and of its approved ones, and the test of new questions against them.</summary>
+/// <param name="source">The dataset.</param>
+/// <param name="book">Its disclosure log.</param>
+internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
+{
+    /// <summary>The entries, oldest first.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged.</exception>
+    public QuestionWeights[] Read()
+    {
+        try
+        {
+            return Array.ConvertAll(book.ReadWeights(), QuestionWeights.Parse);
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException($"{OwnerBook.WeightsPathOf(source.Book)} is damaged; restore it from a backup.", e);
+        }
+    }
+
+    /// <summary>Tests new questions against the earlier ones that share a column; null if there are too many vectors.</summary>
+    /// <param name="earlier">The log's entries.</param>
+    /// <param name="asked">The new questions.</param>
+    /// <param name="table">The snapshot that they read. Further columns are read from the file.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    /// <returns>The test, and the questions that its indices refer to.</returns>
+    public (LinearTest? Test, QuestionWeights[] Questions) Test(
+        QuestionWeights[] earlier,
+        QuestionWeights[] asked,
+        OwnerTable table,
+        CancellationToken cancellation
+    )
+    {
+        var columns = asked.SelectMany(question => question.Columns.Values).ToHashSet();
+        QuestionWeights[] all = [.. earlier.Where(question => columns.Overlaps(question.Columns.Values)), .. asked];
+        var vectors = new WeightVectors(all, table.Rows, (schema, fields) =>
+        {
+            bool isOwn = schema.ToJson() == asked[0].Schema;
+            var others = ReadFurther(schema, [.. fields.Where(field => !isOwn || !table.Has(field))], cancellation);
+            if (others is not null && others.Rows != table.Rows)
+            {
+                throw new NoAnswerException("its dataset has changed during the question; ask again");
+            }
+
+            return field => (isOwn && table.Has(field) ? table : others)?[field];
+        });
+        return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, all.Length - asked.Length, cancellation), all);
+    }
+
+    /// <summary>Null if the table no longer fits. It has then changed, which the rule on changed columns covers.</summary>
+    private OwnerTable? ReadFurther(TableSchema schema, int[] fields, CancellationToken cancellation)
+    {
+        if (fields is [])
+        {
+            return null;
+        }
+
+        try
+        {
+            using var rows = source.Open(schema, fields);
+            return OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
+        }
+        catch (Exception e) when (e is InvalidDataException or MisfitException)
+        {
+            return null;
+        }
+    }
+}

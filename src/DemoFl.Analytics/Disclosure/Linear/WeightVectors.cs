@@ -1,0 +1,190 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Text;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>A weight vector's use by a question.</summary>
+/// <param name="Question">The question's index.</param>
+/// <param name="Set">Numbers the sets of all questions.</param>
+/// <param name="Vector">The vector's index.</param>
+/// <param name="Column">The file's column that it is applied to.</param>
+/// <param name="IsSample">See <see cref="WeightSet.IsSample"/>.</param>
+internal readonly record struct WeightUse(int Question, int Set, int Vector, string Column, bool IsSample);
+
+/// <summary>The weight vectors of several questions over a site's rows, recomputed from their definitions. Equal ones are kept once.</summary>
+internal sealed class WeightVectors
+{
+    private readonly int _rows;
+    private readonly OrderedDictionary<Hash256, BitArray> _masks = [];
+    private readonly OrderedDictionary<string, Func<int, double>> _variables = [];
+    private readonly OrderedDictionary<string, (int Mask, Factor[] Factors)> _vectors = [];
+    private readonly Dictionary<string, BitArray> _conditions = [];
+
+    /// <param name="questions">The questions.</param>
+    /// <param name="rows">The site's number of rows.</param>
+    /// <param name="read">The values by field, given a schema and the fields needed; null for a field that cannot be read.</param>
+    public WeightVectors(IReadOnlyList<QuestionWeights> questions, int rows, Func<TableSchema, ImmutableArray<int>, Func<int, double[]?>> read)
+    {
+        (_rows, int sets) = (rows, 0);
+        foreach (var (id, ofSchema) in questions.Index().GroupBy(question => question.Item.Schema).Index())
+        {
+            var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(ofSchema.Key));
+            var columnOf = read(schema, [.. ofSchema.SelectMany(question => question.Item.Columns.Keys).Distinct().Order()]);
+            foreach (var (index, question) in ofSchema.Where(question => question.Item.Columns.Keys.All(field => columnOf(field) is not null)))
+            {
+                var source = new Source(id, new ExpressionScope(schema), columnOf!);
+                if (question.Derive is { } definitions)
+                {
+                    source.Scope.Define(definitions);
+                }
+
+                foreach (var set in question.Sets)
+                {
+                    int number = sets++;
+                    Uses.AddRange(
+                        from vector in Add(source, question.Where, set)
+                        from field in set.Values.Except(vector.Fields)
+                        select new WeightUse(index, number, vector.Index, question.Columns[field], set.IsSample)
+                    );
+                }
+            }
+        }
+    }
+
+    public List<WeightUse> Uses { get; } = [];
+
+    public int Count => _vectors.Count;
+
+    /// <summary>Whether a vector has only zeros and ones.</summary>
+    public bool IsIndicator(int vector) => Array.TrueForAll(_vectors.GetAt(vector).Value.Factors, factor => factor.Holds is not null);
+
+    /// <summary>The vectors as columns.</summary>
+    public RowMatrix ToMatrix(CancellationToken cancellation)
+    {
+        var (masks, values, block) = (Buffers(_masks.Count), Buffers(_variables.Count), Buffers(Count));
+        return new RowMatrix(_rows, Count, BlockAt, cancellation);
+
+        static double[][] Buffers(int count) => [.. Enumerable.Range(0, count).Select(_ => new double[RowMatrix.Block])];
+
+        double[][] BlockAt(int first)
+        {
+            int count = Math.Min(RowMatrix.Block, _rows - first);
+            foreach (var (mask, buffer) in _masks.Values.Zip(masks))
+            {
+                for (int row = 0; row < buffer.Length; row++)
+                {
+                    buffer[row] = row < count && mask[first + row] ? 1 : 0;
+                }
+            }
+
+            foreach (var (valueAt, buffer) in _variables.Values.Zip(values))
+            {
+                for (int row = 0; row < count; row++)
+                {
+                    buffer[row] = valueAt(first + row) is var value and not double.NaN ? value : 0;
+                }
+            }
+
+            foreach (var ((mask, factors), column) in _vectors.Values.Zip(block))
+            {
+                masks[mask].CopyTo(column, 0);
+                Array.ForEach(factors, factor => factor.Multiply(column, values[factor.Variable]));
+            }
+
+            return block;
+        }
+    }
+
+    private IEnumerable<(int Index, IEnumerable<int> Fields)> Add(Source source, string? where, WeightSet set)
+    {
+        int mask = MaskOf(source, where, set);
+        foreach (var term in set.Terms.Prepend([]))
+        {
+            var bound = Array.ConvertAll(term, variable => source.Scope.Bind(variable.Expression));
+            IEnumerable<Factor[]> products = [[]];
+            foreach (var (variable, expression) in term.Zip(bound))
+            {
+                Factor[] factors = [.. FactorsOf(source, variable, expression, isAlone: term.Length == 1)];
+                products = products.SelectMany(_ => factors, (before, next) => (Factor[])[.. before, next]);
+            }
+
+            foreach (var factors in products.Take(LinearTest.MaxVectors + 1))
+            {
+                _vectors.TryAdd($"{mask} {string.Join(' ', factors.Select(f => f.Key).Order(StringComparer.Ordinal))}", (mask, factors), out int index);
+                yield return (index, bound.SelectMany(expression => expression.Fields));
+            }
+        }
+    }
+
+    /// <summary>An indicator for each category that the site has, or else the number. Centring a main effect leaves the span as it is.</summary>
+    private IEnumerable<Factor> FactorsOf(Source source, WeightVariable variable, RowExpression expression, bool isAlone)
+    {
+        var valueAt = OwnerTable.ReaderOf(expression, source.ColumnOf);
+        int levels = variable.Part is { } part ? DateLevels.Of(part).Length : expression.Levels.Length;
+        _variables.TryAdd(
+            $"{source.Id} {expression.Key} {variable.Part}",
+            variable.Part is { } placed ? row => valueAt(row) is var day and not double.NaN ? DateLevels.PlaceOf(placed, day) : 0 : valueAt,
+            out int index
+        );
+        if (levels == 0)
+        {
+            var known = Enumerable.Range(0, _rows).Select(valueAt).Where(value => !double.IsNaN(value));
+            return [new Factor(index, null, isAlone ? known.Take(RowMatrix.Block).DefaultIfEmpty().Average() : 0)];
+        }
+
+        int[] codes = variable.Codes ?? [.. Enumerable.Range(0, levels)];
+        var present = levels > ExpressionFunctions.MaxIntervals
+            ? Enumerable.Range(0, _rows).Select(valueAt).Where(level => !double.IsNaN(level)).Select(level => codes[(int)level])
+            : codes;
+        return present.Distinct().Where(code => code >= 0).Select(code => new Factor(index, Array.ConvertAll(codes, c => c == code ? 1.0 : 0), 0));
+    }
+
+    private int MaskOf(Source source, string? where, WeightSet set)
+    {
+        var mask = new BitArray(_rows, true);
+        foreach (var (text, isFilter) in set.Complete.Select(text => (text, false)).Concat(where is null ? [] : [(where, true)]))
+        {
+            var expression = source.Scope.Bind(text);
+            string key = $"{source.Id} {isFilter} {expression.Key}";
+            if (!_conditions.TryGetValue(key, out var holds))
+            {
+                var valueAt = OwnerTable.ReaderOf(expression, source.ColumnOf);
+                _conditions[key] = holds = new BitArray(_rows);
+                for (int row = 0; row < _rows; row++)
+                {
+                    holds[row] = isFilter ? valueAt(row) == 1 : !double.IsNaN(valueAt(row));
+                }
+            }
+
+            mask.And(holds);
+        }
+
+        Array.ForEach(Array.FindAll(set.Dropped, row => row < _rows), row => mask[row] = false);
+        byte[] bits = new byte[(_rows + 7) / 8];
+        mask.CopyTo(bits, 0);
+        _masks.TryAdd(Hash256.Of(bits), mask, out int index);
+        return index;
+    }
+
+    private sealed record Source(int Id, ExpressionScope Scope, Func<int, double[]> ColumnOf);
+
+    /// <summary>A variable less its centre, or else the indicator of the categories for which <paramref name="Holds"/> is 1.</summary>
+    private sealed record Factor(int Variable, double[]? Holds, double Centre)
+    {
+        public string Key => $"{Variable}:{Centre}:{string.Concat(Holds ?? [])}";
+
+        public void Multiply(double[] column, double[] values)
+        {
+            var (holds, centre) = (Holds, Centre);
+            for (int row = 0; row < column.Length; row++)
+            {
+                column[row] *= holds is null ? values[row] - centre : holds[(int)values[row]];
+            }
+        }
+    }
+}

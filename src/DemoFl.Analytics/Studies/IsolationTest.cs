@@ -1,0 +1,110 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// The linear test within one question at level strict, on the pooled rows: no row is isolated by the question's own columns, and no two of
+/// them differ in only a few rows. A question that fails needs every owner's approval.
+/// </summary>
+internal static class IsolationTest
+{
+    /// <param name="study">The question.</param>
+    /// <param name="design">The columns whose span must isolate no row. A constant is added.</param>
+    /// <param name="others">Further columns, which are only compared in pairs: an outlier in an outcome is no obstacle.</param>
+    public static async Task RequireAsync(Study study, RowExpression[] design, IEnumerable<RowExpression> others)
+    {
+        RowExpression[] paired = [.. design.Concat(others).Where(column => !column.Fields.IsEmpty).DistinctBy(column => column.Key)];
+        if (!study.IsStrict || study.IsRelease3 || paired.Length < 2)
+        {
+            return;
+        }
+
+        (RowExpression A, RowExpression B)[] pairs = [.. paired.SelectMany((_, i) => paired.Take(i), (a, b) => (b, a))];
+        design = [RowExpression.One, .. design.Where(column => !column.Fields.IsEmpty)];
+        double[] flags = await study.AskAsync(
+            new StudyRound.Counts(1 + (2 * pairs.Length), IsExact: true, rows =>
+                [IsolatesLocally(rows, design) ? 1 : 0, .. pairs.SelectMany(pair => Differences(rows, pair.A, pair.B, study.MinRows))]
+            )
+            {
+                Redact = counts => [Math.Sign(counts[0]), .. counts[1..].Select(n => n > 0 && n < study.MinRows ? 1L : 0)],
+            }
+        );
+        if (Array.IndexOf(flags, 1, 1) is > 0 and int close && pairs[(close - 1) / 2] is var (first, second))
+        {
+            await study.RequireApprovalAsync($"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few rows; leave one out");
+        }
+        else if (flags[0] == 1 && await IsolatesPooledAsync(study, design))
+        {
+            await study.RequireApprovalAsync("the question's columns single out a row, whose values the sums would expose; use fewer of them, or transform one with an outlier");
+        }
+    }
+
+    /// <summary>The rows in which two columns differ, and those in which one is not the other's complement. Counting stops at m.</summary>
+    private static long[] Differences(StudyRows rows, RowExpression a, RowExpression b, int minRows)
+    {
+        var (x, y) = (rows.ReaderOf(a), rows.ReaderOf(b));
+        return [Count(row => x(row) != y(row)), Count(row => x(row) + y(row) != 1)];
+
+        long Count(Func<int, bool> differs) => Enumerable.Range(0, rows.Count).Where(differs).Take(minRows).Count();
+    }
+
+    /// <summary>Other sites' rows only lower a leverage. If no site finds a row among its own, no cross product needs to leave.</summary>
+    private static bool IsolatesLocally(StudyRows rows, RowExpression[] design)
+    {
+        var basis = new ColumnBasis(design, _ => true);
+        double[][] gram;
+        do
+        {
+            gram = MatrixOf(rows, basis).Gram();
+        } while (basis.Refine(gram));
+        return MatrixOf(rows, basis).IsolatedBy(new Projection(gram)).Any();
+    }
+
+    /// <summary>The indicators come first, because the cross products of all columns would show an isolated row's other values.</summary>
+    private static async Task<bool> IsolatesPooledAsync(Study study, RowExpression[] design)
+    {
+        var indicators = Array.FindAll(design, column => column.Fields.IsEmpty || column.IsIndicator);
+        foreach (var columns in new[] { indicators, design }.DistinctBy(columns => columns.Length).Where(columns => columns.Length > 1))
+        {
+            var basis = new ColumnBasis(columns, _ => true);
+            double[][] gram;
+            do
+            {
+                int width = basis.Columns.Length;
+                double[] sums = await study.SumAsync(width * (width + 1) / 2, rows => [.. MatrixOf(rows, basis).Gram().SelectMany((row, i) => row[..(i + 1)])]);
+                gram = new LikelihoodSums(width, [.. new double[1 + width], .. sums]).Information;
+            } while (basis.Refine(gram));
+            var found = new StudyRound.Counts(1, IsExact: true, rows => [MatrixOf(rows, basis).IsolatedBy(new Projection(gram)).Count()])
+            {
+                Redact = count => [Math.Sign(count[0])],
+            };
+            if (await study.AskAsync(found) is [1])
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static RowMatrix MatrixOf(StudyRows rows, ColumnBasis basis)
+    {
+        var readers = Array.ConvertAll(basis.Columns, rows.ReaderOf);
+        double[][] block = Array.ConvertAll(readers, _ => new double[RowMatrix.Block]);
+        return new RowMatrix(rows.Count, readers.Length, BlockAt, rows.Cancellation);
+
+        double[][] BlockAt(int first)
+        {
+            foreach (var (valueAt, column) in readers.Zip(block))
+            {
+                for (int row = 0; row < column.Length; row++)
+                {
+                    column[row] = first + row < rows.Count ? valueAt(first + row) : 0;
+                }
+            }
+
+            return basis.Of(block);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Studies;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using MathNet.Numerics.LinearAlgebra;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+/// <summary>At level strict, no combination of sums gives one patient's value unless the owners have approved it.</summary>
+public sealed class LinearTestTests : FolderTests
+{
+    private const string Schema = """
+        {"target": "load", "fields": [
+          {"name": "infected", "type": "boolean"}, {"name": "treated", "type": "boolean"}, {"name": "twice", "type": "boolean"},
+          {"name": "sick", "type": "integer"}, {"name": "cured", "type": "integer"},
+          {"name": "left", "type": "boolean"}, {"name": "right", "type": "boolean"}, {"name": "either", "type": "boolean"},
+          {"name": "rural", "type": "boolean"}, {"name": "sex", "type": "string", "categories": ["f", "m"]}, {"name": "load", "type": "number"}]}
+        """;
+
+    /// <summary>
+    /// At the second site, treated differs from infected in one row and twice in two; sick and cured are the first two as numbers. Either
+    /// is left plus right but for one row. That site also has only one rural patient.
+    /// </summary>
+    private Hospitals Sites =>
+        field ??= new Hospitals(
+            Folder,
+            Schema,
+            [
+                .. Enumerable
+                    .Range(0, 3)
+                    .Select(site => (string[])["infected,treated,twice,sick,cured,left,right,either,rural,sex,load", .. RowsOf(site)]),
+            ]
+        );
+
+    [Theory]
+    [InlineData("regression | formula=load ~ infected + treated", "so alike")]
+    [InlineData("regression | formula=load ~ infected + twice", "so alike")]
+    [InlineData("regression | formula=load ~ sick + cured", "so alike")]
+    [InlineData("regression | formula=sick ~ treated + load | family=gaussian", "so alike")]
+    [InlineData("regression | formula=load ~ left + right + either", "single out a row")]
+    [InlineData("regression | columns=infected,treated", "so alike")]
+    [InlineData("regression | columns=sick,cured", "so alike")]
+    [InlineData("regression | columns=left,right,either", "single out a row")]
+    [InlineData("cox | formula=Surv(load, load > 120) ~ left + right + either | derive=died = load > 120", "single out a row")]
+    [InlineData("table-one | by=sex | columns=infected,treated", "so alike")]
+    public async Task Ask_ColumnsThatIsolateARow_IsAnsweredOnceEveryOwnerApproves(string question, string reason)
+    {
+        string? terms = Cohort.TermsOf(QuestionOf(question));
+        foreach (var cohorts in terms is null ? [] : Sites.Rows.Select((_, site) => new CohortApprovals(Sites.SourceOf(site).Book)))
+        {
+            cohorts.Request(terms!);
+            cohorts.Decide(CohortApprovals.IdOf(terms!), approve: true);
+        }
+
+        for (int site = 0; site < 3; site++)
+        {
+            string refusal = await Sites.RefusalAsync(question);
+            Assert.Contains(reason, refusal, StringComparison.Ordinal);
+            Assert.Contains($"demofl approve {Approve(site).Id}", refusal, StringComparison.Ordinal);
+        }
+
+        Assert.NotEmpty((await Sites.AskAsync(question)).Tables);
+    }
+
+    [Theory]
+    [InlineData("table-one | by=infected | columns=load", "table-one | by=treated | columns=load")]
+    [InlineData("table-one | by=infected | columns=load", "table-one | by=twice | columns=load")]
+    [InlineData("table-one | by=sex | columns=infected", "table-one | by=sex | columns=treated")]
+    [InlineData("regression | formula=load ~ sick", "regression | columns=treated")]
+    [InlineData("regression | formula=sick ~ load | family=gaussian", "regression | formula=cured ~ load | family=gaussian")]
+    [InlineData("regression | formula=load ~ left + right", "table-one | by=either | columns=load")]
+    [InlineData("table-one | by=left | columns=load", "table-one | by=right | columns=load", "regression | formula=load ~ either + sex")]
+    public async Task Ask_AQuestionThatCompletesACombination_IsAnsweredOnceThatOwnerApproves(params string[] questions)
+    {
+        foreach (string earlier in questions[..^1])
+        {
+            await Sites.AskAsync(earlier);
+        }
+
+        Assert.Contains("together with earlier answers", await Sites.RefusalAsync(questions[^1]), StringComparison.Ordinal);
+        Assert.Contains("of your rows", Approve(site: 1).Details[1], StringComparison.Ordinal);
+        await Sites.AskAsync(questions[^1]);
+        await Sites.AskAsync("table-one | by=rural | columns=load,sex");
+    }
+
+    [Theory]
+    [InlineData("regression | formula=load ~ rural + infected", "regression | formula=load ~ rural + sex + left")]
+    [InlineData("table-one | by=infected | columns=load", "table-one | by=treated | columns=sex")]
+    [InlineData("table-one | by=infected | columns=load | level=audited", "table-one | by=treated | columns=load")]
+    public async Task Ask_QuestionsThatExposeNobody_AreAnswered(params string[] questions)
+    {
+        foreach (string question in questions)
+        {
+            await Sites.AskAsync(question);
+        }
+
+        Assert.All(Sites.Rows.Index(), site => Assert.Empty(Sites.SourceOf(site.Index).Requests.All));
+    }
+
+    [Fact]
+    public async Task Ask_AfterTheTableChangedOrADenial_IsRefusedAgain()
+    {
+        const string Question = "table-one | by=treated | columns=load";
+        await Sites.AskAsync("table-one | by=infected | columns=load");
+        await Sites.RefusalAsync(Question);
+        var request = Approve(site: 1);
+        Sites.Rows[1].AddRange(Sites.Rows[0].Take(50));
+
+        Assert.Contains("demofl approve", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
+        Sites.SourceOf(1).Requests.Decide(request.Id, RequestState.Denied);
+        Assert.Contains("has denied", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Statistics_ColumnsOneRowApart_WithholdTheirCorrelations()
+    {
+        Assert.Contains("correlations", (await Sites.AskAsync("statistics level=audited")).Tables.Where(t => t.Rows.Count > 0).Select(t => t.Name));
+        Assert.DoesNotContain("correlations", (await Sites.AskAsync("statistics")).Tables.Where(t => t.Rows.Count > 0).Select(t => t.Name));
+    }
+
+    [Fact]
+    public async Task TableOne_AtStrictWithGaps_WarnsOfCompleteCases()
+    {
+        Sites.Rows[0].AddRange(Enumerable.Repeat("no,no,no,0,0,no,no,no,no,f,", 40));
+
+        Assert.Contains("complete cases", Assert.Single((await Sites.AskAsync("table-one | columns=sex,load")).Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Preview_ModelsOneRowApart_NamesTheQuestionsAndColumns()
+    {
+        Sites.Rows[0].Add("no,no,no,0,0,no,no,no,no,f,");
+        (string, StudyQuestion)[] plan =
+        [
+            ("baseline", QuestionOf("table-one | by=left | columns=sex,rural,load | level=audited")),
+            ("adjusted", QuestionOf("regression | formula=load ~ sex + rural | level=audited")),
+        ];
+
+        Assert.Equal(
+            ["'baseline' and 'adjusted' together reveal sex and rural of 1 of your rows."],
+            DisclosurePreview.Of(Sites.SourceOf(0), plan, default).Take(1)
+        );
+    }
+
+    [Fact]
+    public void IsolatedBy_DrawnMatrices_AreTheRowsOfTheHatMatrix()
+    {
+        var random = new Random(3);
+        for (int width = 1; width <= 11; width++)
+        {
+            var x = CreateMatrix.Dense(600, width, (row, column) => random.NextDouble() * (row == 50 * column ? 8 * column : 1));
+            var hat = (x * x.PseudoInverse()).Diagonal();
+            double[][] columns = [.. x.EnumerateColumns().Select(column => (double[])[.. column, .. new double[RowMatrix.Block]])];
+            var matrix = new RowMatrix(600, width, first => Array.ConvertAll(columns, c => c[first..(first + RowMatrix.Block)]), default);
+
+            Assert.Equal(
+                Enumerable.Range(0, 600).Where(row => hat[row] >= 0.9),
+                matrix.IsolatedBy(new Projection(matrix.Gram())).Select(found => found.Row)
+            );
+        }
+    }
+
+    private static IEnumerable<string> RowsOf(int site)
+    {
+        var random = new Random(site);
+        for (int i = 0; i < 200; i++)
+        {
+            var (isOdd, infected, side) = (site == 1 && i == 0, i % 2 == 0, random.Next(3));
+            bool treated = infected && !isOdd, twice = treated && !(site == 1 && i == 2);
+            bool either = (side > 0) ^ (site == 1 && i == 7), rural = site == 1 ? i == 9 : random.Next(2) == 0;
+            yield return $"{Word(infected)},{Word(treated)},{Word(twice)},{(infected ? 1 : 0)},{(treated ? 1 : 0)},{Word(side == 1)},"
+                + $"{Word(side == 2)},{Word(either)},{Word(rural)},{"fm"[random.Next(2)]},{random.Next(100, 900)}";
+        }
+
+        static string Word(bool holds) => holds ? "yes" : "no";
+    }
+
+    private StudyQuestion QuestionOf(string job) => ((StudyTask)Sites.ValuesOf(job).Task).QuestionOf(Sites.ValuesOf(job));
+
+    private OwnerRequest Approve(int site)
+    {
+        var requests = Sites.SourceOf(site).Requests;
+        var request = Assert.Single(requests.All);
+        requests.Decide(request.Id, RequestState.Approved);
+        return request;
+    }
+}
