@@ -15,11 +15,28 @@ public sealed partial class TableReader
     /// <summary>Whether a row with an empty cell in every column is read. An empty line or an empty row of a sheet is only layout.</summary>
     internal bool KeepsBlankRows { get; set; }
 
+    /// <summary>Whether the file is text with semicolons between its cells.</summary>
+    internal bool HasSemicolons => _source.Delimiter == ';';
+
     /// <summary>The current row, including unnamed columns.</summary>
     internal Row Current => _row;
 
     /// <summary>A column's number parser, with its decimal mark.</summary>
     internal ColumnNumbers NumbersOf(int column) => _numbers[column];
+
+    /// <summary>A cell of the current row for a copy in CSV, without quotes. A text file's cell keeps every character.</summary>
+    internal string CopyOf(int column)
+    {
+        string text = CellText.Of(CellOf(column));
+        if (_row.TryGetNumber(_columns.Positions[column], out _) || _row.IsDecimal(_columns.Positions[column]))
+        {
+            // A typed number follows the notation of the text in its column.
+            return _numbers[column].Mark == DecimalMark.Comma ? text.Replace('.', ',') : text;
+        }
+
+        // Text of a typed file was no formula, and must not become one.
+        return _source.Delimiter is not null || IsMissing(column) || NumberParser.Read(text) is not null ? text : FormulaGuard.Guarded(text);
+    }
 
     /// <summary>A column's cells in the rows that were read ahead for format detection.</summary>
     internal IEnumerable<string> Preview(int column) =>
@@ -27,7 +44,7 @@ public sealed partial class TableReader
 
     /// <summary>A cell such as 1.250 in a column of text whose decimal mark is unknown; null if there is none.</summary>
     internal string? AmbiguousNumber(int column) =>
-        _numbers[column].Mark != DecimalMark.Unknown
+        !_numbers[column].AssumesPoint
             ? null
             : Preview(column)
                 .Zip(_first)

@@ -49,7 +49,7 @@ public sealed partial class TableReader : IDisposable
         }
 
         _columns = new TableColumns(_heading, _first);
-        _numbers = [.. _columns.Positions.Select(_ => new ColumnNumbers(options.Mark))];
+        _numbers = [.. _columns.Positions.Select(_ => new ColumnNumbers(options.Mark, HasSemicolons))];
         LearnMarks();
         HasRowIndex = _columns.Nameless is [0, ..] && _first.Any(row => !row[0].IsEmpty);
     }
@@ -169,7 +169,7 @@ public sealed partial class TableReader : IDisposable
             NumberParseResult.None => false,
             NumberParseResult.Ambiguous => throw Malformed(
                 column,
-                "whose comma could be a decimal or thousands separator; say decimal=comma or decimal=point"
+                $"whose {(Digits.ToAscii(TextOf(column)).Contains(',', StringComparison.Ordinal) ? "comma" : "point")} could be a decimal or thousands separator; say decimal=comma or decimal=point"
             ),
             _ => throw Malformed(
                 column,

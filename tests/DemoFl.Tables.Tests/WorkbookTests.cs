@@ -45,8 +45,6 @@ public sealed class WorkbookTests : FolderTests
 
     [Theory]
     [InlineData("PK\u0003\u0004 and nothing else", " is not a readable workbook (")]
-    [InlineData("X\n\0\0\0\u0003", " is an R file, which is not read; save the table as .xlsx or CSV.")]
-    [InlineData("RDX3\nX\n", " is an R file, which is not read; save the table as .xlsx or CSV.")]
     [InlineData("<HTML><table>", " is a web page, which is not read; save the table as .xlsx or CSV.")]
     [InlineData("$FL2@(#) IBM SPSS", " is an SPSS file, which is not read; export it with value labels, in SPSS by File > Export")]
     public void Open_FileOfAnotherForm_IsRefusedByItsName(string content, string message)

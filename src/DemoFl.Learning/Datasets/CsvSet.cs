@@ -51,9 +51,25 @@ internal sealed class CsvSet
     public (string Path, TableOptions Options) Table => (_path, _options);
 
     /// <summary>Loads the train/test split within the owner's limits. Scaling is fitted on permitted training data only.</summary>
-    public TrainTest Load(DatasetLimits limits)
+    public TrainTest Load(DatasetLimits limits) => Deal(TableExamples.Read(_path, _label, _classes, limits.Columns, MappedOptions()), limits);
+
+    /// <summary>Reads the rows for copying, with the same split of their labels. Null if the specification asks for scaled values.</summary>
+    public (TableCopy Rows, TrainTest Labels)? Copy(bool keepsOrder)
     {
-        var all = TableExamples.Read(_path, _label, _classes, limits.Columns, MappedOptions());
+        if (_scale == "standard")
+            return null;
+        var mapping = _mapping.Length == 0 ? TableMapping.None : TableMapping.Read(_mapping);
+        var options = mapping.Complete(_options);
+        using var table = TableExamples.Open(_path, _label, options);
+        using var rows = new DataRows(table, options with { HasNames = table.HasNames ? true : options.HasNames }, mapping.KeepsTotals, mapping.KeepsFirstRow);
+        var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder);
+        foreach (string note in rows.RowNotes())
+            TableRead.Warn(_path, note);
+        return (copy, Deal(copy.Labels, DatasetLimits.None));
+    }
+
+    private TrainTest Deal(Dataset all, DatasetLimits limits)
+    {
         var (train, test) = HoldOut.Deal(all.Count, _testShare, _seed);
         var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)));
         if (_scale == "none")
@@ -143,6 +159,19 @@ internal sealed class CsvSet
     /// <exception cref="NoAnswerException">There is no such column.</exception>
     public double[] LoadColumn(string column)
     {
+        try
+        {
+            return ReadColumn(column);
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException)
+        {
+            TableFailure.Mark(e);
+            throw;
+        }
+    }
+
+    private double[] ReadColumn(string column)
+    {
         using var table = TableReader.Open(_path, MappedOptions() with { HasNames = true });
         var index = table.IndexOf(column);
         if (index < 0)
@@ -155,7 +184,10 @@ internal sealed class CsvSet
             else if (table.TryGetNumber(index, out double value) && double.IsFinite(value))
                 values.Add(value);
             else
-                throw table.Malformed(index, "which is neither a number nor missing; correct it or name another column");
+                throw TableFailure.Mark(
+                    table.Malformed(index, "which is neither a number nor missing; correct it or name another column"),
+                    new Misfit(MisfitKind.NoNumber, new SchemaField(column, FieldType.Number), "", table.Line, 1)
+                );
         }
 
         return [.. values];

@@ -106,7 +106,7 @@ public sealed class Dataset
     public ReadOnlySpan<int> Labels => _labels;
 
     /// <summary>The features of example <paramref name="index"/>, Input.Length values.</summary>
-    public ReadOnlySpan<float> FeaturesOf(int index) => _features.Value[_order is null ? index : _order[index]];
+    public ReadOnlySpan<float> FeaturesOf(int index) => _features.Value[RowOf(index)];
 
     /// <summary>The label of example <paramref name="index"/>; 0 in regression.</summary>
     public int LabelOf(int index) => _labels[index];
@@ -126,6 +126,9 @@ public sealed class Dataset
     /// <summary>Likewise without a copy: all the examples stay in memory as long as these.</summary>
     internal Dataset View(int[] indices) =>
         new(this, _features, _order is null ? indices : Array.ConvertAll(indices, i => _order[i]), Taken(_labels, indices), TargetsOf(indices));
+
+    /// <summary>The index that an example of a <see cref="View"/> has in the whole table.</summary>
+    internal int RowOf(int index) => _order is null ? index : _order[index];
 
     /// <summary>The same examples with other features, of which there are as many; they are made when somebody looks at one.</summary>
     internal Dataset With(Func<FeatureRows> features) => new(this, new Lazy<FeatureRows>(features), null, _labels, _targets);

@@ -34,11 +34,7 @@ public static class TableExamples
     )
     {
         using var table = Open(path, label, options);
-        if (table.Columns.Count is < 2 or > TableReader.MaxColumns)
-            throw table.Malformed(
-                $"there are {table.Columns.Count} columns, 2 to {TableReader.MaxColumns} are needed; separate them by comma, semicolon, tab or bar"
-            );
-        var labelColumn = label == LastColumn ? table.Columns.Count - 1 : FindColumn(table, label, "Give label=last or one of these");
+        var labelColumn = LabelColumn(table, label);
         var used = columns is null ? [.. Enumerable.Range(0, table.Columns.Count)] : UsedColumns(table, columns, labelColumn);
         int[] inputs = [.. used.Where(column => column != labelColumn)];
 
@@ -50,30 +46,39 @@ public static class TableExamples
             if ((count + 1L) * inputs.Length > Dataset.MaxTableValues)
                 throw table.Malformed($"the table has more than {Dataset.MaxTableValues} values; split it");
             ReadFeatures(table, inputs, features.Add(count));
-            var text = table.TextOf(labelColumn);
-            labels.Add(
-                text.Length > 0
-                    ? text
-                    : throw table.Malformed($"{table.Named(labelColumn)} is the label and has no value; fill it in or remove the line"),
-                table.Line
-            );
+            labels.Add(LabelOf(table, labelColumn), table.Line);
         }
 
         if (count == 0)
             throw NoRows(path);
         var (numbers, classCount, names) = labels.Number(table.Classes, classes ?? new ClassList());
-        return new Dataset(
-            features,
-            numbers,
-            classCount,
-            new TableNames([.. inputs.Select(NameOf)], NameOf(labelColumn), names) { AreGiven = table.HasNames }
-        );
-
-        string NameOf(int column) =>
-            table.HasNames ? table.Columns[column]
-            : column == labelColumn ? "label"
-            : $"x{column + 1}";
+        return new Dataset(features, numbers, classCount, NamesOf(table, used, labelColumn, names));
     }
+
+    internal static int LabelColumn(TableReader table, string label)
+    {
+        if (table.Columns.Count is < 2 or > TableReader.MaxColumns)
+            throw table.Malformed(
+                $"there are {table.Columns.Count} columns, 2 to {TableReader.MaxColumns} are needed; separate them by comma, semicolon, tab or bar"
+            );
+        return label == LastColumn ? table.Columns.Count - 1 : FindColumn(table, label, "Give label=last or one of these");
+    }
+
+    internal static string LabelOf(TableReader table, int labelColumn) =>
+        table.TextOf(labelColumn) is { Length: > 0 } text
+            ? text
+            : throw table.Malformed($"{table.Named(labelColumn)} is the label and has no value; fill it in or remove the line");
+
+    internal static TableNames NamesOf(TableReader table, int[] used, int labelColumn, IReadOnlyList<string>? classes)
+    {
+        string[] features = [.. used.Where(column => column != labelColumn).Select(column => NameOf(table, column, labelColumn))];
+        return new TableNames(features, NameOf(table, labelColumn, labelColumn), classes) { AreGiven = table.HasNames };
+    }
+
+    internal static string NameOf(TableReader table, int column, int labelColumn) =>
+        table.HasNames ? table.Columns[column]
+        : column == labelColumn ? "label"
+        : $"x{column + 1}";
 
     /// <summary>Checks from the header alone that the file is a table and has the allowed columns.</summary>
     internal static void Check(string path, string label, IReadOnlyList<string>? columns, TableOptions options)

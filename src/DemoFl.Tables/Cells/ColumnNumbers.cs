@@ -7,9 +7,21 @@ namespace DemoFl.Tables;
 /// Parses the numbers of one column, which share a decimal mark inferred from the first rows. While the mark is unknown, 1.234 has a
 /// decimal point and 1,234 is ambiguous.
 /// </summary>
-internal sealed class ColumnNumbers(DecimalMark mark)
+/// <param name="mark">The declared mark, if any.</param>
+/// <param name="pointMayGroup">
+/// Whether the file has semicolons, as usual where points group thousands. Then 1.234 is ambiguous too if it stands among integers.
+/// </param>
+internal sealed class ColumnNumbers(DecimalMark mark, bool pointMayGroup = false)
 {
+    private bool _hasIntegers;
+
     public DecimalMark Mark { get; set; } = mark;
+
+    /// <summary>Whether the schema allows only integers, which decides that 1.234 among integers is 1234.</summary>
+    public bool AreIntegers { get; set; }
+
+    /// <summary>Whether 1.234 would be read with a decimal point, although nothing shows the mark.</summary>
+    public bool AssumesPoint => Mark == DecimalMark.Unknown && !(pointMayGroup && (_hasIntegers || AreIntegers));
 
     /// <summary>Infers the decimal mark from a cell that permits only one.</summary>
     public void Learn(ReadOnlySpan<byte> cell)
@@ -17,6 +29,7 @@ internal sealed class ColumnNumbers(DecimalMark mark)
         if (Mark == DecimalMark.Unknown && NumberParser.Read(CellText.Of(cell)) is { } number)
         {
             Mark = number.Only;
+            _hasIntegers |= number.WithPoint == number.WithComma;
         }
     }
 
@@ -43,7 +56,7 @@ internal sealed class ColumnNumbers(DecimalMark mark)
         where T : struct, INumberBase<T>
     {
         if (
-            Mark != DecimalMark.Comma
+            (Mark == DecimalMark.Point || AssumesPoint || (Mark == DecimalMark.Unknown && !cell.Contains((byte)'.')))
             && (PlainNumber.TryRead(cell, out value) || T.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out value))
         )
         {
@@ -52,12 +65,13 @@ internal sealed class ColumnNumbers(DecimalMark mark)
         }
 
         value = default;
-        if (NumberParser.Read(CellText.Of(cell)) is not { } number)
+        string text = Digits.ToAscii(CellText.Of(cell));
+        if (NumberParser.Read(text) is not { } number)
         {
             return NumberParseResult.None;
         }
 
-        Mark = Mark == DecimalMark.Unknown ? number.Only : Mark;
+        Mark = Mark == DecimalMark.Unknown ? MarkOf(text, number) : Mark;
         string? spelt = Mark == DecimalMark.Comma ? number.WithComma : number.WithPoint;
         if (Mark == DecimalMark.Unknown && number.WithComma != number.WithPoint)
         {
@@ -67,5 +81,21 @@ internal sealed class ColumnNumbers(DecimalMark mark)
         return spelt is null ? NumberParseResult.OtherMark
             : T.TryParse(spelt, NumberStyles.Float, CultureInfo.InvariantCulture, out value) ? NumberParseResult.Number
             : NumberParseResult.None;
+    }
+
+    private DecimalMark MarkOf(string text, NumberParser number)
+    {
+        if (number.Only != DecimalMark.Unknown || !text.Contains('.', StringComparison.Ordinal))
+        {
+            return number.Only;
+        }
+
+        if (AssumesPoint)
+        {
+            return DecimalMark.Point;
+        }
+
+        // An export with three fixed decimals writes the integer 1 as 1.000.
+        return AreIntegers && (_hasIntegers || !text.EndsWith(".000", StringComparison.Ordinal)) ? DecimalMark.Comma : DecimalMark.Unknown;
     }
 }

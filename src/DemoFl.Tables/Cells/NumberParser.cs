@@ -20,7 +20,7 @@ internal readonly record struct NumberParser(string? WithPoint, string? WithComm
     public static NumberParser? Read(string text)
     {
         // A leading apostrophe marks a spreadsheet cell as text.
-        text = text.Trim().TrimStart('\'');
+        text = Digits.ToAscii(text).Trim().TrimStart('\'');
         if (text.Length is 0 or > MaxChars)
         {
             return null;

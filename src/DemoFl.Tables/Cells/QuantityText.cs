@@ -23,6 +23,7 @@ internal sealed partial record QuantityText(string Digits, string Symbol, bool I
     /// <summary>Parses text; null for a plain number and for anything that is not a number.</summary>
     public static QuantityText? Read(string text)
     {
+        text = Tables.Digits.ToAscii(text);
         if (text.Length > MaxChars || !text.AsSpan().ContainsAnyInRange('0', '9'))
         {
             return null;

@@ -8,6 +8,9 @@ internal sealed class CategoryCells : FieldCells
 {
     private const int Missing = -1,
         Unknown = -2;
+
+    /// <summary>An undeclared marker that is read as missing but could be a category, as "None" beside "Mild" and "Severe".</summary>
+    private const int Doubtful = -3;
     private const int MostKept = 10_000;
     private const int LettersOnStack = 128;
 
@@ -18,6 +21,7 @@ internal sealed class CategoryCells : FieldCells
         ["yes", "y", "true", "t", "1"],
     ];
 
+    private readonly MisfitList _misfits;
     private readonly Dictionary<string, int> _known = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _lookup;
 
@@ -25,7 +29,7 @@ internal sealed class CategoryCells : FieldCells
     public CategoryCells(SchemaField field, FieldMapping mapping, MisfitList misfits)
         : base(field, mapping, misfits)
     {
-        _lookup = _known.GetAlternateLookup<ReadOnlySpan<char>>();
+        (_misfits, _lookup) = (misfits, _known.GetAlternateLookup<ReadOnlySpan<char>>());
         foreach (var (index, category) in field.Levels.Index())
         {
             _known[category] = index;
@@ -60,9 +64,14 @@ internal sealed class CategoryCells : FieldCells
     protected override double ReadValue(TableReader table, int column)
     {
         int category = Find(table, column);
+        if (category == Doubtful)
+        {
+            _misfits.AddDoubtfulMarker(Field, table.TextOf(column));
+        }
+
         return category >= 0 ? category
-            : category == Missing ? double.NaN
-            : Misfits(MisfitKind.NoLevel, table, column);
+            : category == Unknown ? Misfits(MisfitKind.NoLevel, table, column)
+            : double.NaN;
     }
 
     private int Find(TableReader table, int column)
@@ -82,7 +91,8 @@ internal sealed class CategoryCells : FieldCells
         if (!_known.TryGetValue(text, out category))
         {
             category =
-                SaysMissing(text) || MissingValue.Is(text) ? Missing
+                SaysMissing(text) || Field.Markers.Contains(text) ? Missing
+                : MissingValue.Is(text) ? (MissingCodes.CouldBeCategory(text, Field) ? Doubtful : Missing)
                 : _known.TryGetValue(Accents.Composed(text), out int composed) ? composed
                 : Meant(Field, text);
             if (_known.Count < MostKept)
@@ -100,6 +110,12 @@ internal sealed class CategoryCells : FieldCells
         if (NameKey.Find(field.Levels, text) is >= 0 and var same)
         {
             return same;
+        }
+
+        text = Digits.ToAscii(text);
+        if (NameKey.Find([.. field.Levels.Select(Digits.ToAscii)], text) is >= 0 and var narrow)
+        {
+            return narrow;
         }
 
         if (field.Type == FieldType.YesNo && AnswerOf(text) is >= 0 and var answer && AnswerOf(field.Levels[answer]) == answer)

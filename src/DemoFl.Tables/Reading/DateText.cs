@@ -27,6 +27,7 @@ internal readonly partial record struct DateText(int Year, int First, int Second
     /// <summary>Parses text; null if it is not a date.</summary>
     public static DateText? Read(string text)
     {
+        text = Digits.ToAscii(text);
         if (text.Length is < 8 or > MaxChars)
         {
             return null;

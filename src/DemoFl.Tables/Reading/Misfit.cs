@@ -87,7 +87,7 @@ public sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int
         };
 
     /// <summary>Truncates untrusted text and replaces control characters, against line breaks and terminal escapes.</summary>
-    private static string Shown(string text) =>
+    internal static string Shown(string text) =>
         string.Concat(text.Take(LettersShown).Select(letter => char.IsControl(letter) ? '\uFFFD' : letter))
         + (text.Length > LettersShown ? "..." : "");
 }

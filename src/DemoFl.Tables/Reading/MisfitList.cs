@@ -12,6 +12,7 @@ public sealed class MisfitList
     private readonly Dictionary<(MisfitKind, string, string), Misfit> _found = [];
     private readonly Dictionary<(MisfitKind, string), Misfit> _totals = [];
     private readonly Dictionary<string, int> _different = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Field, string Marker), long> _doubtful = [];
 
     /// <summary>Violations in order of first occurrence; at most 1,000 per field, so that no field crowds out another.</summary>
     public ImmutableArray<Misfit> All => [.. _found.Values];
@@ -20,7 +21,15 @@ public sealed class MisfitList
     public long Others { get; private set; }
 
     /// <summary>One sentence for each column and kind of violation, with its row count and what a model makes of such cells.</summary>
-    internal IEnumerable<string> PredictionWarnings => _totals.Values.Select(total => total.PredictionWarning);
+    internal IEnumerable<string> PredictionWarnings =>
+        _totals
+            .Values.Select(total => total.PredictionWarning)
+            .Concat(
+                _doubtful.Select(d =>
+                    $"'{d.Key.Field}' has '{d.Key.Marker}' in {d.Value} {(d.Value == 1 ? "row" : "rows")}, "
+                    + "which is not among its categories. Such cells count as missing."
+                )
+            );
 
     /// <summary>Records a violation.</summary>
     public void Add(MisfitKind kind, SchemaField field, string cell = "", int line = 0)
@@ -47,6 +56,10 @@ public sealed class MisfitList
         }
     }
 
+    /// <summary>Counts a missing-value marker that could be a category. It is no violation, but a prediction warns of it.</summary>
+    internal void AddDoubtfulMarker(SchemaField field, string marker) =>
+        _doubtful[(field.Name, marker)] = _doubtful.GetValueOrDefault((field.Name, marker)) + 1;
+
     /// <summary>Refuses a file that does not fit.</summary>
     /// <exception cref="MisfitException">There are violations; the message lists them and the fix.</exception>
     public void RequireNone(string path)
@@ -59,6 +72,10 @@ public sealed class MisfitList
         string more = _found.Count > Shown || Others > 0 ? $"\n  ... and {_found.Count - Math.Min(Shown, _found.Count) + Others} more" : "";
         throw new MisfitException(
             $"{path} does not fit the schema:\n  {string.Join("\n  ", _found.Values.Take(Shown))}{more}\nSee what `demofl data check` proposes for it, or correct the file."
-        );
+        )
+        {
+            // The choice does not depend on the order of the rows.
+            First = _totals.Values.OrderBy(m => m.Kind != MisfitKind.NoColumn).ThenBy(m => m.Field.Name, StringComparer.Ordinal).ThenBy(m => m.Kind).First(),
+        };
     }
 }

@@ -13,6 +13,7 @@ public sealed class SchemaRows : IDisposable
     private readonly FieldCells?[] _cells;
     private readonly int[] _columns;
     private readonly double[] _values;
+    private bool _hasBegun;
 
     private SchemaRows(TableReader table, TableSchema schema, TableMapping mapping, TableOptions options, ImmutableArray<int> fields)
     {
@@ -31,6 +32,8 @@ public sealed class SchemaRows : IDisposable
                 {
                     table.NumbersOf(_columns[index]).Mark = field.Notation.Mark;
                 }
+
+                table.NumbersOf(_columns[index]).AreIntegers = field.Type == FieldType.Integer && !mapping.Of(field.Name).Converts;
             }
             else if (fields.Contains(index) && index != schema.Target)
             {
@@ -39,6 +42,7 @@ public sealed class SchemaRows : IDisposable
         }
 
         Array.Fill(_values, double.NaN);
+        AssumedPoints = table.HasSemicolons ? [.. MarkNotes()] : [];
         Unused = [.. table.Columns.Where((_, column) => !_columns.Contains(column))];
     }
 
@@ -72,6 +76,9 @@ public sealed class SchemaRows : IDisposable
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
 
+    /// <summary>Warnings about a number such as 1.304 in a file with semicolons, whose writers often group thousands with points.</summary>
+    internal ImmutableArray<string> AssumedPoints { get; }
+
     /// <summary>Whether rows without any value are read too, so that predictions line up with the caller's rows.</summary>
     internal bool KeepsBlankRows
     {
@@ -100,29 +107,13 @@ public sealed class SchemaRows : IDisposable
         ImmutableArray<int>? fields = null
     )
     {
-        mapping ??= TableMapping.None;
-        if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
-        {
-            throw new InvalidDataException(
-                $"The mapping of {path} has '{unknown}', which is no field of the schema; correct it, or have `demofl data check` write a new one."
-            );
-        }
-
-        options = mapping.Complete(options) with { HasNames = true };
-        var table = TableReader.Open(path, options);
         try
         {
-            return new SchemaRows(
-                table,
-                schema,
-                mapping,
-                options,
-                fields ?? (schema.Target is { } target ? schema.Inputs.Add(target) : schema.Inputs)
-            );
+            return OpenTable(path, schema, mapping ?? TableMapping.None, options, fields);
         }
-        catch
+        catch (Exception e) when (e is InvalidDataException or IOException)
         {
-            table.Dispose();
+            TableFailure.Mark(e);
             throw;
         }
     }
@@ -131,34 +122,15 @@ public sealed class SchemaRows : IDisposable
     /// <exception cref="InvalidDataException">The row is malformed, or a decimal mark is ambiguous.</exception>
     public bool Read()
     {
-        if (!_rows.Read())
+        try
         {
-            foreach (string note in Warns ? _rows.RowNotes() : [])
-            {
-                TableRead.Warn(_table.Path, note);
-            }
-
-            Warns = false;
-            return false;
+            return ReadRow();
         }
-
-        for (int i = 0; i < _cells.Length; i++)
+        catch (Exception e) when (e is InvalidDataException or IOException)
         {
-            if (_cells[i] is { } cells)
-            {
-                double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
-                _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
-            }
+            TableFailure.Mark(e);
+            throw;
         }
-
-        if (Filter is not null && Schema.Target is { } target && !double.IsNaN(_values[target]))
-        {
-            bool isKept = Filter.Keeps(_values);
-            Filtered = isKept ? Filtered with { Kept = Filtered.Kept + 1 } : Filtered with { Dropped = Filtered.Dropped + 1 };
-            _values[target] = isKept ? _values[target] : double.NaN;
-        }
-
-        return true;
     }
 
     /// <summary>The file's column name for a field; empty if absent.</summary>
@@ -210,6 +182,72 @@ public sealed class SchemaRows : IDisposable
         table.IndexOf(mapped ?? field) is >= 0 and var column ? column
         : mapped is null ? NameKey.FindColumn(table.Columns, field)
         : throw table.Malformed($"the mapping takes '{field}' from the column '{mapped}', and there is none");
+
+    private static SchemaRows OpenTable(string path, TableSchema schema, TableMapping mapping, TableOptions? options, ImmutableArray<int>? fields)
+    {
+        if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
+        {
+            throw new InvalidDataException(
+                $"The mapping of {path} has '{unknown}', which is no field of the schema; correct it, or have `demofl data check` write a new one."
+            );
+        }
+
+        options = mapping.Complete(options) with { HasNames = true };
+        var table = TableReader.Open(path, options);
+        try
+        {
+            return new SchemaRows(
+                table,
+                schema,
+                mapping,
+                options,
+                fields ?? (schema.Target is { } target ? schema.Inputs.Add(target) : schema.Inputs)
+            );
+        }
+        catch
+        {
+            table.Dispose();
+            throw;
+        }
+    }
+
+    private bool ReadRow()
+    {
+        foreach (string doubt in Warns && !_hasBegun ? AssumedPoints : [])
+        {
+            TableRead.Warn(_table.Path, doubt);
+        }
+
+        _hasBegun = true;
+        if (!_rows.Read())
+        {
+            foreach (string note in Warns ? _rows.RowNotes() : [])
+            {
+                TableRead.Warn(_table.Path, note);
+            }
+
+            Warns = false;
+            return false;
+        }
+
+        for (int i = 0; i < _cells.Length; i++)
+        {
+            if (_cells[i] is { } cells)
+            {
+                double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
+                _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
+            }
+        }
+
+        if (Filter is not null && Schema.Target is { } target && !double.IsNaN(_values[target]))
+        {
+            bool isKept = Filter.Keeps(_values);
+            Filtered = isKept ? Filtered with { Kept = Filtered.Kept + 1 } : Filtered with { Dropped = Filtered.Dropped + 1 };
+            _values[target] = isKept ? _values[target] : double.NaN;
+        }
+
+        return true;
+    }
 
     private double ReadClamped(FieldCells cells, int index)
     {

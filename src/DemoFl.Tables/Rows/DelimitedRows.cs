@@ -26,8 +26,11 @@ internal sealed class DelimitedRows : IRowSource
         UnsupportedFormat.Refuse(_path, _buffer.AsSpan(0, _end));
         var (separator, length) = Separator.Declared(_buffer.AsSpan(0, _end));
         (_start, _line) = (length, length > 0 ? 2 : 1);
-        _splitter = new LineSplitter(separator ?? Separator.Find(_buffer.AsSpan(_start, _end - _start), _isAll));
+        separator ??= Separator.Find(_buffer.AsSpan(_start, _end - _start), _isAll);
+        (_splitter, Delimiter) = (new LineSplitter(separator.Value), (char)separator.Value);
     }
+
+    public char? Delimiter { get; }
 
     public bool Read(Row row)
     {

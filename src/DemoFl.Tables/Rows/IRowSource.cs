@@ -6,6 +6,9 @@ internal interface IRowSource : IDisposable
     /// <summary>Whether the first row is a header; null if that must be detected.</summary>
     bool? HasNames => null;
 
+    /// <summary>The separator of a text file; null for a typed format.</summary>
+    char? Delimiter => null;
+
     /// <summary>Reads the next row, blank ones too; false at the end.</summary>
     /// <exception cref="InvalidDataException">The file is damaged there.</exception>
     bool Read(Row row);

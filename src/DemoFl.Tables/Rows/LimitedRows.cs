@@ -5,6 +5,8 @@ internal sealed class LimitedRows(IRowSource source, TableRead read) : IRowSourc
 {
     public bool? HasNames => source.HasNames;
 
+    public char? Delimiter => source.Delimiter;
+
     public bool Read(Row row)
     {
         read.Token.ThrowIfCancellationRequested();

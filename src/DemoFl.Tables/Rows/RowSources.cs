@@ -40,6 +40,9 @@ internal static class RowSources
             {
                 return new ParquetRows([new ParquetPart(path, [])]);
             }
+
+            Span<byte> bytes = stackalloc byte[StatisticalFormat.StartBytes];
+            StatisticalFormat.Refuse(path, bytes[..start.ReadUpTo(bytes)]);
         }
 
         TableLimits.ProbeGzip(path, cancellation);

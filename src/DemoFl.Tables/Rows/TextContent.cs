@@ -62,7 +62,8 @@ internal sealed class TextContent : IDisposable
 
     public void Dispose() => _file.Dispose();
 
-    private static (Encoding? Encoding, int Length) MarkOf(ReadOnlySpan<byte> start) =>
+    /// <summary>The Unicode encoding that a file's first bytes show, or null, and the length of its byte-order mark.</summary>
+    public static (Encoding? Encoding, int Length) MarkOf(ReadOnlySpan<byte> start) =>
         start switch
         {
             [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),

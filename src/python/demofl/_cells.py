@@ -16,6 +16,7 @@ _Cell = Tuple[Any, Optional[str]]
 _MARKERS = {"", "?", "-", ".", "na", "n/a", "#n/a", "<na>", "nan", "null", "none"}
 _ANSWERS = ({"no", "n", "false", "f", "0"}, {"yes", "y", "true", "t", "1"})
 _SEPARATORS = re.compile(r"(?:(?<=[^\W_])-(?=[^\W_])|(?<=[ _])-(?=[ _])|\.(?!\d)|(?<=[^\W\d_])\.|[\s_])+")
+_FULL_WIDTH = {code: code - 0xFEE0 for code in range(0xFF01, 0xFF5F)}
 _USED = "Such numbers are used as they are; blank those that stand for a missing value."
 _MISSING = "Such cells count as missing."
 
@@ -47,7 +48,7 @@ def read_column(table: Any, field: _Field) -> List[Any]:
 def _number(text: str, field: _Field) -> _Cell:
     if _is_marker(text, field):
         return None, None
-    value, bounds = float(text), field.get("constraints", {})
+    value, bounds = float(text.translate(_FULL_WIDTH)), field.get("constraints", {})
     if not math.isfinite(value):
         return None, f"which is not a number. {_MISSING}"
     if any(value == _parse(_plain(code, field)) or value == _parse(code) for code in field.get("missingValues", [])):
@@ -109,11 +110,11 @@ def _plain(text: str, field: _Field) -> str:
 
 def _parse(text: str) -> float:
     try:
-        return float(text)
+        return float(text.translate(_FULL_WIDTH))
     except ValueError:
         return math.nan
 
 
 def _key(name: str) -> str:
     """Ignores case and word separators. Signs and decimal points count: A- is not A."""
-    return _SEPARATORS.sub(" ", re.sub("[\u2212\u2010-\u2014]", "-", name)).strip().lower() or name
+    return _SEPARATORS.sub(" ", re.sub("[\u2212\u2010-\u2014]", "-", name.translate(_FULL_WIDTH))).strip().lower() or name

@@ -14,6 +14,7 @@ from typing import Any, Callable, List, Optional, Tuple
 
 import grpc
 
+from . import _frames
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
 from ._seeding import Seeded
@@ -28,7 +29,7 @@ _CANCEL_SECONDS = 5
 
 
 def is_table(data: Any) -> bool:
-    return is_path(data) or hasattr(data, "to_csv")
+    return is_path(data) or _frames.is_frame(data)
 
 
 def as_trainer(party: Any, index: int, count: int) -> Any:
@@ -80,9 +81,9 @@ class Host(contextlib.ExitStack):
             return os.fspath(data)
         if not is_table(data):
             raise TypeError(f"a table is a path or a DataFrame, not a {type(data).__name__}")
-        path = self.folder / f"dataframe-{next(self._numbers)}.csv"
-        data.to_csv(path, index=any(name is not None and name not in data for name in data.index.names))
-        return f"{path},header=yes,decimal=point"
+        path = self.folder / f"dataframe-{next(self._numbers)}.parquet"
+        _frames.save(data, path)
+        return f"{path},decimal=point"
 
     def check(self) -> None:
         """Raises if a trainer has failed, unless failures are accepted."""

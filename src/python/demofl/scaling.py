@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import numpy as np
 
+from ._frames import collected
 from .trainer import Parameters, Plan, Update
 
 MEAN, MAGNITUDE, VARIANCE = "scaling.mean", "scaling.magnitude", "scaling.variance"
@@ -24,6 +25,7 @@ EPSILON = 1e-10
 
 def measure(parameters: Parameters, features: np.ndarray, plan: Plan) -> Update:
     """This party's statistics of ``features`` (n x p), in the place of those in ``parameters``."""
+    features = collected(features)
     rows = np.asarray(features, dtype=np.float64).reshape(len(features), -1)
     measured = dict(parameters)
     if plan.stage == "means":
@@ -43,4 +45,4 @@ def apply(parameters: Parameters, features: np.ndarray) -> np.ndarray:
     """``features`` (n x p) as the federation's model sees them, float32."""
     deviation = parameters[MAGNITUDE].astype(np.float64) * np.sqrt(np.maximum(parameters[VARIANCE].astype(np.float64), 0) + EPSILON)
     factors = np.divide(1, deviation, out=np.zeros_like(deviation), where=deviation > 0)
-    return ((np.asarray(features, dtype=np.float32) - parameters[MEAN]) * factors.astype(np.float32)).astype(np.float32)
+    return ((np.asarray(collected(features), dtype=np.float32) - parameters[MEAN]) * factors.astype(np.float32)).astype(np.float32)

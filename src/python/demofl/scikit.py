@@ -10,6 +10,7 @@ from sklearn.base import clone
 from sklearn.exceptions import ConvergenceWarning
 
 from . import safetensors
+from ._frames import collected
 from ._scikit import averaged, estimators, local
 from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
 from ._scikit.pooled import TOTALS, PooledFit
@@ -139,6 +140,7 @@ class SklearnTrainer:
         return PooledFit(self.estimator, self._data, self._classes)
 
     def _checked_holdout(self, features: np.ndarray, labels: np.ndarray) -> Optional[Examples]:
+        features, labels = collected(features), collected(labels)
         if len(features) == len(labels) == 0:
             return None
         holdout = Examples("the holdout", features, labels, self._classes)

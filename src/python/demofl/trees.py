@@ -14,6 +14,7 @@ from typing import Any, Callable, Dict
 import numpy as np
 
 from ._cells import read_column
+from ._frames import collected
 
 __all__ = ["dmatrix", "encode"]
 
@@ -39,7 +40,7 @@ def dmatrix(booster: Any, table: Any) -> Any:
 def encode(booster: Any, table: Any) -> np.ndarray:
     """Return the model's features as a float32 matrix, with NaN for missing values.
 
-    ``table`` is a pandas DataFrame or a dict of columns, with the schema's names, units and categories. Other columns are ignored.
+    ``table`` is a pandas or Polars frame or a dict of columns, with the schema's names, units and categories. Other columns are ignored.
     Dates are date objects or ISO 8601 text. Raises ValueError for an absent column or an unreadable value.
 
     As in ``demofl model predict``, a number beyond the schema's bounds is used as it is, and an unknown category counts as missing.
@@ -48,7 +49,7 @@ def encode(booster: Any, table: Any) -> np.ndarray:
     task = booster.attr("demofl_table")
     if task is None:
         raise ValueError("The model has no DemoFl schema. Load the model.json or model.ubj of a run.")
-    features = {}
+    table, features = collected(table), {}
     # In a model with origins, a note that earlier releases cannot parse precedes the JSON.
     for field in json.loads(task[task.index("{"):])["schema"]["fields"]:
         parts: Dict[str, Any] = {f"{field['name']} {part.capitalize()}": _DATE_PARTS[part] for part in field.get("parts", [])}

@@ -30,6 +30,11 @@ def test_truth_values_in_a_numeric_column_are_numbers():
     assert trees.encode(BOOSTER, {**TABLE, "dose [mg]": [True, np.False_]})[:, 0].tolist() == [1, 0]
 
 
+@pytest.mark.filterwarnings("error")
+def test_full_width_digits_are_read():
+    np.testing.assert_array_equal(trees.encode(BOOSTER, {**TABLE, "dose [mg]": ["１．５", "－９"], "stage": ["１", None], "group": ["Ａ", "a-"]}), EXPECTED)
+
+
 def test_pandas_types_do_not_change_the_codes():
     frame = pytest.importorskip("pandas").DataFrame(TABLE).astype({"group": "category", "stage": "Int64", "seen": "datetime64[ns]"})
     np.testing.assert_array_equal(trees.encode(BOOSTER, frame), EXPECTED)

@@ -82,6 +82,41 @@ public sealed class DataSplitTests : FolderTests
     }
 
     [Theory]
+    [InlineData("case,code,dose,seen,outcome\n20261218001,007,0.1234567890123,2026-01-31,no\n20261218002,\"a, b\",1.50,NA,yes\n-3,-,,,no", "")]
+    [InlineData("cost;dose;outcome\n1.304;-1,5;no\n980;2,25;yes\n１２;0,125;no", ",decimal=comma")]
+    [InlineData("cost,outcome\n\"1,304\",0.0\n980.5,1.0\n7,1.0", ",decimal=point")]
+    public async Task Split_TextFile_CopiesEveryCell(string table, string option)
+    {
+        string spec = $"{Folder.Write("table.csv", table)},test=0.3";
+        var facts = await DataCommand.Create().FactsAsync("split", spec, "--parties", "2", "--out", Folder["parts"]);
+
+        string[] lines = table.Split('\n');
+        string[][] parts = [LinesOf("party-01", "train.csv"), LinesOf("party-02", "train.csv"), LinesOf("party-02", "test.csv")];
+        Assert.All(parts, part => Assert.Equal(lines[0], part[0]));
+        Assert.Equal(lines[1..].Order(StringComparer.Ordinal), parts.SelectMany(part => part[1..]).Order(StringComparer.Ordinal));
+        Assert.Matches($"classes=[^,]*{option}$", (string)facts["parties"]![0]!["spec"]!);
+    }
+
+    [Fact]
+    public async Task Split_Query_WritesEveryDigitAndNoFormula()
+    {
+        const string Row = "9007199254740993 AS id, 20261218001 AS visit, 0.1 + 0.2 AS dose, '=1+1' AS note, NULL AS age, 'no' AS outcome";
+        Folder.Write("empty.db", "");
+        string query = Folder.Write("rows.sql", $"-- connection: Data Source=empty.db\nSELECT {Row}");
+        await DataCommand.Create().FactsAsync("split", query, "--parties", "1", "--out", Folder["parts"]);
+        Assert.Equal("9007199254740993,20261218001,0.30000000000000004,'=1+1,,no", LinesOf("party-01", "train.csv")[1]);
+    }
+
+    [Fact]
+    public async Task Split_ScikitLearnFile_NamesTheClassesOfItsFirstLine()
+    {
+        string table = Folder.Write("table.csv", "2,2,well,sick\n20261218001,5,1\n20261218002,6,0");
+        var facts = await DataCommand.Create().FactsAsync("make", "--spec", $"{table},test=0", "--out", Folder["parts"]);
+        Assert.Equal(["20261218001,5,sick", "20261218002,6,well", "x1,x2,label"], LinesOf("", "train.csv").Order(StringComparer.Ordinal));
+        Assert.Equal(["well", "sick"], Datasets.Load(facts.Text("spec")).Train.Names!.Classes);
+    }
+
+    [Theory]
     [InlineData("0", "iid", "--parties is 0")]
     [InlineData("1001", "iid", "--parties is 1001")]
     [InlineData("61", "iid", "use fewer parties")]
@@ -97,6 +132,8 @@ public sealed class DataSplitTests : FolderTests
     public async Task Split_OntoAFile_NamesIt() =>
         await DataCommand.Create().RefusesAsync(
             ["split", Grey, "--parties", "2", "--out", Folder.Write("parts", "")], ExitCode.Usage, Folder["parts"], "is a file");
+
+    private string[] LinesOf(string party, string file) => File.ReadAllLines(Folder["parts", party, file]);
 
     private static string[] Words(string line) => line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 

@@ -47,7 +47,7 @@ internal static class CasesOfData
             f => Csv(f, "a,b,label\n1,2,0\n3,high,1\n"),
         ["{file}:{line}: {column} has no value; fill it in, or remove the line or the column."] =
             f => Csv(f, "a,b,label\n1,2,0\n3,n/a,1\n"),
-        ["{file}:{line}: {column} has '{text}', whose comma could be a decimal or thousands separator; say decimal=comma or decimal=point."] =
+        ["{file}:{line}: {column} has '{text}', whose {mark} could be a decimal or thousands separator; say decimal=comma or decimal=point."] =
             f => Csv(f, "dose;label\n1,234;0\n"),
         ["{file}:{line}: {column} has '{text}', and the column has a decimal {mark} elsewhere; write all its numbers alike."] =
             f => Csv(f, "dose;label\n1,5;0\n2.5;1\n"),
@@ -92,7 +92,7 @@ internal static class CasesOfData
         ["{file}: there is no table in a sheet '{name}'; there are some in {names}."] =
             f => Split(f, $"csv:{Workbook.Write(f["t.xlsx"], ("May", Workbook.Names))},sheet=June"),
         ["{file} is {form}, which is not read; save the table as .xlsx or CSV."] =
-            f => Csv(f, "<stata_dta>"),
+            f => Csv(f, "%PDF"),
         ["{file} is not a readable Parquet file ({reason}); write it again."] =
             f => Csv(f, "PAR1"),
         ["There is no file {file}. Check the path."] =

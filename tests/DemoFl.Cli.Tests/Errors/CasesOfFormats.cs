@@ -5,10 +5,7 @@ internal static class CasesOfFormats
 {
     public static readonly Dictionary<string, Func<TemporaryFolder, string[]>> All = new(StringComparer.Ordinal)
     {
-        [
-            "{file} is an SPSS file, which is not read; export it with value labels, in SPSS by File > Export > CSV Data, "
-                + "or in Python by pandas.read_spss(FILE).to_csv('table.csv', index=False)."
-        ] = f => ["data", "describe", f.Write("table.sav", "$FL2@(#) IBM SPSS")],
+        ["{file} is {form}, which is not read; export it {how}."] = f => ["data", "describe", f.Write("table.sav", "$FL2@(#) IBM SPSS")],
         ["{file}: the table has {n} columns, above the limit of {n}; export only those that you need."] = f =>
             ["data", "describe", f.Write("table.csv", string.Join(',', Enumerable.Range(0, 100_000)))],
         ["{folder} is a Delta, Hudi or Iceberg table, whose files may include deleted rows; export it as plain Parquet."] = f =>

@@ -91,7 +91,8 @@ public sealed class StandingNodeTests : FolderTests
         Array.ForEach(StandingFederation.Names, name => federation.Start(name));
         var job = federation.RunAsync(1, Trial);
         Assert.Equal(
-            "its dataset cannot be read or does not fit the job; its own output has the details",
+            "its table does not fit the schema: the column 'x' has a value that is not a number; "
+                + "its owner can see the details with `demofl data check`",
             await federation.HoldAsync(1, HoldKind.Refused)
         );
         federation.Suspend();

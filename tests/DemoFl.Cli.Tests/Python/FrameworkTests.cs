@@ -18,6 +18,9 @@ public sealed class FrameworkTests
     [FrameworkFact("pytest", "tensorboard", "mlflow")]
     public Task Tracking_ItsOwnTests_Pass() => PassAsync("tests/test_tracking.py");
 
+    [FrameworkFact("pytest", "pandas", "polars", "pyarrow", "sklearn")]
+    public Task Frames_ItsOwnTests_Pass() => PassAsync("tests/federated/test_frames.py");
+
     [FrameworkFact("pytest", "flwr")]
     public Task Flower_ItsOwnTests_Pass() => PassAsync("tests/test_flower.py");
 

@@ -19,6 +19,24 @@ public sealed class TrainerFaultTests
         Assert.DoesNotContain(federation.Log.All, l => l.Category.StartsWith("DemoFl.Relay", StringComparison.Ordinal) && l.Text.Contains("patient", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task Run_TableDoesNotFitInARound_TellsTheColumnAndNothingOfTheFile()
+    {
+        var misfits = new Tables.MisfitList();
+        misfits.Add(Tables.MisfitKind.NoLevel, new Tables.SchemaField("ecog", Tables.FieldType.Category) { Levels = ["0"] }, "3", line: 7);
+        var failure = Assert.Throws<Tables.MisfitException>(() => misfits.RequireNone("ward.csv"));
+        await using var federation = await Federation.StartAsync(Rules.Of(nodes: 4, rounds: 1));
+        federation.JoinAll(3);
+        federation.Join("broken", new StubTrainer((_, _, _) => throw failure));
+
+        await federation.CompleteAsync();
+
+        Assert.Equal(
+            "its table does not fit the schema: the column 'ecog' has a category that the schema lacks; "
+                + "its owner can see the details with `demofl data check`",
+            (await federation.Events.WhenAsync<CoordinatorEvent.Refused>()).Reason);
+    }
+
     [Theory]
     [InlineData(Layout.Masked)]
     [InlineData(Layout.Rotating)]

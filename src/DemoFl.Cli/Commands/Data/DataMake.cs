@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using DemoFl.Learning;
 
 namespace DemoFl.Cli.Commands;
 
@@ -34,8 +33,7 @@ internal static class DataMake
     {
         var folder = parsed.GetRequiredValue(options.Out);
         NewFolder.RequireFree(folder);
-        var set = Datasets.Load(spec);
-        var format = options.FormatFor(parsed, spec, set);
+        var (set, format) = options.Load(parsed, spec);
         NewFolder.Fill(folder, path => format.Write(path, set));
 
         var facts = new JsonObject

@@ -29,6 +29,7 @@ internal static class DataSplit
         var command = new Command("split", """
             Partition a dataset among parties. Writes a folder per party (party-01, ...) with its training share and the common test split,
             a folder `test` that uses the test split as both splits, and split.json, which records how the data was partitioned.
+            A table's cells are copied unchanged; only its label must be a class.
 
             Examples:
               demofl data split mnist:data/mnist --parties 10 --scheme shards:2 --out data/parties
@@ -48,10 +49,9 @@ internal static class DataSplit
         var folder = parsed.GetRequiredValue(options.Out);
         NewFolder.RequireFree(folder);
 
-        var set = Datasets.Load(spec);
-        var format = options.FormatFor(parsed, spec, set);
+        var (set, format) = options.Load(parsed, spec);
         var shares = Partitioner.Split(set.Train, scheme, parties, seed).Select(
-            (indices, i) => (Name: NameOf(i, parties), Data: set.Train.Subset(indices))).ToArray();
+            (indices, i) => (Name: NameOf(i, parties), Data: format.Share(set.Train, indices))).ToArray();
         var facts = new JsonObject
         {
             ["spec"] = spec, ["scheme"] = scheme, ["seed"] = seed, ["format"] = format.Name, ["classes"] = set.Train.Classes,

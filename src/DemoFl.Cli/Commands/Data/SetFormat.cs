@@ -18,6 +18,9 @@ internal abstract class SetFormat
     /// <summary>Writes both parts of a set into an existing folder.</summary>
     public abstract void Write(string folder, TrainTest set);
 
+    /// <summary>Some of the examples, for <see cref="Write"/>.</summary>
+    public virtual Dataset Share(Dataset data, int[] indices) => data.Subset(indices);
+
     /// <summary>Why the format cannot hold such data, or null.</summary>
     protected abstract string? Objection(Dataset data);
 

@@ -25,9 +25,15 @@ internal sealed class SetOptions
         foreach (var option in (Option[])[Out, Format, Gzip, KeepColumnOrder, Json]) command.Add(option);
     }
 
-    /// <summary>The format that the options choose for a dataset.</summary>
-    public SetFormat FormatFor(ParseResult parsed, string spec, TrainTest set) =>
-        SetFormat.For(set, parsed.GetValue(Format), parsed.GetValue(Gzip), parsed.GetValue(KeepColumnOrder) ? LabelColumn(spec, set) : null);
+    /// <summary>Loads a dataset, with the format that the options choose for it. A table that stays a table is copied cell by cell.</summary>
+    public (TrainTest Set, SetFormat Format) Load(ParseResult parsed, string spec)
+    {
+        var (name, gzip, keepsOrder) = (parsed.GetValue(Format), parsed.GetValue(Gzip), parsed.GetValue(KeepColumnOrder));
+        if (name is null or "csv" && Datasets.IsTable(spec) && Datasets.Copy(spec, keepsOrder) is var (rows, labels))
+            return (labels, new CsvFormat(labels.Train, gzip, rows.LabelColumn, rows));
+        var set = Datasets.Load(spec);
+        return (set, SetFormat.For(set, name, gzip, keepsOrder ? LabelColumn(spec, set) : null));
+    }
 
     private static int? LabelColumn(string spec, TrainTest set)
     {

@@ -65,7 +65,7 @@ internal static class TablePredictions
                 ["file"] = path,
                 ["count"] = count,
                 ["correct"] = isEvaluated ? correct : null,
-                ["warnings"] = Warn(parsed, rows.Misfits.PredictionWarnings),
+                ["warnings"] = WarningsOf(parsed, rows),
             };
             Facts.Write(parsed, json, facts, output =>
                 output.WriteLine(
@@ -120,7 +120,7 @@ internal static class TablePredictions
             ["predicted"] = isNumber ? answer.Outputs.Span[0] : answer.Class,
             ["row"] = answer.Line,
             ["identifier"] = answer.Identifier,
-            ["warnings"] = Warn(parsed, rows.Misfits.PredictionWarnings),
+            ["warnings"] = WarningsOf(parsed, rows),
         };
         if (!isNumber)
         {
@@ -155,6 +155,18 @@ internal static class TablePredictions
         string[] printable = [.. warnings.Select(warning => TextTable.Printable(warning))];
         Array.ForEach(printable, warning => parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}"));
         return [.. printable.Select(warning => (JsonNode)warning)];
+    }
+
+    /// <summary>The reader prints its own notes, so they are added only to the JSON output.</summary>
+    private static JsonArray WarningsOf(ParseResult parsed, SchemaRows rows)
+    {
+        var warnings = Warn(parsed, rows.Misfits.PredictionWarnings);
+        foreach (string note in rows.AssumedPoints.Concat(rows.RowNotes()))
+        {
+            warnings.Add((JsonNode)TextTable.Printable(note));
+        }
+
+        return warnings;
     }
 
     private static string Text(double number) => number.ToString(CultureInfo.InvariantCulture);

@@ -28,10 +28,16 @@ internal sealed record PageInfo(PageType Type, int Bytes, int StoredBytes)
 
     public bool IsCompressed { get; private init; } = true;
 
+    /// <summary>The <see cref="PageChecksum"/>; null if the writer stored none.</summary>
+    public uint? Checksum { get; private init; }
+
     public static PageInfo Read(BinaryReader file)
     {
         var fields = ThriftStruct.Read(file);
-        var page = new PageInfo((PageType)Field(Top, 1), Field(Top, 2), Field(Top, 3));
+        var page = new PageInfo((PageType)Field(Top, 1), Field(Top, 2), Field(Top, 3))
+        {
+            Checksum = fields.TryGetValue((Top, 4), out long crc) ? unchecked((uint)crc) : null,
+        };
         return page.Type switch
         {
             _ when page.StoredBytes > file.BaseStream.Length => throw Corrupt(),

@@ -94,6 +94,11 @@ internal sealed class ParquetColumn(BinaryReader file, SchemaElement field, Acti
             throw new ParquetException("a page is larger than its column chunk");
         }
 
+        if (page.Checksum is { } expected && PageChecksum.Peek(file.BaseStream, page.StoredBytes) != expected)
+        {
+            throw new ParquetException($"a page of column '{field.Name}' does not match its checksum");
+        }
+
         if (buffer.Length < page.Bytes)
         {
             // The slack saves reallocating for pages of nearly equal size.

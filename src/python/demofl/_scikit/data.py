@@ -7,6 +7,7 @@ from typing import Any, Dict, Iterable, List, Optional, Sequence
 
 import numpy as np
 
+from .._frames import collected, is_polars
 from ..trainer import Shape
 
 _PREFIX = "columns."
@@ -17,15 +18,18 @@ class Examples:
     """Validated features and labels. Errors omit values, which are one party's private figures."""
 
     def __init__(self, what: str, features: Any, labels: Any, classes: Optional[np.ndarray]) -> None:
+        features, labels = collected(features), collected(labels)
         self.columns: Optional[List[str]] = [str(name) for name in features.columns] if hasattr(features, "columns") else None
         self.has_feature_names = self.columns is not None and self.columns == list(features.columns)  # for scikit-learn, only strings
         if self.columns and len(set(self.columns)) < len(self.columns):
             raise ValueError(f"{what} has two columns named {max(self.columns, key=self.columns.count)!r}; rename one")
         try:
+            if is_polars(features) and not all(map(_is_number, features.dtypes)):
+                raise TypeError  # Polars would turn dates into numbers.
             self.features = np.asarray(features, dtype=np.float64)
             self.labels = np.asarray(labels, dtype=np.float64 if classes is None else None)
         except (TypeError, ValueError):
-            place = self._naming([kind.kind not in "biuf" for kind in getattr(features, "dtypes", ())])
+            place = self._naming([not _is_number(kind) for kind in getattr(features, "dtypes", ())])
             raise ValueError(f"{what} is not a dense table of numbers{place}; encode its categories alike at every party") from None
         if self.labels.shape[1:] == (1,):
             self.labels = self.labels[:, 0]
@@ -44,6 +48,10 @@ class Examples:
 
     def _naming(self, is_faulty: Iterable[bool]) -> str:
         return next((f" (column {name!r})" for name, faulty in zip(self.columns or (), is_faulty) if faulty), "")
+
+
+def _is_number(dtype: Any) -> bool:
+    return dtype.kind in "biuf" if hasattr(dtype, "kind") else dtype.is_numeric() or dtype.to_python() is bool
 
 
 def column_tensors(columns: Optional[Sequence[str]]) -> Dict[str, Shape]:
