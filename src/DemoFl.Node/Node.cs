@@ -175,7 +175,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         }
         catch (Exception e) when (e is InvalidDataException or IOException or FormatException or UnauthorizedAccessException or ArgumentException)
         {
-            string? misfit = e is Tables.MisfitException ? Tables.TableFailure.ReasonOf(e, isPrivate: unread.Job.Noise is not null) : null;
+            string? misfit = e is FormatException ? Learning.Datasets.ReasonOf(e, isPrivate: unread.Job.Noise is not null) : null;
             var holdup = misfit is null ? Holdup.Unreadable : Holdup.Unreadable with { Told = misfit };
             throw new NodeRefusedException($"{options.Name} does not take part: {e.Message}", e) { Holdup = holdup };
         }

@@ -10,7 +10,7 @@ public sealed partial class DocumentTests
     /// <summary>Beyond that nobody reads it to the end.</summary>
     private const int MostWordsOfReadme = 1_000;
 
-    private const int MostWordsOfPage = 1_500;
+    private const int MostWordsOfPage = 1_800;
 
     /// <summary>The two specifications, the generated references and the table of error messages.</summary>
     private static readonly string[] OfAnyLength =

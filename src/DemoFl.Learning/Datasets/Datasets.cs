@@ -85,6 +85,9 @@ public static class Datasets
     /// <summary>Opens a table for a model that knows its columns.</summary>
     internal static SchemaRows OpenRows(string spec, TableTask task) => Table(spec).OpenRows(task);
 
+    /// <inheritdoc cref="TableFailure.ReasonOf"/>
+    internal static string? ReasonOf(Exception failure, bool isPrivate) => TableFailure.ReasonOf(failure, isPrivate);
+
     /// <inheritdoc cref="CsvSet.Copy"/>
     internal static (TableCopy Rows, TrainTest Labels)? Copy(string spec, bool keepsOrder) => Table(spec).Copy(keepsOrder);
 

@@ -1,7 +1,6 @@
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Sharing;
-using DemoFl.Tables;
 using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -60,7 +59,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         RecordException => $"{what} failed: {DropReasons.Unrecorded}",
         WireFormatException => $"{what} failed: {e.Message}",
         TrainerException { Told: DropReasons.TooSlow or DropReasons.Unreachable } trainer => trainer.Told,
-        _ when TableFailure.ReasonOf(e, isPrivate) is { } reason => reason,
+        _ when Datasets.ReasonOf(e, isPrivate) is { } reason => reason,
         _ when isPrivate => DropReasons.Withheld,
         TrainerException trainer => trainer.Told,
         NonFiniteUpdateException or TrainingDivergedException => DropReasons.NotFinite,
