@@ -150,6 +150,11 @@ public sealed class CoordinatorLoop(
             this
         );
         work.Begin();
+        foreach (string warning in job.Warnings)
+        {
+            Report(new CoordinatorEvent.Warning(warning.TrimEnd('.')));
+        }
+
         while (_outcome is null)
         {
             var input = await _inbox.NextAsync(machine.NextDeadline, office);

@@ -27,6 +27,9 @@ public sealed record Job(
     /// <summary>Whether the result is a model. Otherwise it is tables.</summary>
     internal bool HasModel { get; init; } = true;
 
+    /// <summary>Sentences about the job's settings, which the coordinator reports as the run begins.</summary>
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>Whether the job is so short that a service runs it between two rounds of another.</summary>
     internal bool RunsBetweenRounds { get; init; }
 

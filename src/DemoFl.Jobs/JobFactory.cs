@@ -17,6 +17,7 @@ public static class JobFactory
         {
             Settings = values.Texts,
             TaskName = values.Task.Name,
+            Warnings = [.. values.Task.Warnings(values)],
             HasModel = values.Task.HasModel,
             RunsBetweenRounds = values.Task.RunsBetweenRounds,
         };

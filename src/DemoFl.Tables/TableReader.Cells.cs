@@ -37,6 +37,19 @@ public sealed partial class TableReader
                     NumberParser.Read(QuantityText.Read(cell) is { IsDuration: false } q ? q.Digits : cell) is not null
                 );
 
+    /// <summary>The number of rows read so far.</summary>
+    internal int RowsRead => _rows;
+
+    /// <inheritdoc cref="IRowSource.CategoriesOf"/>
+    internal DeclaredCategories? DeclaredOf(int column) => _source.CategoriesOf(Columns[column]);
+
+    /// <summary>Whether a cell of the current row is a typed duration, whose number is its seconds.</summary>
+    internal bool IsDuration(int column) => _row.IsDuration(_columns.Positions[column]);
+
+    /// <summary>Whether the rows that were read ahead have a duration in this column, typed or as text.</summary>
+    internal bool HasDurations(int column) =>
+        _first.Any(row => row.IsDuration(_columns.Positions[column])) || Preview(column).Any(c => DurationCell.Seconds(c) is not null);
+
     /// <summary>The signed number of the current row's quantity; NaN if its decimal mark is not the column's.</summary>
     /// <exception cref="InvalidDataException">The decimal mark is ambiguous.</exception>
     internal double ValueOf(int column, QuantityText quantity) =>

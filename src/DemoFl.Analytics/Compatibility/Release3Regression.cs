@@ -60,7 +60,7 @@ internal sealed class Release3Regression
     public static Release3Regression In(ReadOnlyMemory<byte> content) => new(RegressionState.In(content));
 
     public TaskResult ToResult() =>
-        RegressionResult.Of(Fitted ?? throw RegressionPlan.Invalid(), State.Level.ToProtection(), State.Parties.Length);
+        RegressionResult.Of(Fitted ?? throw RegressionPlan.Invalid(), Plan, State.Level.ToProtection(), State.Parties.Length);
 
     /// <summary>The state after the aggregate of <see cref="Round"/>. Call it once.</summary>
     public RegressionState After(long[] sum)

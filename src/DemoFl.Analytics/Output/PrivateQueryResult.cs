@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Output;
 
@@ -29,7 +30,7 @@ internal sealed class PrivateQueryResult(PrivateQuery query)
         long rows = (long)Math.Round(_estimates.Rows.Value);
         return new TaskResult($"{(query.Bins > 0 ? "Histogram" : "Statistics")} of ~{rows:N0} rows", tables)
         {
-            Warnings = _warnings,
+            Warnings = [.. OpenQuestions.WarningsFor(Layout.Schema, Layout.Fields), .. _warnings],
             Shown = [.. tables.Where(table => query.Bins > 0 || table.Name != "bins").Select(Rounded)],
             Notes =
             [

@@ -1,12 +1,14 @@
 using DemoFl.Learning;
+using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Output;
 
 /// <summary>A regression as a task's result.</summary>
 internal static class RegressionResult
 {
-    public static TaskResult Of(Regression regression, Protection level, int sites)
+    public static TaskResult Of(Regression regression, RegressionPlan plan, Protection level, int sites)
     {
+        var warnings = OpenQuestions.WarningsFor(plan.Schema, plan.Fields);
         string dropped =
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
             + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question.";
@@ -18,7 +20,7 @@ internal static class RegressionResult
         );
         return new TaskResult($"Regression of {regression.Target}, {regression.Rows:N0} rows", [coefficients])
         {
-            Warnings = regression.Spared > 0 ? [dropped] : [],
+            Warnings = regression.Spared > 0 ? [.. warnings, dropped] : [.. warnings],
             Notes = [.. RegressionText.Notes(regression)],
             Details = RegressionJson.Of(regression),
             Text = output => RegressionText.Write(regression, output),

@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Output;
 
@@ -13,7 +14,7 @@ internal static class StatisticsResult
         ResultTable[] tables = [Numbers(statistics), Categories(statistics), Crossed(statistics), Correlated(statistics.Correlations)];
         return new TaskResult($"Statistics of {statistics.Rows} rows", [.. tables.Where(table => table.Rows.Count > 0)])
         {
-            Warnings = [.. Warnings(plan, statistics)],
+            Warnings = [.. OpenQuestions.WarningsFor(plan.Schema, plan.Fields), .. Warnings(plan, statistics)],
             Notes = [$"Counts that are not exact have noise of about {statistics.Noise:0} rows."],
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),

@@ -84,7 +84,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         var fit = scales.Begin();
         await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
-        return RegressionResult.Of(Fitted, study.IsStrict ? Protection.Strict : Protection.Audited, _plan.Screening.Sites);
+        return RegressionResult.Of(Fitted, _plan, study.IsStrict ? Protection.Strict : Protection.Audited, _plan.Screening.Sites);
     }
 
     private static void Refuse(string? reason)

@@ -3,6 +3,7 @@ using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Reporting;
+using DemoFl.Tables;
 
 namespace DemoFl.Jobs;
 
@@ -94,8 +95,9 @@ internal abstract class JobTask
     /// <summary>The error for keys of this task that contradict each other, or null. Keys with invalid values are absent.</summary>
     public virtual string? Objection(JobValues values) => null;
 
-    /// <summary>Valid settings that are unlikely to do what the user expects.</summary>
-    public virtual IEnumerable<string> Warnings(JobValues values) => [];
+    /// <summary>Valid settings that are unlikely to do what the user expects. A query's result has its own warnings.</summary>
+    public virtual IEnumerable<string> Warnings(JobValues values) =>
+        HasModel && values.HasSchema ? OpenQuestions.WarningsForModel(values.ReadSchema(values.Schema)) : [];
 
     /// <summary>The keys, apart from inputs, that make the server open a path or an address; each with its path, if it has one.</summary>
     public virtual IEnumerable<(string Key, string? Path)> ServerResources(JobValues values) => [];

@@ -36,7 +36,10 @@ internal static class CellValue
                 row.Add(number);
                 break;
             case TimeSpan time:
-                row.Add(time.TotalSeconds);
+                row.AddDuration(time.TotalSeconds);
+                break;
+            case Seconds seconds:
+                row.AddDuration(seconds.Value);
                 break;
             case decimal or float:
                 row.AddDecimal(Text(value));
@@ -94,4 +97,7 @@ internal static class CellValue
         widened = 0;
         return false;
     }
+
+    /// <summary>A finite duration or time of day.</summary>
+    public readonly record struct Seconds(double Value);
 }

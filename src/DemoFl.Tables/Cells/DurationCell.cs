@@ -36,6 +36,13 @@ internal static partial class DurationCell
         return (Part(match, "days") * SecondsPerDay) + (match.Groups["sign"].Value == "-" ? -seconds : seconds);
     }
 
+    /// <summary>The seconds in a unit of time, as an exact divisor; null for any other unit.</summary>
+    public static double? SecondsIn(string? unit) =>
+        Unit.Find(unit) is { Measures: "time" } time ? Math.Round(time.Size * SecondsPerDay) : null;
+
+    /// <summary>Whether a duration is written as 1:30, which may also mean minutes and seconds.</summary>
+    public static bool IsAmbiguous(string text) => text is [_, ':', _, _] or [_, _, ':', _, _];
+
     private static decimal Part(Match match, string name) =>
         match.Groups[name] is { Success: true } part ? decimal.Parse(part.Value.Replace(',', '.'), CultureInfo.InvariantCulture) : 0;
 

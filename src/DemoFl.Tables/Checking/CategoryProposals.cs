@@ -35,6 +35,12 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
         }
     }
 
+    /// <summary>Whether a cell is a common missing-value code far from the categories. -1 is as often "no" or "down".</summary>
+    public static bool IsMissingCode(SchemaField field, string cell) =>
+        CodeProposals.ValueOf(cell) is not -1 and var value
+        && MissingCodes.IsCode(value)
+        && field.Levels.Select(CodeProposals.ValueOf).Where(double.IsFinite).All(l => value < 0 ? l >= 0 || MissingCodes.IsCode(l) : value > 2 * l);
+
     private static bool IsNumber(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
     private string? SaysMissing(string cell)
@@ -44,19 +50,7 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
             return MissingCodes.CouldBeCategory(cell, field) ? null : "a missing-value marker";
         }
 
-        // -1 is as often "no" or "down" as it is "not measured".
-        if (CodeProposals.ValueOf(cell) == -1)
-        {
-            return null;
-        }
-
-        double[] categories = [.. field.Levels.Where(IsNumber).Select(l => double.Parse(l, CultureInfo.InvariantCulture))];
-        return
-            double.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out double value)
-            && MissingCodes.IsCode(value)
-            && Array.TrueForAll(categories, l => value < 0 ? l >= 0 : value > 2 * l)
-            ? "a common missing-value code, not a category"
-            : null;
+        return IsMissingCode(field, cell) ? "a common missing-value code, not a category" : null;
     }
 
     private (int Category, string Why) CategoryOf(Misfit misfit)
@@ -103,7 +97,7 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
 
     private int Only(Func<string, bool> isLike)
     {
-        int[] found = [.. Enumerable.Range(0, field.Levels.Length).Where(i => isLike(field.Levels[i]))];
+        int[] found = [.. Enumerable.Range(0, field.Levels.Length).Where(i => field.Levels[i] != field.RareAs && isLike(field.Levels[i]))];
         return found.Length == 1 ? found[0] : -1;
     }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Tables;
 
-/// <summary>Detects missing-value codes among a numeric field's invalid and out-of-range cells.</summary>
+/// <summary>Detects missing-value codes among a numeric field's invalid and out-of-range cells. Zero is never one: it may be a dose.</summary>
 internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
 {
     /// <summary>Minimum gap between a code and the other out-of-range values, relative to the code's magnitude.</summary>
@@ -25,10 +25,10 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
                 .GroupBy(m => m.Value, m => m.Count)
                 .Select(g => (Value: g.Key, Count: g.Sum()))
                 .ToArray();
-            double[] others = [.. outside.Select(o => o.Value).Where(v => !IsCode(v, kind))];
+            double[] others = [.. outside.Select(o => o.Value).Where(v => v != 0 && !IsCode(v))];
             foreach (
                 var (value, count) in outside.Where(o =>
-                    IsCode(o.Value, kind) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind))
+                    IsCode(o.Value) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind))
                 )
             )
             {
@@ -48,8 +48,7 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
             ? double.Parse(number.WithPoint ?? number.WithComma!, NumberStyles.Float, CultureInfo.InvariantCulture)
             : double.NaN;
 
-    private bool IsCode(double value, MisfitKind kind) =>
-        value != field.Minimum && value != field.Maximum && (MissingCodes.IsCode(value) || (value == 0 && kind == MisfitKind.TooSmall));
+    private bool IsCode(double value) => value != field.Minimum && value != field.Maximum && MissingCodes.IsCode(value);
 
     private static bool IsFartherIn(double value, double code, MisfitKind kind) =>
         (kind == MisfitKind.TooSmall ? value - code : code - value) is > 0 and var gap && gap >= Apart * Math.Abs(code);

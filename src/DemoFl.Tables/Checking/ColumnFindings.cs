@@ -56,11 +56,17 @@ internal static class ColumnFindings
             MisfitKind.NoNumber when NumberParser.Read(misfits[0].Cell) is not null && field.Notation.Mark != DecimalMark.Unknown =>
                 $"{has}, against the schema's decimalChar and groupChar: correct it, or say in MAPPING \"decimal\": "
                     + "\"point\" or \"comma\".",
+            MisfitKind.NoNumber
+                when ColumnProposals.UnitOf(field) is null && DurationCell.SecondsIn(QuantityText.Read(misfits[0].Cell)?.Symbol) is not null =>
+                $"{has}, but its unit is not stated, so other owners' durations count in seconds: add its \"unit\" to the schema.",
             MisfitKind.NoNumber when QuantityText.Read(misfits[0].Cell) is { Symbol.Length: > 0 } =>
                 $"{has}, but its unit is {ColumnProposals.UnitOf(field) ?? "not stated"}: "
                     + "write the column in one unit, and give that in MAPPING as \"symbol\", with a \"factor\" if it needs one.",
             MisfitKind.NoNumber => $"{has}, which {Is(misfits)} not a number: correct it, or put it into MAPPING as \"missing\".",
             MisfitKind.Fraction => $"{has}, and only integers are expected: correct it, or have the field made a number by {Extend}.",
+            MisfitKind.TooSmall when misfits.All(m => CodeProposals.ValueOf(m.Cell) == 0) =>
+                $"{has}, {Beyond(field, kind)}: a value, or a missing value? Have the bounds widened by {Extend}, "
+                    + "or put it into MAPPING as \"missing\".",
             MisfitKind.TooSmall or MisfitKind.TooLarge =>
                 $"{has}, {Beyond(field, kind)}: {UnitQuestion.Of(field, survey.NumbersOf(schema.Fields.IndexOf(field)))
                 ?? $"correct it, put it into MAPPING as \"missing\", or have the bounds widened by {Extend}."}",
@@ -91,7 +97,7 @@ internal static class ColumnFindings
     private static string Is(Misfit[] misfits) => misfits.Length == 1 ? "is" : "are";
 
     /// <summary>As in 'East' in 40 rows, 'West' in 2 rows and 7 others.</summary>
-    private static string Cells(Misfit[] misfits)
+    public static string Cells(Misfit[] misfits)
     {
         string[] cells =
         [

@@ -32,7 +32,11 @@ internal sealed class ColumnProposals(TableSchema schema, TableReader table, Map
             var (index, field) in schema.Fields.Index().Where(f => f.Item.IsNumeric && columns[f.Index] >= 0 && !draft.IsGiven(f.Item))
         )
         {
-            Convert(field, table.Columns[columns[index]], units?[columns[index]]);
+            // A duration carries its own unit, whatever its column is called.
+            if (!table.HasDurations(columns[index]))
+            {
+                Convert(field, table.Columns[columns[index]], units?[columns[index]]);
+            }
         }
 
         return _findings;

@@ -14,6 +14,9 @@ internal sealed class DateOrder
     /// </summary>
     public bool? Shown => _hasEither ? _monthFirst : null;
 
+    /// <summary>Whether some dates can be read in both orders, and none shows the right one.</summary>
+    public bool IsAmbiguous => _hasEither && _monthFirst is null;
+
     public void Add(string text)
     {
         if (DateText.Read(text) is { IsDayFirst: false } date)

@@ -19,6 +19,7 @@ internal sealed class FileSurvey
     private readonly (double Lowest, double Highest)[] _ends;
     private readonly long[][] _categoryCounts;
     private readonly DateOrder?[] _orders;
+    private readonly DeclaredCategories?[] _declared;
 
     private FileSurvey(SchemaRows rows, TableMapping mapping)
     {
@@ -60,6 +61,7 @@ internal sealed class FileSurvey
         }
 
         Notes.AddRange(rows.RowNotes());
+        _declared = [.. schema.Fields.Select((f, i) => f.HasLevels ? rows.DeclaredOf(i) : null)];
         Markers = _markers
             .Where(m =>
                 schema.Fields[m.Key.Field] is var field
@@ -103,7 +105,10 @@ internal sealed class FileSurvey
 
     public bool HasValues(int field) => _hasValues[field];
 
-    /// <summary>A date field's placeholders.</summary>
+    /// <summary>The categories that the file declares for a field, or null.</summary>
+    public DeclaredCategories? DeclaredOf(int field) => _declared[field];
+
+    /// <summary>A date field's placeholders. Valid dates that are declared missing are left out.</summary>
     public IEnumerable<string> DateCodesOf(int field) => _dateCodes[field]?.Found ?? [];
 
     /// <summary>Row count of a category.</summary>
@@ -123,7 +128,11 @@ internal sealed class FileSurvey
     private void Add(SchemaRows rows, int index)
     {
         double value = rows[index];
-        _dateCodes[index]?.Add(rows.TextOf(index));
+        if (_dateCodes[index] is { } codes && (!double.IsNaN(value) || DateCodes.IsUnreadable(rows.TextOf(index))))
+        {
+            codes.Add(rows.TextOf(index));
+        }
+
         if (double.IsNaN(value))
         {
             if (_categoryCounts[index].Length > 0 && rows.IsMissing(index) && rows.TextOf(index) is { Length: > 0 } marker)

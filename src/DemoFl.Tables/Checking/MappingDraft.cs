@@ -11,6 +11,9 @@ internal sealed class MappingDraft
 
     public TableMapping Mapping { get; private set; }
 
+    /// <summary>Whether values may be proposed as missing. An extension of the schema takes them as written instead.</summary>
+    public bool ProposesMissing { get; init; } = true;
+
     public IReadOnlyList<Proposal> Proposals => _proposals;
 
     /// <summary>Whether the owner's mapping has an entry for the field.</summary>
@@ -23,6 +26,11 @@ internal sealed class MappingDraft
     }
 
     /// <summary>Proposes a missing-value marker.</summary>
-    public void ProposeMissing(SchemaField field, string cell, string why) =>
-        Propose(field, $"'{cell}' means missing", why, m => m with { Missing = m.Missing.Add(cell) });
+    public void ProposeMissing(SchemaField field, string cell, string why)
+    {
+        if (ProposesMissing)
+        {
+            Propose(field, $"'{cell}' means missing", why, m => m with { Missing = m.Missing.Add(cell) });
+        }
+    }
 }

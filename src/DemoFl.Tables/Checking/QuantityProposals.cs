@@ -33,7 +33,10 @@ internal static class QuantityProposals
         // Beside 12%, a plain 0.12 may be the same value.
         string? unit = ColumnProposals.UnitOf(field);
         bool isConverted = mapping.Converts && QuantityText.AreSame(symbol, UnitName.Of(mapping.Column ?? "").Unit);
-        if (isConverted || (unit is null && !(hasOthers && symbol == "%")))
+
+        // Without a unit, other owners' durations are read as seconds.
+        bool isTime = DurationCell.SecondsIn(symbol) is not null;
+        if (isConverted || (unit is null && !isTime && !(hasOthers && symbol == "%")))
         {
             draft.Propose(field, $"'{symbol}' is dropped", "the only unit in the cells", m => m with { Symbol = symbol });
         }

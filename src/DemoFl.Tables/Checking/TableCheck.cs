@@ -54,12 +54,16 @@ public sealed record TableCheck(
         TableSchema schema,
         TableMapping? mapping,
         TableOptions? options,
-        bool dropsRare = false
+        bool dropsRare = false,
+        bool proposesMissing = true
     )
     {
         mapping ??= TableMapping.None;
         options = mapping.Complete(options);
-        var draft = new MappingDraft(mapping with { Options = new(Mark: options.Mark, Encoding: options.Encoding, Sheet: options.Sheet) });
+        var draft = new MappingDraft(mapping with { Options = new(Mark: options.Mark, Encoding: options.Encoding, Sheet: options.Sheet) })
+        {
+            ProposesMissing = proposesMissing,
+        };
         var questions = OfColumns(path, schema, draft, options);
         var survey = FileSurvey.Read(path, schema, draft.Mapping, options);
         int columns = draft.Proposals.Count;
@@ -94,7 +98,7 @@ public sealed record TableCheck(
 
     private static void AddOfCells(TableSchema schema, FileSurvey survey, MappingDraft draft, bool dropsRare)
     {
-        var misfits = survey.Misfits.All.ToLookup(m => m.Field.Name);
+        var misfits = survey.Misfits.WithRare.ToLookup(m => m.Field.Name);
         foreach (var (index, field) in schema.Fields.Index())
         {
             if (field.HasLevels)
@@ -119,9 +123,10 @@ public sealed record TableCheck(
             }
 
             var words = misfits[field.Name].Where(m => m.Kind == MisfitKind.NoDate).Select(m => m.Cell).Where(MissingCodes.IsWord);
-            foreach (
-                string code in survey.DateCodesOf(index).Concat(words).Except([.. field.Missing, .. draft.Mapping.Of(field.Name).Missing])
-            )
+
+            // Other placeholders fit the schema and may be real dates, so they get a note.
+            var codes = survey.DateCodesOf(index).Where(c => DateCodes.IsUnreadable(c) || (DateCodes.IsRemote(c) && field.Question is null));
+            foreach (string code in codes.Concat(words).Except([.. field.Missing, .. draft.Mapping.Of(field.Name).Missing]))
             {
                 draft.ProposeMissing(field, code, "a placeholder for an unknown or open date");
             }

@@ -6,7 +6,7 @@ internal sealed class CategoryDraft
     /// <summary>Maximum number of categories; more would dominate the model's inputs.</summary>
     public const int MaxCategories = 100;
 
-    public const string LeftOut = "Categories with fewer than 10 rows are suppressed: add to 'categories' those that may be public.";
+    public const string OnlyOne = "There is one category here: add those that other owners have.";
 
     /// <summary>Minimum fraction of rows that the listed categories must cover.</summary>
     private const double MinCoverage = 0.5;
@@ -33,7 +33,8 @@ internal sealed class CategoryDraft
     private readonly ColumnTally _column;
     private readonly (string Text, int Count)[] _categories;
     private readonly List<string> _questions = [];
-    private readonly string[] _missing;
+    private readonly string[] _markers;
+    private readonly string[] _errors;
     private readonly bool _isTarget;
 
     public CategoryDraft(ColumnTally column, bool isTarget)
@@ -42,25 +43,16 @@ internal sealed class CategoryDraft
 
         var cells = column.Cells.Select(c => (Text: Accents.Composed(c.Text), c.Count)).ToLookup(c => MissingCodes.IsWord(c.Text));
         _categories = [.. cells[false].GroupBy(c => NameKey.Of(c.Text)).SelectMany(Merged)];
-        string[] names = [.. _categories.Select(c => c.Text)];
-        var doubtful = cells[true]
-            .Concat(column.Markers.Select(m => (Text: m.Key, Count: m.Value)))
-            .Where(m => MissingCodes.CouldBeCategory(m.Text, names) && (m.Count >= FieldDraft.LeastRows || !MissingCodes.IsNone(m.Text)))
-            .ToArray();
-        _categories = [.. _categories, .. doubtful];
-        _questions.AddRange(doubtful.Where(m => m.Count >= FieldDraft.LeastRows).Select(m => MarkerQuestion(m.Text)));
-        _missing = [.. cells[true].Select(c => c.Text).Where(m => !MissingCodes.CouldBeCategory(m, names)).Order(StringComparer.Ordinal)];
-        if (_missing.Length > 0)
-        {
-            _questions.Add(
-                $"{FieldDraft.Quoted(_missing)}: missing, or a category? "
-                    + "Move a category from 'missingValues' to 'categories', with the type 'string'."
-            );
-        }
-    }
+        _errors = [.. cells[true].Select(c => c.Text).Where(MissingCodes.IsError).Order(StringComparer.Ordinal)];
+        string[] words =
+            [
+                .. cells[true].Where(c => !_errors.Contains(c.Text)).GroupBy(c => NameKey.Of(c.Text), (_, g) => g.MaxBy(c => c.Count).Text),
+            ],
+            names = [.. _categories.Select(c => c.Text), .. words];
 
-    public static string MarkerQuestion(string marker) =>
-        $"'{marker}' is a category here: move it from 'categories' to 'missingValues' if it marks a missing value.";
+        // These are common words, which identify nobody however rare they are.
+        _markers = [.. words, .. column.Markers.Keys.Where(m => MissingCodes.CouldBeCategory(m, names))];
+    }
 
     public SchemaField Field()
     {
@@ -69,12 +61,12 @@ internal sealed class CategoryDraft
             ? field
             : field with
             {
-                Missing = [.. _missing],
+                Missing = [.. _errors],
                 Question = FieldDraft.Asked([.. _questions, field.Question]),
             };
     }
 
-    /// <summary>Merges spellings into one category, named by the most frequent. Short codes stay apart: AA and Aa are genotypes.</summary>
+    /// <summary>Merges rare spellings into the most frequent. Frequent ones stay apart: AA and Aa are genotypes.</summary>
     private (string Text, int Count)[] Merged(IEnumerable<(string Text, int Count)> cells)
     {
         (string Text, int Count)[] spellings = [.. cells.GroupBy(c => c.Text).Select(g => (g.Key, g.Sum(c => c.Count)))];
@@ -82,15 +74,8 @@ internal sealed class CategoryDraft
         string[] frequent = [.. spellings.Where(s => s.Count >= FieldDraft.LeastRows).Select(s => s.Text)];
         if (frequent.Length > 1 && Synonyms.OfAnswer(name) is not ("yes" or "no"))
         {
-            if (name.Length is 2 or 3)
-            {
-                _questions.Add(
-                    $"{FieldDraft.Quoted(frequent)} are separate categories: keep only one in 'categories' if they mean the same."
-                );
-                return spellings;
-            }
-
-            _questions.Add($"{FieldDraft.Quoted(frequent)} are one category: list each in 'categories' if they differ.");
+            _questions.Add($"{FieldDraft.Quoted(frequent)} are separate categories: keep only one in \"categories\" if they mean the same.");
+            return spellings;
         }
 
         return [(name, spellings.Sum(s => s.Count))];
@@ -109,28 +94,33 @@ internal sealed class CategoryDraft
 
     private SchemaField Kind()
     {
+        var field = new SchemaField(_column.Name, FieldType.Category);
         if (_categories.Length is 1 or 2 && AnswersOf([.. _categories.Select(l => l.Text)]) is { } answers)
         {
-            return new SchemaField(_column.Name, FieldType.YesNo) { Levels = [answers.No, answers.Yes] };
+            field = field with { Levels = [answers.No, answers.Yes, .. _markers] };
+            return _markers is [] ? field with { Type = FieldType.YesNo } : DoubtfulValues.WithMarkers(field, _markers);
         }
 
         var shown = _categories.Where(l => l.Count >= FieldDraft.LeastRows || (_isTarget && _categories.Length == 2)).ToArray();
-        long rows = _categories.Sum(l => (long)l.Count) + _column.Others.Words;
+        long rows = _categories.Sum(l => (long)l.Count) + _column.Others.Words + _column.Others.Numbers + _column.Others.Dates;
         if (shown.Length is 0 or > MaxCategories || shown.Sum(l => (long)l.Count) < MinCoverage * rows)
         {
-            return new SchemaField(_column.Name, FieldType.Text) { Question = TextQuestion(rows) };
+            return field with { Type = FieldType.Text, Question = TextQuestion(rows) };
         }
 
-        string? question =
-            shown.Length < _categories.Length ? LeftOut
-            : shown.Length == 1 ? "There is one category here: add those that other owners have."
-            : null;
-        return new SchemaField(_column.Name, FieldType.Category)
-        {
-            Levels = [.. shown.Select(l => l.Text).Order(StringComparer.Ordinal)],
-            Question = question,
-        };
+        field = CategoryOrder.Drafted(field, [.. shown.Select(l => l.Text), .. _markers], _column.Declared);
+        field = DoubtfulValues.WithMarkers(field, field.Levels.Intersect(_markers));
+        return shown.Sum(l => (long)l.Count) < rows ? DoubtfulValues.WithRareCategories(field)
+            : field.Levels.Length == 1 ? field.Asking(OnlyOne)
+            : _isTarget && CategoryOrder.InDeclaredOrder(field.Levels, _column.Declared) is null ? AskingForEvent(field)
+            : field;
     }
+
+    /// <summary>Asks which of a target's two categories is the event, unless their words say so.</summary>
+    public static SchemaField AskingForEvent(SchemaField target) =>
+        target is { Type: FieldType.Category, Levels: [var first, var second], EventByWords: null, RareAs: null }
+            ? target.Asking($"Is '{second}' the event? The second of two categories counts as the event: swap them if it is '{first}'.")
+            : target;
 
     /// <summary>
     /// The column's false and true values; an absent one takes the other's letter case. A lone single letter is inconclusive.

@@ -40,6 +40,12 @@ internal sealed class ColumnTally
     /// <summary>The decimal mark in the first rows.</summary>
     public DecimalMark Mark { get; private init; }
 
+    /// <summary>The categories that the file declares, or null.</summary>
+    public DeclaredCategories? Declared { get; private set; }
+
+    /// <summary>Whether the file's types mark its numbers as the seconds of durations.</summary>
+    public bool HasTypedDurations { get; private set; }
+
     /// <summary>Whether all numbers are clock times within a day.</summary>
     public bool IsTimeOfDay =>
         Cells
@@ -81,6 +87,7 @@ internal sealed class ColumnTally
         }
 
         Present++;
+        HasTypedDurations |= table.IsDuration(column);
         var bytes = table.CellOf(column);
         Span<char> letters = stackalloc char[LettersOnStack];
         if (
@@ -167,6 +174,11 @@ internal sealed class ColumnTally
             {
                 tallies[i].Add(table, i, value);
             }
+        }
+
+        foreach (var (index, tally) in tallies.Index().Where(t => t.Item.Cells.Count <= CategoryDraft.MaxCategories))
+        {
+            tally.Declared = table.DeclaredOf(index);
         }
 
         notes?.AddRange(rows.Notes());

@@ -29,6 +29,12 @@ internal sealed class DateCodes
                 or
                 (2099, 12, 31);
 
+    /// <summary>Whether text is a placeholder that the calendar lacks, such as 0000-00-00.</summary>
+    public static bool IsUnreadable(string text) => DateText.Read(text) is { } date && IsCandidate(date) && date.Days(false) is null;
+
+    /// <summary>Whether a placeholder lies in a year that no record has.</summary>
+    public static bool IsRemote(string text) => DateText.Read(text) is { Year: <= 1 or >= 2999 };
+
     public void Add(string text)
     {
         if (DateText.Read(text) is not { } date)

@@ -21,7 +21,9 @@ internal static class FeatureDraft
             return field;
         }
 
-        var numbers = new NumberSpread(cells.Where(c => !double.IsNaN(c.Number)).Select(c => (c.Number, (long)c.Count)));
+        double seconds = DurationCell.SecondsIn(field.Unit) ?? 1;
+        double ValueOf(TalliedCell cell) => column.HasTypedDurations || cell.Quantity?.IsDuration == true ? cell.Number / seconds : cell.Number;
+        var numbers = new NumberSpread(cells.Where(c => !double.IsNaN(c.Number)).Select(c => (ValueOf(c), (long)c.Count)));
         if (numbers.Distinct < 2)
         {
             return field with { Indicator = hasBlanks };

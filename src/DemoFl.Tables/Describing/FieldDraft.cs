@@ -12,10 +12,8 @@ internal static class FieldDraft
     /// <summary>Up to this many distinct values, such as "10 mg" and "&gt;65", are groups rather than measurements.</summary>
     private const int MaxGroups = 10;
 
-    private static readonly string[] Births = ["birth", "birthday", "birthdate", "dob", "born"];
-
     /// <param name="column">The column's value counts.</param>
-    /// <param name="isTarget">Whether this is the target, which has no missing-value codes and, if binary, keeps both categories.</param>
+    /// <param name="isTarget">Whether this is the target, which keeps both categories if it is binary.</param>
     public static SchemaField Of(ColumnTally column, bool isTarget)
     {
         var field = NotationDraft.AddTo(Typed(column, isTarget), column);
@@ -23,7 +21,7 @@ internal static class FieldDraft
     }
 
     /// <summary>Joins questions; null if there is none.</summary>
-    public static string? Asked(IEnumerable<string?> questions) => string.Join(' ', questions.OfType<string>()) is [_, ..] all ? all : null;
+    public static string? Asked(IEnumerable<string?> questions) => string.Join(' ', questions.Where(q => !string.IsNullOrEmpty(q))) is [_, ..] all ? all : null;
 
     public static string Quoted(IEnumerable<string> cells) => string.Join(", ", cells.Select(c => $"'{c}'"));
 
@@ -53,8 +51,8 @@ internal static class FieldDraft
         var kinds = column.Kinds;
         double enough =
             NearlyAll * Math.Max(1, column.Present - column.Cells.Where(c => MissingCodes.IsWord(c.Text)).Sum(c => (long)c.Count));
-        return kinds.Dates >= enough && !isTarget ? DateOf(column)
-            : kinds.Numbers >= enough && !AreGroups(column) ? new NumberDraft(column, isTarget).Field()
+        return kinds.Dates >= enough && !isTarget ? DateDraft.Of(column)
+            : kinds.Numbers >= enough && !AreGroups(column) && column.Declared is null ? new NumberDraft(column, isTarget).Field()
             : new CategoryDraft(column, isTarget).Field();
     }
 
@@ -65,32 +63,4 @@ internal static class FieldDraft
             && c.Quantity is { } q
             && (q.Censoring != 0 || !(q.IsMoney || q.Symbol == "%" || (q.IsDuration && c.Text.Count(l => l == ':') != 1)))
         );
-
-    private static SchemaField DateOf(ColumnTally column)
-    {
-        bool hasHours = column.Cells.Any(c => DateText.Read(c.Text) is { Time.Ticks: > 0 } date && !DateCodes.IsCandidate(date));
-        var codes = new DateCodes();
-        foreach (var cell in column.Cells)
-        {
-            codes.Add(cell.Text);
-        }
-
-        string[] missing = [.. codes.Found, .. column.Cells.Select(c => c.Text).Where(MissingCodes.IsWord)];
-        return new SchemaField(column.Name, FieldType.Date)
-        {
-            Missing = [.. missing],
-            Question = Asked([
-                missing.Length == 0
-                    ? null
-                    : $"Among dates there is {Quoted(missing)}, treated as missing: remove it from 'missingValues' if it is a date.",
-                column.Cells.Any(c => DateText.HasShortYear(c.Text))
-                    ? "Years have two digits: set its \"format\", such as \"%d/%m/%y\"."
-                    : null,
-            ]),
-            Parts =
-                NameWords.Of(column.Name).Intersect(Births).Any() ? [DatePart.Day]
-                : hasHours ? [DatePart.Weekday, DatePart.Hour]
-                : [DatePart.Weekday],
-        };
-    }
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Tables;
 
-/// <summary>Missing-value codes: sentinels such as -9 and 999, and 0 for a strictly positive quantity.</summary>
+/// <summary>Possible missing-value codes, about which a draft asks: sentinels such as -9 and 999, and 0 for a strictly positive quantity.</summary>
 internal static class MissingCodes
 {
     private static readonly double[] Codes =
@@ -104,6 +104,9 @@ internal static class MissingCodes
 
     /// <summary>Whether a text is a word for a missing value.</summary>
     public static bool IsWord(string cell) => Words.Contains(cell.Trim().ToLowerInvariant());
+
+    /// <summary>Whether a text is a program's own null or error value, such as #REF! or \N, and so never a category.</summary>
+    public static bool IsError(string cell) => cell is ['#' or '\\', ..] && IsWord(cell);
 
     /// <summary>Whether a marker is a word for "nothing", which is a possible answer in most columns of words.</summary>
     public static bool IsNone(string marker) => marker.ToLowerInvariant() is "none" or "nil";

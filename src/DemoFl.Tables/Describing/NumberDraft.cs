@@ -36,7 +36,8 @@ internal sealed class NumberDraft
     private readonly UnitName _name;
     private readonly NumberSpread _numbers;
     private readonly double[] _codes;
-    private readonly string[] _words;
+    private readonly TalliedCell[] _text;
+    private readonly bool _hasDurations;
     private readonly string[] _symbols;
     private readonly bool _isTarget;
 
@@ -51,45 +52,90 @@ internal sealed class NumberDraft
                 .OrderByDescending(g => g.Sum(c => c.Count))
                 .Select(g => g.Key),
         ];
-        _name = _name with { Unit = _name.Unit ?? column.Unit ?? _symbols.FirstOrDefault() };
         var all = column.Numbers();
-        _codes = isTarget || column.IsTimeOfDay ? [] : MissingCodes.Among(all);
+        _name = _name with { Unit = _name.Unit ?? column.Unit };
+        _hasDurations =
+            column.HasTypedDurations
+            || column.Cells.All(c => double.IsNaN(c.Number) || (c.Quantity is { IsDuration: true } && !DurationCell.IsAmbiguous(c.Text)));
+        if (_hasDurations && DurationCell.SecondsIn(_name.Unit) is null)
+        {
+            bool areDays = all.Highest > 0 && all.Values.All(v => v % DurationCell.SecondsPerDay == 0);
+            _name = _name with { Unit = areDays ? "days" : QuantityText.Seconds };
+        }
+
+        _name = _name with { Unit = _name.Unit ?? _symbols.FirstOrDefault() };
+        _codes = _hasDurations || column.IsTimeOfDay ? [] : MissingCodes.Among(all);
         _numbers = all.Without(_codes);
-        if (
+        if (_hasDurations)
+        {
+            _numbers = _numbers.Converted(seconds => seconds / DurationCell.SecondsIn(_name.Unit)!.Value);
+        }
+        else if (
             _symbols is [var symbol]
             && column.Cells.All(c => c.Quantity is not null)
             && Unit.Find(_name.Unit) is { } unit
-            && Unit.Find(symbol)?.To(unit, column.Name) is { } conversion
+            && Unit.Find(symbol)?.To(unit, column.Name) is var (factor, offset)
         )
         {
-            _numbers = _numbers.Converted(conversion);
+            _numbers = _numbers.Converted(value => (value * factor) + offset);
         }
 
-        _words =
-        [
-            .. column
-                .Cells.Where(c => double.IsNaN(c.Number) && c.Quantity is null)
-                .Where(c => c.Count >= FieldDraft.LeastRows || MissingCodes.IsWord(c.Text))
-                .OrderByDescending(c => c.Count)
-                .Select(c => c.Text),
-        ];
+        _text = [.. column.Cells.Where(c => double.IsNaN(c.Number) && c.Quantity is null)];
     }
+
+    private bool HasSeveralUnits => _symbols.Any(s => !QuantityText.AreSame(s, _symbols[0]));
 
     public SchemaField Field()
     {
-        var field = Kind();
-        var codes = _codes.Order().Select(MissingCodes.Text).Union(_column.Cells.Where(c => _codes.Contains(c.Number)).Select(c => c.Text));
-        return field with
+        if (HasSeveralUnits && !_isTarget)
         {
-            Missing = [.. codes, .. _words],
-            Question = FieldDraft.Asked([.. Questions(), .. QuantityQuestions(), field.Question]),
+            return new SchemaField(_column.Name, FieldType.Text)
+            {
+                Question = "Its cells are in several units or currencies, so it is not used: convert them to one, and describe it again.",
+            };
+        }
+
+        var field = Kind();
+        field = field.HasLevels ? WithOtherCategories(field) : field.IsNumeric ? WithOtherValues(field) : field;
+        return field with { Question = FieldDraft.Asked([.. Questions(), .. QuantityQuestions(), field.Question]) };
+    }
+
+    private SchemaField WithOtherValues(SchemaField field)
+    {
+        field = DoubtfulValues.WithCodes(field, _codes.Union(_hasDurations ? [] : MissingCodes.Suspects(_numbers)));
+        field = DoubtfulValues.WithText(field, _text.Select(c => (c.Text, (long)c.Count)));
+        return _column.Others.Words + _column.Others.Dates > 0 ? DoubtfulValues.WithRareText(field) : field;
+    }
+
+    /// <summary>Possible missing-value codes and words become categories beside the numbers.</summary>
+    private SchemaField WithOtherCategories(SchemaField field)
+    {
+        string[] errors = [.. _text.Select(c => c.Text).Where(MissingCodes.IsError)];
+        var words = _text.Where(c => c.Count >= FieldDraft.LeastRows || MissingCodes.IsWord(c.Text)).Select(c => c.Text);
+        string[] markers = [.. _codes.Order().Select(MissingCodes.Text).Concat(words).Except([.. field.Levels, .. errors])];
+        var suspects = MissingCodes.Suspects(_numbers).Select(MissingCodes.Text).Intersect(field.Levels);
+        field = field with
+        {
+            Type = markers is [] ? field.Type : FieldType.Category,
+            Levels = [.. field.Levels, .. markers],
+            Missing = [.. errors],
         };
+        field = DoubtfulValues.WithMarkers(field, markers.Concat(suspects));
+        return _column.Cells.Any(c => !errors.Contains(c.Text) && CategoryOf(c) < 0) ? DoubtfulValues.WithRareCategories(field)
+            : _isTarget ? CategoryDraft.AskingForEvent(field)
+            : field;
+
+        int CategoryOf(TalliedCell cell) => field.Levels.IndexOf(double.IsNaN(cell.Number) ? cell.Text : MissingCodes.Text(cell.Number + 0.0));
     }
 
     private SchemaField Kind()
     {
         string[] words = NameWords.Of(_name.Bare);
-        bool isInteger = _numbers.Values.All(v => v == Math.Floor(v)) && _column.Cells.All(c => c.Quantity is null);
+        bool isInteger =
+            !_hasDurations
+            && _numbers.Values.All(v => v == Math.Floor(v))
+            && _column.Others.Fractions == 0
+            && _column.Cells.All(c => c.Quantity is null);
         bool isZeroOrOne = isInteger && _numbers is { Lowest: 0 or 1, Highest: 0 or 1 };
         if (isZeroOrOne && (_numbers.Distinct == 2 || (_name.Unit is null && (_isTarget || _numbers.Highest == 1))))
         {
@@ -116,25 +162,33 @@ internal sealed class NumberDraft
         bool isCalledCode = words.Intersect(CodeNames).Any(),
             isUneven = _numbers.Distinct <= MostCodes && !_numbers.IsScale && !_numbers.IsEven && _numbers.Highest < MostCodes;
         ImmutableArray<string> levels = [.. _numbers.InRows(FieldDraft.LeastRows).Select(MissingCodes.Text)];
-        if (isInteger && _name.Unit is null && levels.Length is > 0 and <= CategoryDraft.MaxCategories && (isCalledCode || isUneven))
+
+        // Only a column's name justifies merging its rare numbers.
+        long listed = _column.Cells.Where(c => levels.Contains(MissingCodes.Text(c.Number))).Sum(c => (long)c.Count);
+        bool areCodes = levels.Length == _numbers.Distinct ? isCalledCode || isUneven : isCalledCode && 2 * listed >= _column.Present;
+        if (isInteger && _name.Unit is null && levels.Length is > 0 and <= CategoryDraft.MaxCategories && areCodes)
         {
             return new SchemaField(_column.Name, FieldType.Category)
             {
                 Levels = levels,
-                Question =
-                    $"Numbers that look like codes: {IfMeasure}{(levels.Length < _numbers.Distinct ? " " + CategoryDraft.LeftOut : "")}",
+                Question = $"Numbers that look like codes: {IfMeasure}",
             };
         }
 
         bool isScale =
             isInteger && _name.Unit is null && (isUneven || _numbers is { IsScale: true, Distinct: <= MostCodes, Lowest: 0 or 1 });
-        if (isScale && !_isTarget && Shown() is { Length: > 2 } codes && _column.HasCodes)
+        if (
+            isScale
+            && !_isTarget
+            && Shown() is { Length: > 2 } codes
+            && _numbers.Values.All(v => codes.Contains(MissingCodes.Text(v)))
+            && _column.HasCodes
+        )
         {
             return new SchemaField(_column.Name, FieldType.Category)
             {
                 Levels = codes,
-                Question =
-                    $"Integers with a non-linear relation to the target, so they are treated as category codes: {IfMeasure}{(codes.Length < _numbers.Distinct ? " " + CategoryDraft.LeftOut : "")}",
+                Question = $"Integers with a non-linear relation to the target, so they are treated as category codes: {IfMeasure}",
             };
         }
 
@@ -163,16 +217,6 @@ internal sealed class NumberDraft
 
     private IEnumerable<string> Questions()
     {
-        if (_codes.Length > 0)
-        {
-            yield return $"Far from all other values there is {string.Join(" and ", _codes.Order().Select(MissingCodes.Text))}, treated as 'not measured': remove it from 'missingValues' if it is a value.";
-        }
-
-        foreach (string code in MissingCodes.Suspects(_numbers).Select(MissingCodes.Text))
-        {
-            yield return $"Is {code} a value, or a missing-value code? A code needs \"missingValues\": [\"{code}\"].";
-        }
-
         if (
             _name.Unit is null
             && (
@@ -183,16 +227,11 @@ internal sealed class NumberDraft
         {
             yield return "Numbers that may be serial dates: export them as 2026-12-31 if they are.";
         }
-
-        if (_words.Length > 0)
-        {
-            yield return $"Among numbers there is {string.Join(", ", _words.Select(w => $"'{w}'"))}, treated as missing: remove it from 'missingValues' if the column has categories.";
-        }
     }
 
     private IEnumerable<string> QuantityQuestions()
     {
-        if (_symbols.Any(s => !QuantityText.AreSame(s, _symbols[0])))
+        if (HasSeveralUnits)
         {
             yield return "Its cells are in several units or currencies: convert them to one, and check its 'unit' and bounds.";
         }
@@ -213,7 +252,7 @@ internal sealed class NumberDraft
                 + "correct the file if they mean something else.";
         }
 
-        if (_column.Cells.Any(c => c.Quantity is not null && c.Text is [_, ':', _, _] or [_, _, ':', _, _]))
+        if (_column.Cells.Any(c => c.Quantity is not null && DurationCell.IsAmbiguous(c.Text)))
         {
             yield return "1:30 is read as hours and minutes, in seconds: write 0:01:30 if it means minutes and seconds.";
         }

@@ -32,8 +32,7 @@ internal sealed class NumberSpread
     /// <summary>Whether the values are evenly spaced.</summary>
     public bool IsEven => Distinct < 3 || Steps() is var steps && steps.All(s => Math.Abs(s - steps[0]) <= 1e-9 * Math.Abs(steps[0]));
 
-    public NumberSpread Converted((double Factor, double Offset) by) =>
-        new(_numbers.Select(n => ((n.Value * by.Factor) + by.Offset, n.Count)));
+    public NumberSpread Converted(Func<double, double> convert) => new(_numbers.Select(n => (convert(n.Value), n.Count)));
 
     public NumberSpread Without(IReadOnlyCollection<double> values) => new(_numbers.Where(n => !values.Contains(n.Value)));
 

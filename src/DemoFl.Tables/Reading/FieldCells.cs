@@ -27,6 +27,6 @@ internal abstract class FieldCells(SchemaField field, FieldMapping mapping, Misf
     protected double Misfits(MisfitKind kind, TableReader table, int column, double value = double.NaN)
     {
         misfits.Add(kind, Field, table.TextOf(column), table.Line);
-        return value;
+        return kind == MisfitKind.NoLevel ? Field.RareValue : value;
     }
 }

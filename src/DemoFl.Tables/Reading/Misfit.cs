@@ -67,7 +67,8 @@ public sealed record Misfit(MisfitKind Kind, SchemaField Field, string Cell, int
         + (
             Kind is MisfitKind.TooSmall or MisfitKind.TooLarge or MisfitKind.Fraction
                 ? "Such numbers are used as they are; blank those that stand for a missing value."
-                : "Such cells count as missing."
+            : Kind == MisfitKind.NoLevel && !double.IsNaN(Field.RareValue) ? $"Such cells count as '{Shown(Field.RareAs!)}'."
+            : "Such cells count as missing."
         );
 
     private string Expected =>

@@ -9,12 +9,33 @@ public sealed class MisfitList
     private const int MostOfAField = 1_000;
     private const int Shown = 12;
 
+    /// <summary>The largest share of rows that rare values may have: among categories, and among numbers or dates.</summary>
+    internal const double RareCategories = 0.5,
+        RareText = 0.1;
+
     private readonly Dictionary<(MisfitKind, string, string), Misfit> _found = [];
     private readonly Dictionary<(MisfitKind, string), Misfit> _totals = [];
     private readonly Dictionary<string, int> _different = new(StringComparer.Ordinal);
 
     /// <summary>Violations in order of first occurrence; at most 1,000 per field, so that no field crowds out another.</summary>
-    public ImmutableArray<Misfit> All => [.. _found.Values];
+    public ImmutableArray<Misfit> All => [.. _found.Values.Except(Rare)];
+
+    /// <summary>The values that their field's <c>rareAs</c> accepts. Frequent ones, or too many of them, remain violations.</summary>
+    internal IEnumerable<Misfit> Rare =>
+        _found
+            .Values.Where(m => MayBeRare(m.Kind, m.Field, m.Cell))
+            .GroupBy(m => (m.Kind, m.Field.Name))
+            .Where(g =>
+                _totals[g.Key].Count - g.Where(m => m.Count >= FieldDraft.LeastRows).Sum(m => m.Count)
+                <= (g.Key.Kind == MisfitKind.NoLevel ? RareCategories : RareText) * CountRows()
+            )
+            .SelectMany(g => g.Where(m => m.Count < FieldDraft.LeastRows));
+
+    /// <summary><see cref="All"/> and <see cref="Rare"/>.</summary>
+    internal IEnumerable<Misfit> WithRare => _found.Values;
+
+    /// <summary>Returns the number of rows read so far.</summary>
+    internal Func<long> CountRows { get; set; } = () => 0;
 
     /// <summary>Number of violations omitted from <see cref="All"/>.</summary>
     public long Others { get; private set; }
@@ -32,13 +53,16 @@ public sealed class MisfitList
             }
             : new Misfit(kind, field, cell, line, 1);
         var key = (kind, field.Name, cell);
+
+        // Accepted values must not crowd out a violation.
+        string quota = MayBeRare(kind, field, cell) ? $"{field.Name}\0rare" : field.Name;
         if (_found.TryGetValue(key, out var earlier))
         {
             _found[key] = earlier with { Count = earlier.Count + 1 };
         }
-        else if (_found.Count < Most && _different.GetValueOrDefault(field.Name) is < MostOfAField and var different)
+        else if (_found.Count < Most && _different.GetValueOrDefault(quota) is < MostOfAField and var different)
         {
-            _different[field.Name] = different + 1;
+            _different[quota] = different + 1;
             _found.Add(key, new Misfit(kind, field, cell, line, 1));
         }
         else
@@ -51,14 +75,27 @@ public sealed class MisfitList
     /// <exception cref="MisfitException">There are violations; the message lists them and the fix.</exception>
     public void RequireNone(string path)
     {
-        if (_found.Count == 0)
+        var all = All;
+        if (all.IsEmpty)
         {
             return;
         }
 
-        string more = _found.Count > Shown || Others > 0 ? $"\n  ... and {_found.Count - Math.Min(Shown, _found.Count) + Others} more" : "";
+        string more = all.Length > Shown || Others > 0 ? $"\n  ... and {all.Length - Math.Min(Shown, all.Length) + Others} more" : "";
         throw new MisfitException(
-            $"{path} does not fit the schema:\n  {string.Join("\n  ", _found.Values.Take(Shown))}{more}\nSee what `demofl data check` proposes for it, or correct the file."
+            $"{path} does not fit the schema:\n  {string.Join("\n  ", all.Take(Shown))}{more}\nSee what `demofl data check` proposes for it, or correct the file."
         );
     }
+
+    /// <summary>Whether a cell is text without a better reading. A number or date in another notation needs a mapping instead.</summary>
+    internal static bool IsPlainText(MisfitKind kind, string cell) =>
+        kind switch
+        {
+            MisfitKind.NoNumber => QuantityText.Read(cell) is null && NumberParser.Read(cell) is null,
+            MisfitKind.NoDate => !DateText.HasShortYear(cell) && DateText.Read(cell)?.Days(monthFirst: false) is null,
+            _ => false,
+        };
+
+    private static bool MayBeRare(MisfitKind kind, SchemaField field, string cell) =>
+        field.RareAs is not null && (kind == MisfitKind.NoLevel || IsPlainText(kind, cell));
 }

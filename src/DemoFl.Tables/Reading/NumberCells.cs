@@ -21,6 +21,9 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
 
     private readonly string? _symbol = ExpectedSymbol(field, mapping);
 
+    /// <summary>The seconds in the field's unit, to which durations are converted; null if a mapping converts them or no unit is stated.</summary>
+    private readonly double? _seconds = mapping.Converts ? null : DurationCell.SecondsIn(field.Unit ?? UnitName.Of(field.Name).Unit);
+
     /// <summary>Whether a quantity's symbol is the unit that the mapping or else the field expects.</summary>
     public static bool Accepts(SchemaField field, FieldMapping mapping, QuantityText quantity) =>
         Accepts(ExpectedSymbol(field, mapping), mapping, quantity);
@@ -41,6 +44,10 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
             {
                 return double.NaN;
             }
+        }
+        else if (table.IsDuration(column))
+        {
+            value /= _seconds ?? 1;
         }
 
         if (_missing.Length > 0 && Array.IndexOf(_missing, value) >= 0)
@@ -75,7 +82,13 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
             return double.NaN;
         }
 
-        if (QuantityText.Read(text) is not { } quantity || !Accepts(_symbol, Mapping, quantity))
+        var quantity = QuantityText.Read(text);
+        if (quantity is { IsDuration: true } && _seconds is { } seconds && !DurationCell.IsAmbiguous(text))
+        {
+            return table.ValueOf(column, quantity) / seconds;
+        }
+
+        if (quantity is null || !Accepts(_symbol, Mapping, quantity))
         {
             return Misfits(MisfitKind.NoNumber, table, column);
         }

@@ -18,6 +18,7 @@ public sealed class SchemaRows : IDisposable
     {
         (_table, Schema, _values, _columns) = (table, schema, new double[schema.Fields.Length], new int[schema.Fields.Length]);
         _rows = new DataRows(table, options, mapping.KeepsTotals, mapping.KeepsFirstRow);
+        Misfits.CountRows = () => table.RowsRead;
         _cells = new FieldCells?[schema.Fields.Length];
         foreach (var (index, field) in schema.Fields.Index())
         {
@@ -196,6 +197,9 @@ public sealed class SchemaRows : IDisposable
             );
         }
     }
+
+    /// <summary>The categories that the file declares for a field's column, or null. Call it after reading the rows.</summary>
+    internal DeclaredCategories? DeclaredOf(int field) => _columns[field] < 0 ? null : _table.DeclaredOf(_columns[field]);
 
     /// <summary>Sentences about the rows skipped so far.</summary>
     internal IEnumerable<string> RowNotes() => _rows.Notes();

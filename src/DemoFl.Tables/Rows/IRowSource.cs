@@ -9,4 +9,7 @@ internal interface IRowSource : IDisposable
     /// <summary>Reads the next row, blank ones too; false at the end.</summary>
     /// <exception cref="InvalidDataException">The file is damaged there.</exception>
     bool Read(Row row);
+
+    /// <summary>The categories that the file declares for a column, or null. Call it after reading the rows.</summary>
+    DeclaredCategories? CategoriesOf(string column) => null;
 }

@@ -19,6 +19,8 @@ internal sealed class LimitedRows(IRowSource source, TableRead read) : IRowSourc
         return true;
     }
 
+    public DeclaredCategories? CategoriesOf(string column) => source.CategoriesOf(column);
+
     public void Dispose()
     {
         read.Close();

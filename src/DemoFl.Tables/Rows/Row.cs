@@ -18,6 +18,7 @@ internal sealed class Row
     private byte[]? _formatted;
     private Dictionary<int, string>? _problems;
     private HashSet<int>? _decimals;
+    private HashSet<int>? _durations;
     private int _lastNumber = -1;
 
     /// <summary>The 1-based line or sheet row.</summary>
@@ -48,6 +49,7 @@ internal sealed class Row
         (Line, Count, _lastNumber) = (line, 0, -1);
         _problems?.Clear();
         _decimals?.Clear();
+        _durations?.Clear();
     }
 
     /// <summary>Whether a cell holds the digits of a typed number, to which no decimal mark setting applies.</summary>
@@ -58,6 +60,16 @@ internal sealed class Row
     {
         (_decimals ??= []).Add(Count);
         Add(digits);
+    }
+
+    /// <summary>Whether a cell's number is the seconds of a typed duration or time of day.</summary>
+    public bool IsDuration(int cell) => _durations?.Contains(cell) == true;
+
+    /// <param name="seconds">Finite.</param>
+    public void AddDuration(double seconds)
+    {
+        (_durations ??= []).Add(Count);
+        Add(seconds);
     }
 
     /// <summary>Adds a cell that is an error only if its column is used.</summary>

@@ -11,4 +11,8 @@ internal static class OpenQuestions
         let field = schema.Fields[index]
         where !string.IsNullOrWhiteSpace(field.Question)
         select $"Column '{field.Name}' has an open question in the schema: {field.Question} Remove its \"question\" once it is answered.";
+
+    /// <summary>The warnings for a model, which uses the inputs and the target.</summary>
+    internal static IEnumerable<string> WarningsForModel(TableSchema schema) =>
+        WarningsFor(schema, schema.Target is { } target ? schema.Inputs.Add(target) : schema.Inputs);
 }

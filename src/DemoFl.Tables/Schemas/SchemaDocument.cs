@@ -49,6 +49,8 @@ internal sealed record FieldDocument
 
     public List<JsonElement>? MissingValues { get; set; }
 
+    public string? RareAs { get; set; }
+
     public string? Fill { get; set; }
 
     public bool? Indicator { get; set; }
@@ -69,6 +71,13 @@ internal sealed record FieldDocument
 
     /// <summary>A property among <see cref="Others"/>, or null.</summary>
     public JsonElement? Annotation(string name) => Others?.TryGetValue(name, out var value) == true ? value : null;
+
+    /// <summary>The field with a property among <see cref="Others"/>.</summary>
+    public FieldDocument With(string name, bool value) =>
+        this with
+        {
+            Others = new(Others ?? []) { [name] = JsonSerializer.SerializeToElement(value, TablesJson.Default.Boolean) },
+        };
 }
 
 /// <summary>JSON form of a field's constraints.</summary>

@@ -11,6 +11,9 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>Maximum number of categories.</summary>
     public const int MaxLevels = 1_000;
 
+    /// <summary>The <see cref="RareAs"/> that reads rare values as missing.</summary>
+    internal const string AsMissing = "missing";
+
     /// <summary>The unit, for display and conversion; null if none.</summary>
     public string? Unit { get; init; }
 
@@ -50,6 +53,15 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>Whether its cells are numbers.</summary>
     public bool IsNumeric => Type is FieldType.Number or FieldType.Integer;
 
+    /// <summary>
+    /// The category, or <see cref="AsMissing"/>, as which an owner's rare unlisted values are read; null if they violate the schema.
+    /// Earlier releases ignore it, and refuse such a table.
+    /// </summary>
+    internal string? RareAs { get; init; }
+
+    /// <summary>The index of the category <see cref="RareAs"/>, or NaN.</summary>
+    internal double RareValue => RareAs is not null && Levels.IndexOf(RareAs) is >= 0 and var index ? index : double.NaN;
+
     internal FieldNotation Notation { get; init; } = FieldNotation.Detected;
 
     /// <summary>
@@ -80,16 +92,20 @@ public sealed record SchemaField(string Name, FieldType Type)
     internal ImmutableArray<string> CategoryLabels => [.. Levels.Select(level => SchemaFile.LabelOf(Source, level) ?? level)];
 
     /// <summary>
-    /// Whether the categories are ordinal: the schema file's <c>categoriesOrdered</c>, or else whether they are listed as a scale. Not
-    /// part of the canonical form.
+    /// Whether the categories are ordinal: the schema file's <c>categoriesOrdered</c>, or else whether they are listed as a scale. A
+    /// category of rare values has no rank. Not part of the canonical form.
     /// </summary>
     internal bool IsOrdered =>
         Source.Annotation("categoriesOrdered") is { ValueKind: JsonValueKind.True or JsonValueKind.False } declared
-            ? declared.GetBoolean()
+            ? declared.GetBoolean() && double.IsNaN(RareValue)
             : CategoryScale.IsListedInOrder(CategoryLabels);
 
     /// <summary>Of two categories, the index of the one that their labels or values clearly mark as the event; otherwise null.</summary>
     internal int? EventByWords => EventWords.Of(CategoryLabels) ?? EventWords.Of(Levels);
+
+    /// <summary>The field with a further question, unless it has that one.</summary>
+    internal SchemaField Asking(string question) =>
+        Question?.Contains(question, StringComparison.Ordinal) == true ? this : this with { Question = $"{Question} {question}".Trim() };
 
     internal bool IsBelow(double value) => value < Minimum || (ExcludesMinimum && value == Minimum);
 

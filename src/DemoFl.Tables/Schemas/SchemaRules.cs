@@ -75,6 +75,11 @@ internal static class SchemaRules
             yield return $"'{field.Name}' is imputed with the {(field.Fill == FillIn.Median ? "median, which only numbers have" : "mode, which only categorical fields have")}";
         }
 
+        if (field.RareAs is not (null or SchemaField.AsMissing) && double.IsNaN(field.RareValue))
+        {
+            yield return $"'{field.Name}' has the rareAs '{field.RareAs}', which is neither one of its categories nor 'missing'";
+        }
+
         if (field.Minimum > field.Maximum)
         {
             yield return $"'{field.Name}' has a minimum above its maximum";

@@ -113,6 +113,7 @@ internal static partial class SchemaText
                     ExclusiveMaximum = field.ExcludesMaximum ? Element(field.Maximum) : null,
                 },
             MissingValues = field.Missing.IsEmpty ? null : [.. field.Missing.Select(Element)],
+            RareAs = field.RareAs,
             Fill =
                 NeedsGuard(field) || field.FixedScale is not null ? GuardedFill(field)
                 : field.Fill == FillIn.Usual ? null
@@ -178,6 +179,7 @@ internal static partial class SchemaText
             Levels = categories,
             Missing = [.. markers[false]],
             Markers = [.. markers[true]],
+            RareAs = field.RareAs,
             Source = field,
             Minimum = NumberOf(name, field.Constraints?.Minimum),
             Maximum = NumberOf(name, field.Constraints?.Maximum),

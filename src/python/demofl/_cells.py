@@ -16,6 +16,9 @@ _Cell = Tuple[Any, Optional[str]]
 _MARKERS = {"", "?", "-", ".", "na", "n/a", "#n/a", "<na>", "nan", "null", "none"}
 _ANSWERS = ({"no", "n", "false", "f", "0"}, {"yes", "y", "true", "t", "1"})
 _SEPARATORS = re.compile(r"(?:(?<=[^\W_])-(?=[^\W_])|(?<=[ _])-(?=[ _])|\.(?!\d)|(?<=[^\W\d_])\.|[\s_])+")
+_SECONDS = {
+    "minutes min mins": 60, "hours hour hrs h": 3600, "days day d": 86400, "weeks week": 604800, "months month mo": 2629800,
+    "years year yrs yr y": 31557600}
 _USED = "Such numbers are used as they are; blank those that stand for a missing value."
 _MISSING = "Such cells count as missing."
 
@@ -28,6 +31,7 @@ def read_column(table: Any, field: _Field) -> List[Any]:
     read = _date if "parts" in field else _category if field["type"] == "boolean" or "categories" in field else _number
     # A truth value in a numeric column is 0 or 1, as in NumPy.
     values = [int(value) if read is _number and isinstance(value, (bool, np.bool_)) else value for value in table[name]]
+    values = [value / _time_unit(field) if isinstance(value, datetime.timedelta) else value for value in values]
     # Only text can be in a local notation.
     cells = [None if _is_null(value) else _text(_plain(value, field) if isinstance(value, str) else value) for value in values]
     try:
@@ -42,6 +46,12 @@ def read_column(table: Any, field: _Field) -> List[Any]:
         rows = "1 row" if len(found) == 1 else f"{len(found)} rows"
         warnings.warn(f"{name!r} does not fit the schema in {rows}: the first has {found[0]!r}, {violation}", stacklevel=3)
     return [known[cell][0] for cell in cells]
+
+
+def _time_unit(field: _Field) -> datetime.timedelta:
+    """The unit in which a field counts durations."""
+    unit = str(field.get("unit")).lower()
+    return datetime.timedelta(seconds=next((seconds for names, seconds in _SECONDS.items() if unit in names.split()), 1))
 
 
 def _number(text: str, field: _Field) -> _Cell:
@@ -75,7 +85,10 @@ def _category(text: str, field: _Field) -> _Cell:
             return code, None
     if equal := [code for code, name in enumerate(names) if _parse(name) == _parse(text)]:
         return equal[0], None
-    return None, f"but its categories are {', '.join(names[:8])}{', ...' if len(names) > 8 else ''}. {_MISSING}"
+    listed = f"but its categories are {', '.join(names[:8])}{', ...' if len(names) > 8 else ''}."
+    if (rare := field.get("rareAs")) in names:
+        return names.index(rare), f"{listed} Such cells count as {rare!r}."
+    return None, f"{listed} {_MISSING}"
 
 
 def _date(text: str, field: _Field) -> _Cell:

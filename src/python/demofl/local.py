@@ -8,6 +8,7 @@ import numbers
 import shutil
 import sys
 import time
+import warnings
 from pathlib import Path
 from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence, Union
 
@@ -95,20 +96,26 @@ def run(
         elif isinstance(error, KeyboardInterrupt):
             print(f"Interrupted. To continue, add folder={str(place)!r}, resume=True.", file=sys.stderr)
         raise
-    return result
+    return result._warn_of_questions()
 
 
 def describe(tables: Any, target: Optional[str] = None) -> Dict[str, Any]:
     """Drafts a ``schema`` for a table, or a list or dict of tables, as ``demofl data describe`` does.
 
-    ``target`` is the column to predict; by default the last. Review the draft: an ambiguous column has a ``question`` to resolve.
+    ``target`` is the column to predict; by default the last. Values count as written. An ambiguous column gets a ``question``, and
+    gives a warning here and in every result until you answer and remove it.
     """
     with Host() as host:
         out = host.folder / "schema.json"
-        for table in _named([tables] if is_table(tables) else tables).values():
+        for name, table in _named([tables] if is_table(tables) else tables).items():
             options: Dict[str, Any] = {"with": out} if out.exists() else {"target": target}
-            ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))
-        return json.loads(out.read_text(encoding="utf-8"))
+            for note in ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))[-1]["notes"]:
+                warnings.warn(f"{name}: {note}", stacklevel=2)
+        schema = json.loads(out.read_text(encoding="utf-8"))
+    for field in schema["fields"]:
+        if "question" in field:
+            warnings.warn(f"Column {field['name']!r} has an open question in the schema: {field['question']}", stacklevel=2)
+    return schema
 
 
 def _named(parties: Any) -> Dict[str, Any]:

@@ -167,7 +167,7 @@ class RemoteJob:
         """Fetches a finished job into a new or empty folder; by default a new one under ``runs``."""
         place = _settings.new_folder(f"job-{self.number}") if folder is None else _settings.path_of(folder)
         try:
-            return Result(self._ask("download", f"--out={place}")["folder"])
+            return Result(self._ask("download", f"--out={place}")["folder"])._warn_of_questions()
         finally:
             if folder is None and place.is_dir() and not any(place.iterdir()):
                 place.rmdir()

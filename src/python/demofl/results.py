@@ -124,6 +124,13 @@ class Result:
                 columns, *rows = csv.reader(file)
         return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
 
+    def _warn_of_questions(self) -> Result:
+        """Issues a warning for each column of this result that has an open question, at the line that called the package."""
+        for warning in self.warnings:
+            if "has an open question in the schema" in warning:
+                warnings.warn(warning, stacklevel=3)
+        return self
+
     def __getitem__(self, name: str) -> Table:
         tables = self.tables
         if name not in tables:

@@ -40,7 +40,7 @@ public sealed class TableCheckTests : FolderTests
         string path = Folder.Write(
             "table.csv",
             Rows.Of("Temperature body [°F];glucose_mg_dl;charges per month;ill;Contarct;gender;visit;ward", 90, i =>
-                $"{(i % 4 == 0 ? -99 : 97.7 + (i % 20 / 10d))};{(i % 9 == 0 ? 0 : 80 + i)};{(i == 5 ? "unknown" : $"{i}")};{(i % 2 == 0 ? "ja" : "nein")};{(i == 7 ? "One yaer" : i == 8 ? "Two yeras" : i % 2 == 0 ? "Month" : "Two years")};{(i % 3 == 0 ? "m" : "weiblich")};{(i % 12) + 1}/{(i % 28) + 1}/2026;x"
+                $"{(i % 4 == 0 ? -99 : 97.7 + (i % 20 / 10d))};{(i % 9 == 0 ? -9 : 80 + i)};{(i == 5 ? "unknown" : $"{i}")};{(i % 2 == 0 ? "ja" : "nein")};{(i == 7 ? "One yaer" : i == 8 ? "Two yeras" : i % 2 == 0 ? "Month" : "Two years")};{(i % 3 == 0 ? "m" : "weiblich")};{(i % 12) + 1}/{(i % 28) + 1}/2026;x"
             )
         );
         string mapping = Folder.Write(
@@ -55,7 +55,7 @@ public sealed class TableCheckTests : FolderTests
             Body Temperature: '-99' means missing (below the minimum of 30, and the same in 23 rows)
             glucose (mmol/l): column 'glucose_mg_dl' (the same words, and another unit)
             glucose (mmol/l): times 0.055506 (mg/dl to mmol/l)
-            glucose (mmol/l): '0' means missing (below the minimum of 1, and the same in 10 rows)
+            glucose (mmol/l): '-9' means missing (below the minimum of 1, and the same in 10 rows)
             monthlyCharges: 'unknown' means missing (a missing-value marker)
             Contract: column 'Contarct' (a typing error)
             Contract: 'Month' is 'Month-to-month' (a unique prefix; in 44 rows)
@@ -163,6 +163,15 @@ public sealed class TableCheckTests : FolderTests
         );
         Assert.Empty(check.Proposals);
         Assert.Contains("'abduction' in 20 rows, which matches no category", Assert.Single(check.Findings).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Of_ZeroBelowTheMinimum_IsAskedAboutAndNotProposedAsMissing()
+    {
+        var schema = new TableSchema([new SchemaField("dose", FieldType.Number) { Minimum = 10 }]);
+        var check = TableCheck.Of(Folder.Write("table.csv", Rows.Of("dose,b", 60, i => $"{(i % 3 == 0 ? 0 : 50 + i)},1")), schema);
+        Assert.Empty(check.Proposals);
+        Assert.Contains("'0' in 20 rows, below the minimum of 10: a value, or", Assert.Single(check.Findings).Text, StringComparison.Ordinal);
     }
 
     /// <summary>-1 between -1.5 and -0.9 is a value; the outlier -9 is a missing-value code.</summary>

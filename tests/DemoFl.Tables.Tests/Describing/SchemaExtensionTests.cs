@@ -16,9 +16,7 @@ public sealed class SchemaExtensionTests : FolderTests
     [Fact]
     public void Of_FileWithNothingMore_ChangesNothing()
     {
-        var extension = Extend("Sick,cholesterol,rooms,ward", 40, i =>
-            $"{i % 2},{(i % 3 == 0 ? -9 : 200)},{i % 10},{(i == 3 ? "Est" : "north")}"
-        );
+        var extension = Extend("Sick,cholesterol,rooms,ward", 40, i => $"{i % 2},200,{i % 10},north");
         Assert.Empty(extension.Changes);
         Assert.Equal(Agreed.ToJson(), extension.Schema.ToJson());
     }
@@ -32,6 +30,7 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.Equal(
             [
                 "'ward' can also be 'East'",
+                "'ward' has rare categories",
                 "'rooms' can also be a fraction",
                 "'cholesterol' can also be more than 500, to 5000",
                 "'smoker' is a new column",
@@ -39,7 +38,7 @@ public sealed class SchemaExtensionTests : FolderTests
             extension.Changes.AsEnumerable()
         );
         var fields = extension.Schema.Fields;
-        Assert.Equal(["South", "North", "East"], fields[0].Levels.AsEnumerable());
+        Assert.Equal(["South", "North", "East", "(other)"], fields[0].Levels.AsEnumerable());
         Assert.Equal("As the sign says.", fields[0].Description);
         Assert.Equal((FieldType.Number, 50, 5_000), (fields[1].Type, fields[2].Minimum, fields[2].Maximum));
         Assert.Equal(
@@ -49,26 +48,27 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.Equal("sick", fields[extension.Schema.Target!.Value].Name);
     }
 
-    /// <summary>Typos, other units and category codes do not extend the schema.</summary>
-    [Fact]
-    public void Of_ErrorsUnitsAndCodes_AreNotTakenIn()
+    [Theory]
+    [InlineData("1,3,200,0")]
+    [InlineData("North,3,4.5,0")]
+    public void Of_OtherCodingOrUnit_IsNotTakenInAndIsNamed(string row)
     {
-        Assert.Empty(
-            Extend("ward,rooms,cholesterol,sick", 60, i => $"{(i % 2) + 1},{i % 10},{(i == 9 ? 9_000 : 200 + i)},{i % 2}").Changes
-        );
-        Assert.Empty(Extend("ward,rooms,cholesterol,sick", 60, i => $"North,{i % 10},{4 + (i / 20d)},{i % 2}").Changes);
+        var extension = Extend("ward,rooms,cholesterol,sick", 60, _ => $"{row}");
+        Assert.Empty(extension.Changes);
+        Assert.StartsWith("This table does not fit yet", Assert.Single(extension.Notes), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(900, true)]
-    [InlineData(90_000, false)]
-    public void Of_OneValueAboveALongTail_WidensTheBoundOrNamesTheColumn(double largest, bool widens)
+    [InlineData(900, null)]
+    [InlineData(90_000, "A few values lie far beyond 500")]
+    [InlineData(9_999, "Is 9999 a value")]
+    public void Of_OneValueAboveALongTail_WidensTheBoundAndAsksIfItIsDoubtful(double largest, string? question)
     {
         var claims = new TableSchema([new("claim", FieldType.Number) { Minimum = 0, Maximum = 500 }]);
         string table = Rows.Of("claim,note", 100, i => $"{(i == 0 ? largest : Math.Exp(i / 20.0)):0.00},x");
-        var extension = SchemaExtension.Of(Folder.Write("claims.csv", table), claims);
-        Assert.Equal(widens, extension.Schema.Fields[0].Maximum >= largest);
-        Assert.Equal(!widens, extension.Notes.Any(note => note.StartsWith("'claim' has values beyond", StringComparison.Ordinal)));
+        var field = SchemaExtension.Of(Folder.Write("claims.csv", table), claims).Schema.Fields[0];
+        Assert.True(field.Maximum >= largest);
+        Assert.Equal(question, field.Question?.Split(',')[0]);
     }
 
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>

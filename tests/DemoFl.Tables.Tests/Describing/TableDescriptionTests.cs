@@ -30,7 +30,7 @@ public sealed class TableDescriptionTests : FolderTests
     {
         string[] wards = [.. Enumerable.Repeat("North", 40), .. Enumerable.Repeat("South", 11), .. Enumerable.Repeat("Hermit's hut", 9)];
         var schema = Describe("ward,weight_kg,sick", 60, i => $"{wards[i]},{51.7 + i},{(i == 7 ? "rarely" : "no")}");
-        Assert.Equal(["North", "South"], schema.Fields[0].Levels.AsEnumerable());
+        Assert.Equal(["North", "South", "(other)"], schema.Fields[0].Levels.AsEnumerable());
         Assert.Contains("fewer than 10 rows", schema.Fields[0].Question, StringComparison.Ordinal);
         Assert.Equal((10, 500), (schema.Fields[1].Minimum, schema.Fields[1].Maximum));
         Assert.Equal(["no", "rarely"], schema.Fields[2].Levels.AsEnumerable());
@@ -68,15 +68,21 @@ public sealed class TableDescriptionTests : FolderTests
     }
 
     [Fact]
-    public void Of_ImpossibleZerosAndNines_AreMissing()
+    public void Of_PossibleCodes_CountAsValuesAndAreAskedAbout()
     {
         var schema = Describe("cholesterol,pain,rain,sick", 90, i =>
             $"{(i % 5 == 0 ? 0 : i % 7 == 0 ? -9 : 150 + (i * 3))},{(i % 4 == 0 ? -9 : i % 4)},{(i % 3 == 0 ? i / 10d : 0)},{i % 2}"
         );
-        Assert.Equal(["-9", "0"], schema.Fields[0].Missing.AsEnumerable());
-        Assert.Contains("'not measured'", schema.Fields[0].Question, StringComparison.Ordinal);
-        Assert.Equal(["-9"], schema.Fields[1].Missing.AsEnumerable());
-        Assert.Empty(schema.Fields[2].Missing);
+        Assert.All(schema.Fields, field => Assert.Empty(field.Missing));
+        Assert.Equal(-9, schema.Fields[0].Minimum);
+        Assert.Equal(
+            "Is -9 a value, or a missing-value code? It counts as a value. For a code, add \"-9\" to \"missingValues\" and set \"minimum\" "
+                + "to 50. Is 0 a value, or a missing-value code? It counts as a value. For a code, add \"0\" to \"missingValues\" and set "
+                + "\"minimum\" to 50.",
+            schema.Fields[0].Question
+        );
+        Assert.Contains("-9", schema.Fields[1].Question, StringComparison.Ordinal);
+        Assert.Null(schema.Fields[2].Question);
     }
 
     /// <summary>A few integers may be a quantity or category codes. The target decides, or the field keeps a question.</summary>

@@ -9,6 +9,9 @@ public sealed class CategoryTests : ValueTests
     [InlineData("day -1|day 1|v1.2|v1-2", null)]
     [InlineData("10 mg|20 mg", null)]
     [InlineData("AA|Aa|aa", "separate categories")]
+    [InlineData("Male|male|female", "separate categories")]
+    [InlineData("yes|no|unknown", "'unknown' is a category here")]
+    [InlineData("0|1|-9", "'-9' is a category here")]
     [InlineData("+|-|++|--", "'-' is a category here")]
     [InlineData("EU|NA|APAC", "'NA' is a category here")]
     [InlineData("SD|ND|TX", "'ND' is a category here")]
@@ -66,6 +69,17 @@ public sealed class CategoryTests : ValueTests
         Assert.Contains($"'{cell}' in 3 rows", Assert.Single(check.Findings).Text, StringComparison.Ordinal);
         Assert.True(TableCheck.Of(Column(cell, 3), schema, Mapping("{'fields': {'x': {'missing': ['" + cell + "']}}}")).Fits);
         Assert.Contains(cell, SchemaExtension.Of(Column(cell, 12), schema).Schema.Fields[0].Levels.AsEnumerable());
+    }
+
+    [Theory]
+    [InlineData("north|north|east", 9, true)]
+    [InlineData("north|north|east", 10, false)]
+    [InlineData("north|east|west", 9, false)]
+    public void Read_RareAs_AcceptsOnlyAMinorityOfRareValues(string cells, int times, bool fits)
+    {
+        var (path, schema) = (Column(cells, times), Schema("'categories': ['north', 'rest'], 'rareAs': 'rest'"));
+        Assert.Equal(fits, TableCheck.Of(path, schema).Fits);
+        Assert.Equal(fits, Record.Exception(() => Assert.Equal([0, 0, 1], Read(path, schema)[..3])) is null);
     }
 
     [Fact]

@@ -41,15 +41,26 @@ public sealed class DateTests : ValueTests
         Assert.Contains("two digits", Describe(Column("05/03/21|5-Mar-21")).Fields[0].Question, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("9999-12-31")]
-    [InlineData("31DEC9999")]
-    [InlineData("01.01.1900")]
-    [InlineData("0000-00-00")]
-    public void DescribeAndCheck_Placeholder_IsMissing(string code)
+    [InlineData("9999-12-31", 2_932_896, double.NaN)]
+    [InlineData("31DEC9999", 2_932_896, double.NaN)]
+    [InlineData("01.01.1900", -25_567, -25_567)]
+    [InlineData("0000-00-00", double.NaN, double.NaN)]
+    public void DescribeAndCheck_Placeholder_CountsAsWrittenAndIsNamed(string code, double drafted, double proposed)
     {
         var (path, plain) = (Column($"2021-03-05|{code}"), Schema("'type': 'date'"));
-        Assert.Equal([Day, double.NaN], Read(path, Describe(path)));
-        Assert.Equal([Day, double.NaN], Read(path, plain, Proposed(path, plain)));
+        var draft = Describe(path);
+        Assert.Contains(code, draft.Fields[0].Question, StringComparison.Ordinal);
+        Assert.Equal([Day, drafted], Read(path, draft, Proposed(path, draft)));
+        Assert.Equal([Day, proposed], Read(path, plain, Proposed(path, plain)));
+        Assert.Equal(double.IsNaN(proposed), TableCheck.Of(path, plain).Notes.IsEmpty);
+    }
+
+    [Fact]
+    public void Describe_DayOrMonthFirst_LeavesTheColumnOutAndAsks()
+    {
+        var field = Describe(Column("01/02/2021|01/03/2021")).Fields[0];
+        Assert.Equal(FieldType.Text, field.Type);
+        Assert.StartsWith("No date shows", field.Question, StringComparison.Ordinal);
     }
 
     [Fact]

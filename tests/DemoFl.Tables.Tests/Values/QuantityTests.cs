@@ -22,7 +22,7 @@ public sealed class QuantityTests : ValueTests
 
     [Theory]
     [InlineData("'constraints': {'minimum': 0, 'maximum': 1}", "25%", 0.25)]
-    [InlineData("'unit': 'minutes'", "01:30:00", 90)]
+    [InlineData("'unit': 'minutes'", "1:30", 90)]
     [InlineData("'unit': 'kg'", "500 g", 0.5)]
     [InlineData("'bareNumber': false", "$5", 5)]
     public void Check_OtherUnit_IsReadOnlyWithTheProposal(string properties, string cell, double value)

@@ -102,7 +102,8 @@ internal sealed class SheetRows : IRowSource
         else
         {
             object? value = _reader.GetValue(cell);
-            CellValue.Add(row, _times.SecondsOf(value, _reader.GetNumberFormatString(cell), stored.Value) ?? value);
+            double? seconds = _times.SecondsOf(value, _reader.GetNumberFormatString(cell), stored.Value);
+            CellValue.Add(row, seconds is null ? value : new CellValue.Seconds(seconds.Value));
         }
     }
 

@@ -63,7 +63,9 @@ internal static class LogicalTypes
             (_, ConvertedType.TIME_MILLIS) => Seconds(Millis),
             (_, ConvertedType.TIME_MICROS) => Seconds(Micros),
             (_, ConvertedType.INTERVAL) => (row, bytes) =>
-                row.Add(CellValue.IntervalSeconds(Integer(bytes[..4]), Integer(bytes[4..8]), ReadUInt32LittleEndian(bytes[8..]) * 1000L)),
+                row.AddDuration(
+                    CellValue.IntervalSeconds(Integer(bytes[..4]), Integer(bytes[4..8]), ReadUInt32LittleEndian(bytes[8..]) * 1000L)
+                ),
             _ when hints.Durations.TryGetValue(field.Name, out long perSecond) => Seconds(perSecond),
             _ when hints.Periods.Contains(field.Name) => Unreadable("has pandas periods; convert them with to_timestamp()"),
             _ => null,
@@ -81,7 +83,7 @@ internal static class LogicalTypes
     private static Int128 Ticks(long count, long perSecond) => (Int128)count * TimeSpan.TicksPerSecond / perSecond;
 
     // A decimal quotient is exact, so the result does not depend on the stored unit.
-    private static Converter Seconds(long perSecond) => (row, bytes) => row.Add((double)((decimal)Integer(bytes) / perSecond));
+    private static Converter Seconds(long perSecond) => (row, bytes) => row.AddDuration((double)((decimal)Integer(bytes) / perSecond));
 
     private static Converter Unreadable(string problem) => (row, _) => row.AddUnreadable(problem);
 

@@ -26,6 +26,9 @@ internal sealed class ParquetColumn(BinaryReader file, SchemaElement field, Acti
     private PageCursor _data = new(ArraySegment<byte>.Empty);
     private Func<ArraySegment<byte>>? _nextValue;
 
+    /// <summary>The dictionary of the current chunk; empty unless it is text, for which alone Arrow keeps the declared order.</summary>
+    public string[] Dictionary => @field.Type == Parquet.Meta.Type.BYTE_ARRAY ? [.. _dictionary.Select(value => CellText.Of(value))] : [];
+
     /// <summary>Moves to the column's chunk in the next row group.</summary>
     public void Start(ColumnMetaData chunk)
     {

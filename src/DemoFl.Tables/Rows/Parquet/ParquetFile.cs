@@ -15,6 +15,7 @@ internal sealed class ParquetFile : IDisposable
     private readonly Queue<RowGroup> _groups;
     private readonly List<(string Name, Action<Row> AddNext)> _columns = [];
     private readonly List<(int Leaf, ParquetColumn Column)> _stored = [];
+    private readonly Dictionary<string, (ParquetColumn Column, bool IsOrdered)> _categorical = [];
     private long _rowsLeft;
 
     public ParquetFile(ParquetPart part)
@@ -61,6 +62,10 @@ internal sealed class ParquetFile : IDisposable
 
         return true;
     }
+
+    /// <inheritdoc cref="IRowSource.CategoriesOf"/>
+    public DeclaredCategories? CategoriesOf(string name) =>
+        _categorical.TryGetValue(name, out var found) ? new DeclaredCategories(found.Column.Dictionary, found.IsOrdered) : null;
 
     public void Dispose() => _file.Dispose();
 
@@ -133,6 +138,10 @@ internal sealed class ParquetFile : IDisposable
                 var column = new ParquetColumn(_file, field, LogicalTypes.ConverterOf(field, hints));
                 _stored.Add((leaf, column));
                 _columns.Add((field.Name, column.AddNext));
+                if (hints.Categoricals.TryGetValue(field.Name, out bool isOrdered))
+                {
+                    _categorical[field.Name] = (column, isOrdered);
+                }
             }
 
             for (int pending = 1; pending > 0; at++)

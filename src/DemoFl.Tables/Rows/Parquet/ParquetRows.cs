@@ -28,6 +28,8 @@ internal sealed class ParquetRows(ParquetPart[] parts) : IRowSource
         }
     }
 
+    public DeclaredCategories? CategoriesOf(string column) => _file?.CategoriesOf(column);
+
     public void Dispose() => _file?.Dispose();
 
     private bool ReadHeader(Row row)

@@ -12,7 +12,7 @@ internal sealed class WriterHints
     {
         if (Entry("ARROW:schema") is { } arrow && ParseSchema(arrow, path) is { } schema)
         {
-            ReadArrow(schema);
+            ReadArrow(schema, declaresCategories: (Entry("pandas") ?? Entry("r")) is not null);
         }
         else if (Entry("pandas") is { } pandas)
         {
@@ -30,6 +30,9 @@ internal sealed class WriterHints
 
     /// <summary>Columns of pandas periods, whose integers count months, quarters or other units since 1970.</summary>
     public HashSet<string> Periods { get; } = [];
+
+    /// <summary>Columns whose dictionary lists declared categories, each with whether they are ordinal.</summary>
+    public Dictionary<string, bool> Categoricals { get; } = [];
 
     private static Apache.Arrow.Schema? ParseSchema(string base64, string path)
     {
@@ -49,10 +52,17 @@ internal sealed class WriterHints
         }
     }
 
-    private void ReadArrow(Apache.Arrow.Schema schema)
+    private void ReadArrow(Apache.Arrow.Schema schema, bool declaresCategories)
     {
         foreach (var field in schema.FieldsList)
         {
+            // Other writers list an unordered dictionary in the order of the rows.
+            bool isEnum = field.Metadata?.Keys.Any(key => key.StartsWith("_PL_ENUM_VALUES", StringComparison.Ordinal)) == true;
+            if (field.DataType is DictionaryType { Ordered: var isOrdered } && (isOrdered || isEnum || declaresCategories))
+            {
+                Categoricals[field.Name] = isOrdered || isEnum;
+            }
+
             switch (field.DataType is DictionaryType dictionary ? dictionary.ValueType : field.DataType)
             {
                 case DurationType duration:
@@ -81,6 +91,11 @@ internal sealed class WriterHints
             if (column?["name"] is { } name && column["metadata"]?["timezone"] is { } zone)
             {
                 Zones[name.ToString()] = zone.ToString();
+            }
+
+            if (column?["name"] is { } categorical && column["metadata"]?["ordered"] is { } ordered)
+            {
+                Categoricals[categorical.ToString()] = ordered.ToString() == "true";
             }
         }
     }

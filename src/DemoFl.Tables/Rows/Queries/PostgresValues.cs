@@ -56,11 +56,11 @@ internal static class PostgresValues
             : text;
     }
 
-    private static double Seconds(NpgsqlInterval interval) =>
+    private static object Seconds(NpgsqlInterval interval) =>
         interval.Time switch
         {
             long.MaxValue => double.PositiveInfinity,
             long.MinValue => double.NegativeInfinity,
-            _ => CellValue.IntervalSeconds(interval.Months, interval.Days, interval.Time),
+            _ => new CellValue.Seconds(CellValue.IntervalSeconds(interval.Months, interval.Days, interval.Time)),
         };
 }

@@ -1,0 +1,41 @@
+namespace DemoFl.Tables;
+
+/// <summary>Infers the field of a column of dates.</summary>
+internal static class DateDraft
+{
+    private static readonly string[] Births = ["birth", "birthday", "birthdate", "dob", "born"];
+
+    public static SchemaField Of(ColumnTally column)
+    {
+        var (codes, order) = (new DateCodes(), new DateOrder());
+        foreach (var cell in column.Cells)
+        {
+            codes.Add(cell.Text);
+            order.Add(cell.Text);
+        }
+
+        bool hasShortYears = column.Cells.Any(c => DateText.HasShortYear(c.Text));
+        if (hasShortYears || order.IsAmbiguous)
+        {
+            return new SchemaField(column.Name, FieldType.Text)
+            {
+                Question =
+                    (hasShortYears ? "Years have two digits" : "No date shows whether the day or the month comes first")
+                    + ", so the column is not used. Set its \"type\" to \"date\", and give its \"format\", such as "
+                    + (hasShortYears ? "\"%d/%m/%y\"." : "\"%d/%m/%Y\"."),
+            };
+        }
+
+        bool hasHours = column.Cells.Any(c => DateText.Read(c.Text) is { Time.Ticks: > 0 } date && !DateCodes.IsCandidate(date));
+        var field = new SchemaField(column.Name, FieldType.Date)
+        {
+            Parts =
+                NameWords.Of(column.Name).Intersect(Births).Any() ? [DatePart.Day]
+                : hasHours ? [DatePart.Weekday, DatePart.Hour]
+                : [DatePart.Weekday],
+        };
+        var text = column.Cells.Where(c => !c.IsDate || DateCodes.IsUnreadable(c.Text)).Select(c => (c.Text, (long)c.Count));
+        field = DoubtfulValues.WithText(DoubtfulValues.WithDates(field, codes.Found.Where(c => !DateCodes.IsUnreadable(c))), text);
+        return column.Others.Words > 0 ? DoubtfulValues.WithRareText(field) : field;
+    }
+}

@@ -1,0 +1,86 @@
+namespace DemoFl.Tables;
+
+/// <summary>
+/// Makes a drafted field accept doubtful values as they are written, each with a question that names the edit for the other answer.
+/// </summary>
+internal static class DoubtfulValues
+{
+    /// <summary>The drafted category of the values that are too rare to publish.</summary>
+    public const string Other = "(other)";
+
+    /// <summary>Widens the bounds just enough for possible missing-value codes.</summary>
+    public static SchemaField WithCodes(SchemaField field, IEnumerable<double> codes)
+    {
+        var wider = field;
+        foreach (double code in codes.Order())
+        {
+            string text = MissingCodes.Text(code),
+                bound = "";
+            if (field.IsBelow(code))
+            {
+                bound = $" and set \"minimum\" to {MissingCodes.Text(field.Minimum!.Value)}";
+                wider = wider with { Minimum = Math.Min(wider.Minimum!.Value, code), ExcludesMinimum = false };
+            }
+            else if (field.IsAbove(code))
+            {
+                bound = $" and set \"maximum\" to {MissingCodes.Text(field.Maximum!.Value)}";
+                wider = wider with { Maximum = code, ExcludesMaximum = false };
+            }
+
+            wider = wider.Asking(
+                $"Is {text} a value, or a missing-value code? It counts as a value. For a code, add \"{text}\" to \"missingValues\"{bound}."
+            );
+        }
+
+        return wider;
+    }
+
+    /// <summary>Asks about categories that may mark a missing value.</summary>
+    public static SchemaField WithMarkers(SchemaField field, IEnumerable<string> markers) =>
+        markers.Aggregate(field, (asked, marker) =>
+            asked.Asking($"'{marker}' is a category here: move it from \"categories\" to \"missingValues\" if it marks a missing value.")
+        );
+
+    /// <summary>Adds the category <see cref="Other"/>, so that no row is lost and no rare value is published.</summary>
+    public static SchemaField WithRareCategories(SchemaField field) =>
+        field.RareAs is not null
+            ? field
+            : (field with { Type = FieldType.Category, Levels = [.. field.Levels.Union([Other])], RareAs = Other }).Asking(
+                $"Categories with fewer than 10 rows are not published, and count as '{Other}'. Add those that may be public to "
+                    + $"\"categories\"; if none remains, remove '{Other}' and \"rareAs\"."
+            );
+
+    /// <summary>Declares the text in a column of numbers or dates missing, because it has no value of that type.</summary>
+    /// <param name="field">The field.</param>
+    /// <param name="cells">The cells that are no number or date, with their row counts.</param>
+    public static SchemaField WithText(SchemaField field, IEnumerable<(string Text, long Count)> cells)
+    {
+        var byPublic = cells
+            .OrderByDescending(c => c.Count)
+            .ToLookup(c => c.Count >= FieldDraft.LeastRows || MissingCodes.IsWord(c.Text) || DateCodes.IsUnreadable(c.Text), c => c.Text);
+        string type = field.IsNumeric ? "number" : "date";
+        if (byPublic[true].Any())
+        {
+            field = (field with { Missing = [.. field.Missing.Union(byPublic[true])] }).Asking(
+                $"{FieldDraft.Quoted(byPublic[true])} cannot be read as a {type}, and counts as missing. If it stands for a {type}, "
+                    + "correct the table and remove it from \"missingValues\"."
+            );
+        }
+
+        return byPublic[false].Any() ? WithRareText(field) : field;
+    }
+
+    public static SchemaField WithRareText(SchemaField field) =>
+        field.RareAs is not null
+            ? field
+            : (field with { RareAs = SchemaField.AsMissing }).Asking(
+                $"A few cells cannot be read as a {(field.IsNumeric ? "number" : "date")}, and count as missing; `demofl data check` "
+                    + "lists them. If they are errors, correct the table and remove \"rareAs\"."
+            );
+
+    /// <summary>Asks about placeholders that are valid dates.</summary>
+    public static SchemaField WithDates(SchemaField field, IEnumerable<string> placeholders) =>
+        placeholders.Aggregate(field, (asked, date) =>
+            asked.Asking($"Is {date} a date, or a placeholder? It counts as a date. For a placeholder, add \"{date}\" to \"missingValues\".")
+        );
+}
