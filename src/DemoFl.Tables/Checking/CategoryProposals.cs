@@ -87,13 +87,14 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
 
     private static string Words(string text) => string.Join(' ', NameWords.Of(text).Order(StringComparer.Ordinal));
 
-    /// <summary>Whether a prefix abbreviates a word. Two-letter prefixes and short codes (A, AB; III, IIIA) are excluded.</summary>
+    /// <summary>Whether a prefix abbreviates a word. Two-letter prefixes and codes (A, AB; I, IIIA) are excluded.</summary>
     private static bool Begins(string word, string start) =>
         (start.Length > 2 || (start.Length == 1 && word.All(char.IsLetter)))
         && word.Length >= start.Length + 2
         && (word.Length > 3 || word.Any(char.IsLower))
         && start.All(char.IsLetter)
-        && word.StartsWith(start, StringComparison.OrdinalIgnoreCase);
+        && word.StartsWith(start, StringComparison.OrdinalIgnoreCase)
+        && !CategoryScale.AreStages(word, start);
 
     private int Only(Func<string, bool> isLike)
     {

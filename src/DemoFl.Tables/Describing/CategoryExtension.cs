@@ -13,10 +13,15 @@ internal static class CategoryExtension
             .Misfits.WithRare.Where(m => m.Kind == MisfitKind.NoLevel && m.Field.Name == field.Name)
             .Select(m => (m.Cell, m.Count))
             .Concat(survey.Markers.Where(m => m.Key.Field == index).Select(m => (m.Key.Cell, Count: m.Value)));
+
+        // Cells of another kind are another coding if nothing else fits: numbers for words, words for numbers, or 1 and 2 for a boolean.
+        bool fitsOtherwise = field.Type == FieldType.YesNo ? survey.RowsOf(index, 0) > 0 : survey.HasValues(index);
+        bool IsSameKind(string cell) =>
+            field.Type == FieldType.Category && (IsNumber(cell) ? field.Levels.Any(IsNumber) : !field.Levels.All(IsNumber));
         (string Text, long Count)[] unlisted =
         [
             .. cells
-                .Where(c => !NeedsMapping(field, c.Cell, hasFalse: survey.RowsOf(index, 0) > 0))
+                .Where(c => fitsOtherwise || IsSameKind(c.Cell) || IsMarker(c.Cell))
                 .GroupBy(c => NameKey.Of(c.Cell))
                 .Select(g => (Accents.Composed(g.MaxBy(c => c.Count).Cell), g.Sum(c => c.Count))),
         ];
@@ -73,16 +78,6 @@ internal static class CategoryExtension
             .WithText(field, cells.Where(c => !IsNumber(c.Text)))
             .Asking("It has other numbers than 0 and 1. If it is binary, set its \"type\" back to \"boolean\", and map the others.");
     }
-
-    /// <summary>Whether a cell is another coding of the categories: a number for words, a word for numbers, or 1 and 2 for a boolean.</summary>
-    private static bool NeedsMapping(SchemaField field, string cell, bool hasFalse) =>
-        !MissingValue.Is(cell)
-        && !MissingCodes.IsWord(cell)
-        && !CategoryProposals.IsMissingCode(field, cell)
-        && (
-            (IsNumber(cell) ? !field.Levels.Any(IsNumber) : field.Levels.All(IsNumber) && !hasFalse)
-            || (field.Type == FieldType.YesNo && !hasFalse)
-        );
 
     private static bool IsNumber(string text) => double.IsFinite(CodeProposals.ValueOf(text));
 }

@@ -68,6 +68,8 @@ internal static partial class CategoryScale
         return null;
     }
 
+    public static bool AreStages(string one, string other) => StageOf(one) is not null && StageOf(other) is not null;
+
     private static Rank? GradeOf(string[] grades, string category) =>
         string.Join(' ', NameKey.Of(category).Split(' ').Where(w => w is not ("risk" or "grade"))) is var grade
         && Array.FindIndex(grades, g => g.Split('/').Contains(grade)) is >= 0 and var rank

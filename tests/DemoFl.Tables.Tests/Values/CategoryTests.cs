@@ -53,6 +53,7 @@ public sealed class CategoryTests : ValueTests
 
     [Theory]
     [InlineData("'A', 'B'", "A-")]
+    [InlineData("'I', 'II'", "IIIA")]
     [InlineData("'A', 'O'", "AB")]
     [InlineData("'HER2+', 'other'", "HER2-")]
     [InlineData("'<50', 'other'", ">50")]

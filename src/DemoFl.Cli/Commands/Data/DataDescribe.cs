@@ -38,9 +38,9 @@ internal static class DataDescribe
             """
             Infer a draft schema from a table, for all data owners to agree on.
 
-            Because the schema is shared, bounds are rounded and categories with fewer than 10 rows are omitted. An ambiguous column
-            gets a "question": resolve it in the file, then remove it. Each further owner can use --with to add categories,
-            wider bounds and columns from their own table; nothing else is changed.
+            Because the schema is shared, bounds are rounded and categories with fewer than 10 rows count as "(other)". Values
+            count as written. An ambiguous column gets a "question": results warn until you resolve it in the file and remove it.
+            Each further owner can use --with to add categories, wider bounds and columns from their own table.
 
             Examples:
               demofl data describe patients.csv --target outcome --out schema.json

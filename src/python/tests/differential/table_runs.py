@@ -24,13 +24,13 @@ class TableRun:
         self.host, self.table, self.folder = host, table, folder
         sites = [write_csv(rows, folder / f"site-{i}.csv") for i, rows in enumerate(table.sites)]
         schema = folder / "schema.json"
-        drafts = [
+        for i, site in enumerate(sites):
             self.command("data", "describe", site, f"--out={schema}", f"--with={schema}" if i else f"--target={table.target}")
-            for i, site in enumerate(sites)]
         draft = json.loads(schema.read_text())
         self.fields = {field["name"]: field for field in draft["fields"]}
         self._name_rare_categories()
-        self._admit_outliers(" ".join(line for done in drafts for line in (*done.errors, *done.events)).replace("\\u0027", "'"))
+        for field in draft["fields"]:
+            field.pop("question", None)  # The drawn values are all meant as written.
         schema.write_text(json.dumps(draft, indent=1))
         self._classes = [str(name) for name in classes_of(table)]
         keys = {**keys, "schema": schema}
@@ -73,15 +73,9 @@ class TableRun:
         for name, field in self.fields.items():
             if "fewer than 10 rows" in field.get("question", ""):
                 values = self.table.rows[name].dropna().unique()
-                known = field.get("categories", [])
+                known = [name for name in field.get("categories", []) if name != field.get("rareAs")]
+                field.pop("rareAs", None)
                 field["categories"] = known + sorted({value if isinstance(value, str) else f"{value:g}" for value in values} - set(known))
-
-    def _admit_outliers(self, notes):
-        """A site does not widen the bounds for a few distant values, and asks its owner to do so if they are right."""
-        for name, field in self.fields.items():
-            if f"'{name}' has values beyond its bounds" in notes:
-                bounds, values = field["constraints"], self.table.rows[name]
-                bounds.update(minimum=min(bounds["minimum"], float(values.min())), maximum=max(bounds["maximum"], float(values.max())))
 
     def _predictions(self, frame):
         if not self._classes and "class" in frame:
