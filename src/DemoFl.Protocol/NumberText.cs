@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Protocol;
 
-/// <summary>Formats reported figures by significant digits, in the invariant culture. Only zero is shown as zero.</summary>
+/// <summary>Formats reported figures by significant digits, in the invariant culture. Only zero is shown as 0; infinity is Inf.</summary>
 public static class NumberText
 {
     /// <summary>A measurement with its trailing zeros: 0.5000, 356.5, 1.200e-07. Integer digits below 1e15 are all shown.</summary>
@@ -25,7 +25,7 @@ public static class NumberText
         var culture = CultureInfo.InvariantCulture;
         if (value == 0 || !double.IsFinite(value))
         {
-            return value == 0 ? "0" : value.ToString(culture);
+            return value == 0 ? "0" : value.ToString(culture).Replace("Infinity", "Inf", StringComparison.Ordinal);
         }
 
         // The exponent is read after rounding, which turns 9.9996 into 10.00.

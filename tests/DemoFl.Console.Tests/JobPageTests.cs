@@ -1,3 +1,4 @@
+using DemoFl.Reporting;
 using Microsoft.Playwright;
 using static DemoFl.Tests.WatchedPage;
 
@@ -59,6 +60,54 @@ public sealed class JobPageTests(Chromium chromium)
         service.Listener.Tokens.Replace([]);
         await SaysAsync(page.Locator("#sign-in-reason"), "revoked");
         await CountsAsync(page.Locator(".result"), 0);
+    }
+
+    [BrowserFact]
+    public async Task Result_StoredByThisReleaseOrTheThird_IsShownAsTheCommandPrintsIt()
+    {
+        await using var service = await StoredService.StartAsync();
+        const string Figure = "<svg class=\"figure\" viewBox=\"0 0 80 40\"><text>x</text></svg>";
+        object?[][] rows =
+        [
+            ["stage", "0.125"],
+            ["  <i>II</i>", "12.5"],
+        ];
+        var result = new TaskResult("Model", [new("exact", "Exact", ["term"], [new object?[] { "hidden" }])])
+        {
+            Shown = [new("summary", "Terms", ["term", "ratio"], rows)],
+            Warnings = ["Few rows."],
+            Notes = ["Three sites."],
+        };
+        var json = result.ToJson("cox");
+        service.Folder.Write("jobs/0001/result.json", json.ToJsonString());
+        string earlier =
+            $"<h1>Model</h1><p>Warning: Few rows.</p>{Figure}<h2>Terms</h2><div class=\"scroll\"><table>\n"
+            + "<tr><th>term</th><th>ratio</th></tr>\n<tr><td>stage</td><td>0.125</td></tr>\n"
+            + "<tr><td>  &lt;i&gt;II&lt;/i&gt;</td><td>12.5</td></tr>\n</table></div>\n<p>Three sites.</p>";
+        service.Folder.Write("jobs/0001/result.html", PageHead.Around("Model", earlier));
+        json[TaskResult.ShownField] = result.ShownToJson();
+        service.Folder.Write("jobs/0003/result.json", json.ToJsonString());
+        service.Folder.Write($"jobs/0003/{FigureFile.Name}", FigureFile.Of(Figure));
+        string latex = service.Folder.Write("jobs/0003/result-summary.tex", ResultLatex.Of(result, result.Shown[0]));
+
+        await using var watched = await chromium.OpenAsync(new Uri(service.Listener.Pages!, "#job=1,3"));
+        var page = watched.Page;
+        await CountsAsync(page.Locator(".result"), 2);
+        foreach (var card in await page.Locator(".result").AllAsync())
+        {
+            await SaysAsync(card.Locator(".warning"), "Warning: Few rows.");
+            await SaysAsync(card.Locator("table"), "termratiostage0.125<i>II</i>12.5");
+            await SaysAsync(card.Locator(".indented + [data-padding='00']"), "12.5");
+            await SaysAsync(card, "Three sites.");
+            Assert.Equal(100, await card.Locator("img").EvaluateAsync<int>("image => image.decode().then(() => image.naturalWidth)"));
+        }
+
+        await page.GetByText("LaTeX").ClickAsync();
+        await page.GetByLabel("Access token").FillAsync("analyst");
+        await page.Keyboard.PressAsync("Enter");
+        await SaysAsync(page.Locator("#account"), "alice");
+        var download = await page.RunAndWaitForDownloadAsync(() => page.GetByText("LaTeX").ClickAsync());
+        Assert.Equal(await File.ReadAllTextAsync(latex), await File.ReadAllTextAsync(await download.PathAsync()));
     }
 
     [Fact]

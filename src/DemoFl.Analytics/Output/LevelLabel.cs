@@ -17,7 +17,7 @@ internal static class LevelLabel
     {
         result.Details["level"] = level;
         var warnings = result.Warnings.Select(warning => TextTable.Printable($"WARNING: {warning}")).ToList();
-        string html = string.Concat(warnings.Append(note).Select(line => $"<p>{WebUtility.HtmlEncode(line)}</p>\n"));
+        string html = $"{ResultHtml.Warnings(result.Warnings)}<p>{WebUtility.HtmlEncode(note)}</p>\n";
         return result with
         {
             Notes = [.. result.Notes, note],

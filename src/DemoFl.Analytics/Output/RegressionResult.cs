@@ -19,6 +19,7 @@ internal static class RegressionResult
         return new TaskResult($"Regression of {regression.Target}, {regression.Rows:N0} rows", [coefficients])
         {
             Warnings = regression.Spared > 0 ? [dropped] : [],
+            Shown = [RegressionText.Table(regression)],
             Notes = [.. RegressionText.Notes(regression)],
             Details = RegressionJson.Of(regression),
             Text = output => RegressionText.Write(regression, output),

@@ -21,35 +21,31 @@ internal static class RegressionText
             )
         );
         output.WriteLine();
-        bool isGaussian = regression.Family == RegressionFamily.Gaussian;
-        var table = new TextTable("", "coefficient", "std. error", isGaussian ? "t" : "z", "p", "95 % from", "to");
-        foreach (var c in regression.Coefficients)
-        {
-            table.Add(
-                c.Name,
-                Text(c.Value),
-                Text(c.Error),
-                c.Statistic.ToString("0.00", CultureInfo.InvariantCulture),
-                c.Probability < SmallestShown ? "<0.0001" : c.Probability.ToString("0.0000", CultureInfo.InvariantCulture),
-                Text(c.Low),
-                Text(c.High)
-            );
-        }
-
-        table.Write(output);
+        Table(regression).Write(output);
         output.WriteLine();
-        output.WriteLine(
-            $"Deviance {Text(regression.Deviance)} with {regression.Freedom} degrees of freedom, {Text(regression.NullDeviance)} for the null model; AIC {Text(regression.Aic)}"
-                + (isGaussian ? $"; dispersion {Text(regression.Dispersion)}." : ".")
-        );
         foreach (string note in Notes(regression))
         {
             output.WriteLine(TextTable.Printable(note));
         }
     }
 
+    /// <summary>The table that people see.</summary>
+    public static ResultTable Table(Regression regression)
+    {
+        var rows =
+            from c in regression.Coefficients
+            let p = c.Probability < SmallestShown ? "<0.0001" : $"{c.Probability:0.0000}"
+            select new object?[] { c.Name, Text(c.Value), Text(c.Error), $"{c.Statistic:0.00}", p, Text(c.Low), Text(c.High) };
+        string[] columns = ["", "coefficient", "std. error", regression.Family == RegressionFamily.Gaussian ? "t" : "z", "p", "95 % from", "to"];
+        return new ResultTable("coefficients", "Coefficients", columns, [.. rows]);
+    }
+
     public static IEnumerable<string> Notes(Regression regression)
     {
+        yield return $"Deviance {Text(regression.Deviance)} with {regression.Freedom} degrees of freedom, "
+            + $"{Text(regression.NullDeviance)} for the null model; AIC {Text(regression.Aic)}"
+            + (regression.Family == RegressionFamily.Gaussian ? $"; dispersion {Text(regression.Dispersion)}." : ".");
+
         if (regression.Family == RegressionFamily.Poisson && regression.Deviance > MuchDeviance * regression.Freedom)
         {
             yield return "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small.";

@@ -14,7 +14,8 @@ internal static class StatisticsResult
         return new TaskResult($"Statistics of {statistics.Rows} rows", [.. tables.Where(table => table.Rows.Count > 0)])
         {
             Warnings = [.. Warnings(plan, statistics)],
-            Notes = [$"Counts that are not exact have noise of about {statistics.Noise:0} rows."],
+            Shown = [.. StatisticsText.Tables(statistics).Where(table => table.Rows.Count > 0)],
+            Notes = [$"Counts that are not exact (~) have noise of about {statistics.Noise:0} rows.", StatisticsText.QuantileNote],
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),
             Page = StatisticsPage.Of(statistics),

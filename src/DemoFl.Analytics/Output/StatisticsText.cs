@@ -7,83 +7,73 @@ namespace DemoFl.Analytics.Output;
 /// <summary>Formats statistics as text tables.</summary>
 internal static class StatisticsText
 {
+    public const string QuantileNote =
+        "Quantiles are given as a range (a..b) or a bound, because an exact one would be a single row's value.";
+
+    private const string Missing = "(missing)";
+    private const string CorrelationsName = "correlations";
+
     /// <summary>Probabilities of the quantiles shown.</summary>
     public static readonly double[] Shares = [0.05, 0.25, 0.5, 0.75, 0.95];
 
     public static void Write(TableStatistics statistics, TextWriter output)
     {
         output.WriteLine($"{statistics.Rows} rows");
-        output.WriteLine();
-        var numbers = new TextTable([
-            "column",
-            "values",
-            "missing",
-            "mean",
-            "std. dev.",
-            .. Shares.Select(s => string.Create(CultureInfo.InvariantCulture, $"{s:0%}")),
-        ]);
-        foreach (var field in statistics.Fields.Where(f => !f.Field.HasLevels))
-        {
-            numbers.Add([
-                field.Field.Name,
-                $"{field.Values}",
-                $"{field.Missing}",
-                field.Mean is { } mean ? field.TextOf(mean) : "-",
-                Text(field.Deviation),
-                .. Shares.Select(s => Quantile(field, s)),
-            ]);
-        }
-
-        numbers.Write(output);
-        output.WriteLine();
-        var levels = new TextTable("column", "category", "rows");
-        foreach (var field in statistics.Fields.Where(f => f.Field.HasLevels))
-        {
-            foreach (var cell in field.Cells)
-            {
-                levels.Add(field.Field.Name, cell.Label, $"{cell.Rows}");
-            }
-
-            levels.Add(field.Field.Name, "(missing)", $"{field.Missing}");
-        }
-
-        levels.Write(output);
-        foreach (var crossed in statistics.Crossed)
+        foreach (var table in Tables(statistics))
         {
             output.WriteLine();
-            var table = new TextTable([
-                TextTable.Printable($"{crossed.Down.Name} / {crossed.Across.Name}"),
-                .. crossed.Across.Levels.Append("(missing)").Select(TextTable.Printable),
-            ]);
-            foreach (var (level, line) in crossed.Down.Levels.Append("(missing)").Zip(crossed.Cells))
+            if (table.Name == CorrelationsName)
             {
-                table.Add([level, .. line.Select(c => $"{c}")]);
+                output.WriteLine(table.Title);
             }
 
             table.Write(output);
+        }
+
+        output.WriteLine();
+        output.WriteLine(QuantileNote);
+        output.WriteLine(Note(statistics));
+    }
+
+    /// <summary>The tables that people see.</summary>
+    public static IEnumerable<ResultTable> Tables(TableStatistics statistics)
+    {
+        var numbers =
+            from f in statistics.Fields
+            where !f.Field.HasLevels
+            let mean = f.Mean is { } known ? f.TextOf(known) : "-"
+            select (object?[])[f.Field.Name, $"{f.Values}", $"{f.Missing}", mean, Text(f.Deviation), .. Shares.Select(s => Quantile(f, s))];
+        string[] columns = ["column", "values", "missing", "mean", "std. dev.", .. Shares.Select(share => $"{share:0%}")];
+        yield return new ResultTable("numbers", "Numeric columns", columns, [.. numbers]);
+
+        var categories =
+            from f in statistics.Fields
+            where f.Field.HasLevels
+            from cell in f.Cells.Append(new CountedCell(Missing, f.Missing))
+            select new object?[] { f.Field.Name, cell.Label, $"{cell.Rows}" };
+        yield return new ResultTable("categories", "Categories", ["column", "category", "rows"], [.. categories]);
+
+        foreach (var (index, crossed) in statistics.Crossed.Index())
+        {
+            var (down, across) = (crossed.Down, crossed.Across);
+            yield return new ResultTable(
+                $"cross-{index + 1}",
+                $"{down.Name} and {across.Name}",
+                [$"{down.Name} / {across.Name}", .. across.Levels, Missing],
+                [.. down.Levels.Append(Missing).Zip(crossed.Cells, (level, line) => (object?[])[level, .. line.Select(c => $"{c}")])]
+            );
         }
 
         if (statistics.Correlations is { } correlations)
         {
-            output.WriteLine();
-            output.WriteLine(
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"Correlations over {correlations.Rows:N0} rows that have all of these columns{LeftOut(correlations)}"
-                )
+            string[] names = [.. correlations.Fields.Select(field => field.Name)];
+            yield return new ResultTable(
+                CorrelationsName,
+                $"Correlations over {correlations.Rows:N0} rows that have all of these columns{LeftOut(correlations)}",
+                ["", .. names],
+                [.. names.Zip(correlations.Values, (name, line) => (object?[])[name, .. line.Select(c => $"{c:0.000}")])]
             );
-            var table = new TextTable(["", .. correlations.Fields.Select(f => TextTable.Printable(f.Name))]);
-            foreach (var (field, line) in correlations.Fields.Zip(correlations.Values))
-            {
-                table.Add([field.Name, .. line.Select(c => c.ToString("0.000", CultureInfo.InvariantCulture))]);
-            }
-
-            table.Write(output);
         }
-
-        output.WriteLine();
-        output.WriteLine("Quantiles are given as a range (a..b) or a bound, because an exact one would be a single row's value.");
-        output.WriteLine(Note(statistics));
     }
 
     /// <summary>The footnote that explains the tilde on noisy counts.</summary>

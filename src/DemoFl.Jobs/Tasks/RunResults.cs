@@ -33,7 +33,7 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         }
 
         var answer = succeeded ? task.Result(checkpoint) : null;
-        foreach (var (name, content) in answer is null ? [] : FilesOf(task, answer))
+        foreach (var (name, content) in answer is null ? [] : FilesOf(task.Name, answer))
         {
             DurableFile.Write(Path.Combine(folder, name), stream => stream.Write(Encoding.UTF8.GetBytes(content)));
         }
@@ -41,19 +41,28 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         return new RunResults(model, answer);
     }
 
-    private static (string Name, string Content)[] FilesOf(JobTask task, TaskResult answer) =>
+    /// <summary>Every name begins with "result": clients and servers of release 3 reject a job that lists other files.</summary>
+    internal static IEnumerable<(string Name, string Content)> FilesOf(string task, TaskResult answer)
+    {
+        var json = answer.ToJson(task);
+        json[TaskResult.ShownField] = answer.ShownToJson();
+        return
         [
             .. answer.Tables.Select(table => ($"result-{table.Name}.csv", CsvOf(table))),
+            .. answer.ShownTables.Select(table => ($"result-{table.Name}.tex", ResultLatex.Of(answer, table))),
+            .. answer.Figure == "" ? [] : new[] { (FigureFile.Name, FigureFile.Of(answer.Figure)) },
             (Text, answer.ToText()),
             (Page, answer.ToPage()),
-            (Json, answer.ToJson(task.Name).ToJsonString(JsonOutput.Indented) + "\n"),
+            (Json, json.ToJsonString(JsonOutput.Indented) + "\n"),
         ];
+    }
 
+    /// <summary>Only text is guarded against formulas, so that -Inf reads back as a number.</summary>
     private static string CsvOf(ResultTable table) =>
         string.Concat(
             table
-                .Rows.Select(row => row.Select(ResultTable.ExactTextOf))
-                .Prepend(table.Columns)
-                .Select(cells => string.Join(',', cells.Select(FormulaGuard.Cell)) + "\n")
+                .Rows.Select(row => row.Select(cell => cell is string text ? FormulaGuard.Cell(text) : ResultTable.ExactTextOf(cell)))
+                .Prepend(table.Columns.Select(FormulaGuard.Cell))
+                .Select(cells => string.Join(',', cells) + "\n")
         );
 }

@@ -22,7 +22,29 @@ internal sealed record ResultTable(string Name, string Title, IReadOnlyList<stri
         };
 
     /// <summary>A cell for programs, with every digit.</summary>
-    public static string ExactTextOf(object? cell) => cell as string ?? JsonOf(cell)?.ToJsonString() ?? "";
+    public static string ExactTextOf(object? cell) =>
+        cell switch
+        {
+            string text => text,
+            double number when double.IsInfinity(number) => NumberText.Of(number),
+            _ => JsonOf(cell)?.ToJsonString() ?? "",
+        };
+
+    /// <summary>The rows for people; null is a value that is undefined or suppressed.</summary>
+    public IEnumerable<string?[]> Texts() =>
+        Rows.Select(row => row.Select(cell => cell is null or double.NaN ? null : TextOf(cell)).ToArray());
+
+    /// <summary>Writes the headings and rows as plain text.</summary>
+    public void Write(TextWriter output)
+    {
+        var text = new TextTable([.. Columns.Select(TextTable.Printable)]);
+        foreach (var row in Rows)
+        {
+            text.Add(row.Select(TextOf));
+        }
+
+        text.Write(output);
+    }
 
     public JsonObject ToJson() =>
         new()

@@ -1,11 +1,13 @@
-using System.Net;
 using System.Text.Json.Nodes;
 
 namespace DemoFl.Reporting;
 
-/// <summary>The answer to a query, from which its text, JSON, CSV and HTML are written.</summary>
+/// <summary>The answer to a query, from which its text, JSON, CSV, HTML and LaTeX are written.</summary>
 internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Tables)
 {
+    /// <summary>The field of result.json that has <see cref="ShownToJson"/>.</summary>
+    public const string ShownField = "shown";
+
     /// <summary>Sentences that come before the tables.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -18,7 +20,9 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>The tables that people see, if they are laid out differently from those for programs.</summary>
     public IReadOnlyList<ResultTable>? Shown { get; init; }
 
-    /// <summary>A plot as SVG markup, or empty.</summary>
+    public IReadOnlyList<ResultTable> ShownTables => Shown ?? Tables;
+
+    /// <summary>A plot as an inline svg element with a viewBox, or empty.</summary>
     public string Figure { get; init; } = "";
 
     /// <summary>Replaces the default text.</summary>
@@ -45,38 +49,21 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
         return text.ToString();
     }
 
-    public string ToPage() => Page ?? PageHead.Around(Title, ToHtml());
+    /// <summary>The tables that people see, with each cell as they read it.</summary>
+    public JsonArray ShownToJson() => [.. ShownTables.Select(table => (table with { Rows = [.. table.Texts()] }).ToJson())];
 
-    /// <summary>The result as part of a page.</summary>
-    public string ToHtml() =>
-        Elements("h1", [Title])
-        + Elements("p", Warnings.Select(warning => $"Warning: {warning}"))
-        + Figure
-        + string.Concat((Shown ?? Tables).Select(HtmlOf))
-        + Elements("p", Notes);
-
-    private static string HtmlOf(ResultTable table) =>
-        $"{Elements("h2", [table.Title])}<div class=\"scroll\"><table>\n<tr>{Elements("th", table.Columns)}</tr>\n"
-        + string.Concat(table.Rows.Select(row => $"<tr>{Elements("td", row.Select(ResultTable.TextOf))}</tr>\n"))
-        + "</table></div>\n";
-
-    private static string Elements(string tag, IEnumerable<string> texts) =>
-        string.Concat(texts.Select(text => $"<{tag}>{WebUtility.HtmlEncode(text)}</{tag}>"));
+    public string ToPage() =>
+        Page?.Replace("</body>", $"{ResultHtml.LatexLinks(this)}</body>", StringComparison.Ordinal)
+        ?? PageHead.Around(Title, ResultHtml.Of(this));
 
     private void WriteText(TextWriter output)
     {
         WriteLines([.. Warnings.Select(warning => $"WARNING: {warning}"), Title]);
-        var tables = Shown ?? Tables;
+        var tables = ShownTables;
         foreach (var table in tables)
         {
             WriteLines(tables.Count > 1 ? ["", table.Title] : [""]);
-            var text = new TextTable([.. table.Columns.Select(TextTable.Printable)]);
-            foreach (var row in table.Rows)
-            {
-                text.Add(row.Select(ResultTable.TextOf));
-            }
-
-            text.Write(output);
+            table.Write(output);
         }
 
         WriteLines(["", .. Notes]);

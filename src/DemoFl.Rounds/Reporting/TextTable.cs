@@ -30,6 +30,6 @@ internal sealed class TextTable
         text.Any(char.IsControl) ? string.Concat(text.Select(c => char.IsControl(c) ? '\uFFFD' : c)) : text;
 
     private static bool IsNumber(string cell) =>
-        cell.Length == 0
+        cell is "" or "Inf" or "-Inf"
             || double.TryParse(cell.TrimEnd('%'), NumberStyles.Float | NumberStyles.AllowThousands, CultureInfo.InvariantCulture, out _);
 }

@@ -8,31 +8,69 @@ import { bytes, figure } from './words.js'
 /** Time for the browser to begin saving a file. */
 const SAVE = 60_000
 
+const INDENT = '  '
+const FIGURE = /^[<>=~ ]*-?(\d|Inf\b|$)/
+const PLAIN_NUMBER = /^[<>=~]*-?\d[\d,]*((?:\.\d+)?)$/
+
 export const card = (title, ...children) => html('section', { class: 'card' }, html('h2', { text: title }), ...children)
 
-/** The first cell of each row is its heading. Null is a value that is undefined or suppressed. */
-export function table(label, columns, rows) {
-  const isNumeric = columns.map((_, i) => i > 0 && rows.some(row => typeof row[i] === 'number'))
-  const cell = (value, i, scope) => html(scope ? 'th' : 'td', {
-    scope,
-    class: isNumeric[i] ? 'number' : null,
-    title: typeof value === 'number' ? value : null,
-    text: typeof value === 'number' ? figure(value) : value ?? '–',
-  })
+/** The first cell of each row is its heading. */
+function scrolling(label, columns, rows, cell) {
   const head = columns.length > 0 ? [html('thead', {}, html('tr', {}, ...columns.map((name, i) => cell(name, i, 'col'))))] : []
   const body = html('tbody')
   for (const row of rows) body.append(html('tr', {}, ...row.map((value, i) => cell(value, i, i === 0 ? 'row' : null))))
   return html('div', { class: 'scroll', tabindex: 0, role: 'region', 'aria-label': label }, html('table', {}, ...head, body))
 }
 
-export function resultCards({ job, result, plot }) {
-  const cards = []
-  if (result) {
-    cards.push(set(card(result.title,
-      ...result.warnings.map(text => html('p', { class: 'warning', text })),
-      ...result.tables.filter(t => t.rows.length > 0).flatMap(t => [html('h3', { text: t.title }), table(t.title, t.columns, t.rows)]),
-      ...result.notes.map(text => html('p', { class: 'about', text }))), { class: 'card result' }))
+/** Null is a value that is undefined or suppressed. */
+export function table(label, columns, rows) {
+  const isNumeric = columns.map((_, i) => i > 0 && rows.some(row => typeof row[i] === 'number'))
+  return scrolling(label, columns, rows, (value, i, scope) => html(scope ? 'th' : 'td', {
+    scope,
+    class: isNumeric[i] ? 'number' : null,
+    title: typeof value === 'number' ? value : null,
+    text: typeof value === 'number' ? figure(value) : value ?? '–',
+  }))
+}
+
+/** A result's table as a journal sets it, by the rules of TableLayout.cs. Cells are text, or values where no text was stored. */
+function resultTable({ title, columns, rows }) {
+  const texts = rows.map(row => row.map(value => typeof value === 'number' ? figure(value) : value?.toString() ?? null))
+  const filled = columns.map((_, i) => texts.map(row => row[i]).filter(Boolean))
+  const isNumeric = filled.map((cells, i) => i > 0 && 2 * cells.filter(text => FIGURE.test(text)).length >= cells.length)
+  const decimalsOf = text => PLAIN_NUMBER.exec(text)?.[1].replace(/\d/g, '0')
+  const widest = filled.map(cells => cells.map(decimalsOf).reduce((most, next) => next?.length > most.length ? next : most, ''))
+  const cell = (text, i, scope) => {
+    const isIndented = i === 0 && text?.startsWith(INDENT)
+    const decimals = isNumeric[i] && scope !== 'col' ? decimalsOf(text) : undefined
+    return html(scope ? 'th' : 'td', {
+      scope,
+      class: isNumeric[i] ? 'number' : isIndented ? 'indented' : null,
+      'data-padding': decimals === undefined ? null : widest[i].slice(decimals.length),
+      text: isIndented ? text.slice(INDENT.length) : text ?? '–',
+    })
   }
+  return scrolling(title, columns, texts, cell)
+}
+
+function resultCard({ job, result, figure: drawing, files }) {
+  const status = html('p', { class: 'about', role: 'status' })
+  const link = (text, name) => files.some(file => file.name === name) ? [downloadButton(job, name, status, text)] : []
+
+  // As an image, the figure can neither run a script nor load anything.
+  const image = () => html('img', { src: `data:image/svg+xml,${encodeURIComponent(drawing)}`, alt: `Figure: ${result.title}` })
+  return set(card(result.title,
+    ...result.warnings.map(text => html('p', { class: 'warning' }, html('strong', { text: 'Warning:' }), ` ${text}`)),
+    ...(drawing ? [html('figure', {}, image(), ...link('Figure as SVG', 'result-figure.svg'))] : []),
+    ...(result.shown ?? result.tables).filter(t => t.rows.length > 0)
+      .flatMap(t => [html('h3', {}, t.title, ...link('LaTeX', `result-${t.name}.tex`)), resultTable(t)]),
+    ...result.notes.map(text => html('p', { class: 'about', text })),
+    status), { class: 'card result' })
+}
+
+export function resultCards(detail) {
+  const { job, result, plot } = detail
+  const cards = result ? [resultCard(detail)] : []
   if (plot && job.task === 'training') {
     // An evaluation mixes shares and counts, which have no common scale.
     cards.push(card(plot.title, table(plot.title, ['metric', 'value'], plot.bars.map(bar => [bar.label, bar.value]))))
@@ -46,11 +84,8 @@ export function resultCards({ job, result, plot }) {
 
 export function downloads({ job, files }) {
   const status = html('p', { class: 'about', role: 'status', text: job.ended ? '' : 'Results appear here when the job ends.' })
-  const buttons = files.map(file => {
-    const button = html('button', { type: 'button', title: `SHA-256 ${file.sha256}` }, `${file.name} `, html('small', { text: bytes(file.size) }))
-    button.addEventListener('click', () => download(job.number, file.name, status))
-    return button
-  })
+  const buttons = files.map(({ name, size, sha256 }) =>
+    set(downloadButton(job, name, status, `${name} `, html('small', { text: bytes(size) })), { title: `SHA-256 ${sha256}` }))
   return card('Downloads', html('p', { class: 'buttons' }, ...buttons), status)
 }
 
@@ -66,6 +101,12 @@ export function resumption({ job }) {
     set(status, { text: (await answer).trim() })
   })
   return card('Resume', html('p', { class: 'buttons' }, button), status)
+}
+
+function downloadButton(job, name, status, ...label) {
+  const button = html('button', { type: 'button' }, ...label)
+  button.addEventListener('click', () => download(job.number, name, status))
+  return button
 }
 
 async function download(number, name, status) {

@@ -1,7 +1,9 @@
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Reporting;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Pages;
@@ -9,7 +11,11 @@ namespace DemoFl.Relay.Pages;
 /// <summary>Reads a job's metrics and results from its folder, so that they survive a restart. Thread-safe.</summary>
 internal sealed class JobDetails
 {
-    public const string ResultFile = "result.json";
+    private const string ResultFile = "result.json";
+    private const string PageFile = "result.html";
+
+    /// <summary>The files that a job's page is read from.</summary>
+    public static readonly string[] Sources = [RunReport.FileName, ResultFile, PageFile, FigureFile.Name];
 
     /// <summary>Keyed by a job's immutable record, so an entry disappears when the job changes or is deleted.</summary>
     private readonly ConditionalWeakTable<JobEntry, CachedSummary> _summaries = [];
@@ -32,6 +38,7 @@ internal sealed class JobDetails
         string folder = jobs.Store.FolderOf(job.Number);
         var (report, result) = (ReportOf(jobs, job), Read(jobs, job, ResultFile, bytes => JsonNode.Parse(bytes)));
         var (curves, files) = (JobCurves.Of(report.Content ?? new RunReport()), jobs.Store.FilesOf(job));
+        var figure = FigureOf(jobs, job, result.Content as JsonObject);
         var missing = files.FirstOrDefault(file => !File.Exists(Path.Combine(folder, file.Name)));
         return new JobDetail(
             jobs.RowOf(job),
@@ -41,9 +48,27 @@ internal sealed class JobDetails
             curves,
             report.Content?.Rounds.LastOrDefault(round => round.Plot is not null)?.Plot,
             result.Content,
+            figure.Content,
             [.. files.Select(file => new JobFileRow(file.Name, file.Size, file.Sha256, job.Inputs.Contains(file)))],
-            report.Problem ?? result.Problem ?? (missing is null ? null : $"{missing.Name} is missing on this server.")
+            report.Problem ?? result.Problem ?? figure.Problem ?? (missing is null ? null : $"{missing.Name} is missing on this server.")
         );
+    }
+
+    /// <summary>A result of release 3 has its figure and shown tables only in its page. Those tables are added to the result.</summary>
+    private static (string? Content, string? Problem) FigureOf(JobsView jobs, JobEntry job, JsonObject? result)
+    {
+        if (result is null || result.ContainsKey(TaskResult.ShownField))
+        {
+            return Read(jobs, job, FigureFile.Name, Encoding.UTF8.GetString);
+        }
+
+        var (earlier, problem) = Read(jobs, job, PageFile, bytes => Release3Page.Read(Encoding.UTF8.GetString(bytes)));
+        if (earlier is not null)
+        {
+            result[TaskResult.ShownField] = earlier.ShownToJson();
+        }
+
+        return (earlier is { Figure: not "" } ? FigureFile.Of(earlier.Figure) : null, problem);
     }
 
     private static JobSummary Summarise(JobEntry job, IReadOnlyList<JobCurve> curves) =>

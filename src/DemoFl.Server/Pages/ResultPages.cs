@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
@@ -90,7 +89,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
             : null;
         if (jobs.Store.Cluster is { } cluster)
         {
-            string[] read = wanted is null ? [RunReport.FileName, JobDetails.ResultFile] : [wanted];
+            string[] read = wanted is null ? JobDetails.Sources : [wanted];
             await cluster.FetchAsync(job, JobStore.Listed(job).Where(f => read.Contains(f.Name)), http.RequestAborted);
         }
 

@@ -39,6 +39,7 @@ internal sealed record JobDetail(
     IReadOnlyList<JobCurve> Curves,
     PlotRow? Plot,
     JsonNode? Result,
+    string? Figure,
     IReadOnlyList<JobFileRow> Files,
     string? Problem
 );

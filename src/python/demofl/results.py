@@ -23,6 +23,9 @@ from .trainer import Parameters
 Table = Any
 """A pandas DataFrame, or a list with a dict per row where pandas is not installed."""
 
+# A translucent background suits light and dark notebooks.
+_WARNING = '<p style="padding: .6em 1em; border-left: 4px solid #d97706; background: #d9770626"><strong>Warning:</strong> {}</p>'
+
 
 class Result:
     """A run's folder: a model and its metrics, or a query's tables. ``result[name]`` is short for ``result.tables[name]``.
@@ -108,6 +111,16 @@ class Result:
         """A query's notes on its method and on suppressed values."""
         return self.json.get("notes", [])
 
+    @property
+    def figure(self) -> Optional[str]:
+        """A study's forest plot or survival curves, as the text of an SVG file; None if the result has no figure."""
+        return self._read("result-figure.svg") or None
+
+    @property
+    def latex(self) -> Dict[str, str]:
+        """The tables that a query prints, by name, as LaTeX with booktabs rules, a caption, warnings and notes."""
+        return {path.stem[len("result-"):]: self._read(path.name) for path in sorted(self.folder.glob("result-*.tex"))}
+
     def predict(self, table: Any) -> Table:
         """The final model's predictions for the rows of a DataFrame or a file. For built-in models and trees.
 
@@ -134,16 +147,19 @@ class Result:
         return self._read("result.txt").rstrip() or f"{self.report.get('reason')}. Model: {self.model_path or 'none'}"
 
     def _repr_html_(self) -> str:
-        if page := self._read("result.html"):
+        page = self._read("result.html")
+        # A query's page has that query's warnings, but not those of its run.
+        boxes = "".join(_WARNING.format(html.escape(text)) for text in (self.report.get("warnings", []) if page else self.warnings))
+        if page:
             # The frame keeps the page's styles to itself, and runs no script of a remote server's.
             return (
-                f'<iframe sandbox="allow-same-origin" srcdoc="{html.escape(page)}" title="Result" '
+                f'{boxes}<iframe sandbox="allow-same-origin allow-downloads" srcdoc="{html.escape(page)}" title="Result" '
                 'style="width: 100%; height: 36em; border: 0" '
                 """onload="const h = this.contentDocument.documentElement.offsetHeight; if (h) this.style.height = h + 2 + 'px'">"""
                 "</iframe>")
         history = self.history
         table = history.to_html(index=False, max_rows=12, na_rep="") if len(history) and hasattr(history, "to_html") else ""
-        return f"<p>{html.escape(repr(self))}</p>{table}"
+        return f"{boxes}<p>{html.escape(repr(self))}</p>{table}"
 
     def _read(self, name: str) -> str:
         path = self.folder / name

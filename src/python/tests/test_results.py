@@ -26,9 +26,28 @@ def test_tables_are_lists_and_the_page_is_sandboxed(tmp_path):
     result = demofl.Result(tmp_path)
 
     assert result["t"] == [{"a": 1, "b": None}]
-    assert "<script>" not in result._repr_html_() and 'sandbox="allow-same-origin"' in result._repr_html_()
+    assert "<script>" not in result._repr_html_() and 'sandbox="allow-same-origin allow-downloads"' in result._repr_html_()
     with pytest.raises(KeyError, match="this result has t"):
         result["u"]
+
+
+def test_figure_and_latex_are_the_files_of_the_folder(tmp_path):
+    (tmp_path / "result.json").write_text('{"tables": []}')
+    result = demofl.Result(tmp_path)
+    assert (result.figure, result.latex) == (None, {})
+
+    for name in ("result-figure.svg", "result-cross-1.tex", "result-cross.csv"):
+        (tmp_path / name).write_text(f"{name} °C", encoding="utf-8")
+
+    assert (result.figure, result.latex) == ("result-figure.svg °C", {"cross-1": "result-cross-1.tex °C"})
+
+
+@pytest.mark.parametrize("page", ["", "<h1>Table 1</h1>"])
+def test_a_notebook_shows_the_warnings_of_the_run_first(tmp_path, page):
+    (tmp_path / "report.json").write_text(json.dumps({"warnings": ["<b>bob</b> was dropped"]}))
+    (tmp_path / "result.html").write_text(page)
+
+    assert demofl.Result(tmp_path)._repr_html_().split("</p>")[0].endswith("<strong>Warning:</strong> &lt;b&gt;bob&lt;/b&gt; was dropped")
 
 
 def test_history_counts_training_rounds_not_protocol_rounds(tmp_path):

@@ -27,6 +27,7 @@ internal static class StatsReport
             "report",
             """
             Join the tables and plots of several results in one self-contained HTML page, in the given order.
+            Its links download each figure as SVG and each table as LaTeX.
 
             Example:
               demofl stats report table1.html curves.html cox.html --out study.html
@@ -54,7 +55,8 @@ internal static class StatsReport
     private static string Read(string result)
     {
         string path = Directory.Exists(result) ? Path.Combine(result, RunResults.Page) : result;
-        return (File.Exists(path) ? PageHead.BodyOf(File.ReadAllText(path)) : null)
+        string page = File.Exists(path) ? File.ReadAllText(path) : "";
+        return (Release3Page.Read(page) is { } earlier ? ResultHtml.Of(earlier) : PageHead.BodyOf(page))
             ?? throw new CliException($"{result} is not a query's result. Give a file of --page, or a folder with a {RunResults.Page}.");
     }
 }

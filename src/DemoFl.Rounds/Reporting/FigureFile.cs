@@ -1,0 +1,47 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+
+namespace DemoFl.Reporting;
+
+/// <summary>Turns an inline figure, which takes its size, font and colour from the page, into an SVG file: black on white.</summary>
+internal static partial class FigureFile
+{
+    /// <summary>The file in a run folder.</summary>
+    public const string Name = "result-figure.svg";
+
+    /// <summary>An inline figure draws up to its edges.</summary>
+    private const int Margin = 10;
+
+    private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
+
+    /// <param name="figure">An svg element with a viewBox.</param>
+    /// <exception cref="System.Xml.XmlException">The markup is not well-formed.</exception>
+    public static string Of(string figure)
+    {
+        var root = XElement.Parse(NotXml().Replace(figure, "\uFFFD"), LoadOptions.PreserveWhitespace);
+        double[] box = [.. root.Attribute("viewBox")!.Value.Split(' ').Select(n => double.Parse(n, CultureInfo.InvariantCulture))];
+        var (x, y, width, height) = (box[0] - Margin, box[1] - Margin, box[2] + (2 * Margin), box[3] + (2 * Margin));
+        root.SetAttributeValue("class", null);
+        root.SetAttributeValue("viewBox", string.Create(CultureInfo.InvariantCulture, $"{x} {y} {width} {height}"));
+        root.SetAttributeValue("width", width);
+        root.SetAttributeValue("height", height);
+        root.SetAttributeValue("font-family", "Helvetica, Arial, sans-serif");
+        XAttribute[] paper = [new("x", x), new("y", y), new("width", width), new("height", height), new("fill", "white")];
+        root.AddFirst(new XElement("rect", paper));
+        foreach (var element in root.DescendantsAndSelf())
+        {
+            element.Name = Svg + element.Name.LocalName;
+            foreach (var colour in element.Attributes().Where(attribute => attribute.Value == "currentColor"))
+            {
+                colour.Value = "black";
+            }
+        }
+
+        return root.ToString(SaveOptions.DisableFormatting).ReplaceLineEndings("\n") + "\n";
+    }
+
+    /// <summary>Characters that HTML tolerates in a label and XML does not.</summary>
+    [GeneratedRegex(@"[\x00-\x08\x0B\x0C\x0E-\x1F\uFFFE\uFFFF]")]
+    private static partial Regex NotXml();
+}

@@ -1,0 +1,47 @@
+using System.Net;
+using System.Text;
+
+namespace DemoFl.Reporting;
+
+/// <summary>Writes a result as HTML. Its download links hold their files, so that the page can be sent on alone.</summary>
+internal static class ResultHtml
+{
+    public static string Of(TaskResult result) =>
+        $"<h1>{Text(result.Title)}</h1>\n"
+        + Warnings(result.Warnings)
+        + (result.Figure == "" ? "" : $"<figure>{result.Figure}</figure>\n{FigureLink(result.Figure)}")
+        + string.Concat(result.ShownTables.Select(table => $"<h2>{Text(table.Title)}{LatexLink(result, table, "LaTeX")}</h2>\n{Of(table)}"))
+        + string.Concat(result.Notes.Select(note => $"<p class=\"note\">{Text(note)}</p>\n"));
+
+    public static string Warnings(IEnumerable<string> warnings) =>
+        string.Concat(warnings.Select(warning => $"<p class=\"warning\"><strong>Warning:</strong> {Text(warning)}</p>\n"));
+
+    /// <summary>The links to all tables, for a page with a layout of its own.</summary>
+    public static string LatexLinks(TaskResult result) =>
+        $"<p class=\"downloads\">LaTeX:{string.Concat(result.ShownTables.Select(table => LatexLink(result, table, table.Title)))}</p>\n";
+
+    private static string Of(ResultTable table)
+    {
+        var layout = new TableLayout(table);
+        var headings = table.Columns.Select((name, i) => $"<th scope=\"col\"{ClassOf(i, isIndented: false)}>{Text(name)}</th>");
+        return $"<div class=\"scroll\"><table>\n<thead><tr>{string.Concat(headings)}</tr></thead>\n<tbody>\n"
+            + string.Concat(layout.Rows.Select(row => $"<tr>{string.Concat(row.Select(CellOf))}</tr>\n"))
+            + "</tbody></table></div>\n";
+
+        string CellOf(TableLayout.Cell cell, int i) =>
+            $"<td{ClassOf(i, cell.IsIndented)}{(cell.Padding == "" ? "" : $" data-padding=\"{cell.Padding}\"")}>{Text(cell.Text)}</td>";
+        string ClassOf(int i, bool isIndented) => layout.IsNumeric[i] ? "" : $" class=\"{(isIndented ? "text indented" : "text")}\"";
+    }
+
+    private static string FigureLink(string figure) =>
+        $"<p class=\"downloads\">{Link("Figure as SVG", "figure.svg", "image/svg+xml", FigureFile.Of(figure))}</p>\n";
+
+    private static string LatexLink(TaskResult result, ResultTable table, string label) =>
+        Link(label, $"{table.Name}.tex", "application/x-tex", ResultLatex.Of(result, table));
+
+    private static string Link(string label, string file, string type, string content) =>
+        $" <a download=\"{Text(file)}\" href=\"data:{type};base64,{Convert.ToBase64String(Encoding.UTF8.GetBytes(content))}\">"
+        + $"{Text(label)}</a>";
+
+    private static string Text(string text) => WebUtility.HtmlEncode(text);
+}
