@@ -1,0 +1,147 @@
+# Table 1 and summary statistics.
+
+# The standardised difference of two groups' category counts (Yang and Dalton, SAS Global Forum 2012, paper 335).
+category_smd <- function(a, b) {
+  if (!sum(a) || !sum(b)) return(NA)
+  if (!any(a & b)) return(Inf)
+  shares <- lapply(list(a, b), function(counts) proportions(counts[a | b])[-1])
+  if (!length(shares[[1]])) return(0)
+  covariance <- Reduce(`+`, lapply(shares, function(p) diag(p, length(p)) - outer(p, p))) / 2
+  sqrt(mahalanobis(shares[[1]], shares[[2]], covariance))
+}
+
+expect_comparison <- function(cohort, name, groups, smd, test) {
+  smd <- mean(combn(groups, 2, function(pair) smd(pair[[1]], pair[[2]])))
+  expect_rows("tests", cohort, variable = name, smd = between(smd, scale = 0.01), statistic = between(test$statistic, scale = 0.01),
+              df = test$parameter[1], p = test$p.value)
+  smd
+}
+
+expect_number <- function(cohort, result, name, x, by) {
+  groups <- c(list(Overall = x), if (!is.null(by)) split(x, by))
+  each <- function(f, ...) sapply(groups, function(values) f(values[!is.na(values)], ...))
+  is_shown <- ifelse(each(length) >= 4 * MIN_ROWS, 1, NA)
+  step <- result$`numbers:grid step`[result$`numbers:variable` == name]
+  quartile <- function(share) between(is_shown * each(quantile, share), each(quantile, share) + step, scale = 1e-3 * step)
+  coarsest <- pmax(each(sd) / 4, all(x %% 1 == 0, na.rm = TRUE))
+  expect_rows("numbers", cohort, variable = name, group = names(groups), n = each(length), missing = lengths(groups) - each(length),
+              mean = between(each(mean), scale = each(sd)), sd = each(sd), q1 = quartile(0.25), median = quartile(0.5), q3 = quartile(0.75),
+              "grid step" = between(0 * is_shown, coarsest))
+  if (is.null(by)) return()
+  test <- if (nlevels(by) == 2) t.test(x ~ by) else oneway.test(x ~ by, var.equal = TRUE)
+  expect_comparison(cohort, name, lapply(groups[-1], na.omit), function(a, b) abs(mean(a) - mean(b)) / sqrt((var(a) + var(b)) / 2), test)
+}
+
+expect_category <- function(cohort, result, name, x, by) {
+  groups <- c(list(Overall = x), if (!is.null(by)) split(x, by))
+  counts <- lapply(groups, function(values) c(table(values)))
+  for (label in levels(x)) {
+    n <- sapply(counts, `[[`, label)
+    expect_rows("categories", cohort, variable = name, category = label, group = names(groups), n = n,
+                percent = 100 * n / sapply(counts, sum), missing = lengths(groups) - sapply(counts, sum))
+  }
+  if (is.null(by)) return()
+  if (nlevels(x) == 1) {
+    return(expect_comparison(cohort, name, counts[-1], function(a, b) NA, list(statistic = 0, parameter = 0, p.value = NA)))
+  }
+  smd <- expect_comparison(cohort, name, counts[-1], category_smd, chisq.test(table(x, by), correct = FALSE))
+  check(!is.infinite(smd) || any(grepl(name, result$warnings, fixed = TRUE)), "no warning says that the SMD of '", name, "' is infinite")
+}
+
+# Each number in the printed table is one of the compared numbers of its group, rounded to its printed digits.
+check_summary <- function(result) {
+  of_table <- function(table) Filter(is.numeric, result[startsWith(names(result), paste0(table, ":"))])
+  of_group <- function(table, group) unlist(lapply(of_table(table), `[`, result[[paste0(table, ":group")]] == group))
+  for (path in grep("^summary:(.* \\(n = \\d+\\)|SMD|p)$", names(result), value = TRUE)) {
+    group <- sub("^summary:(.*) \\(n = .*", "\\1", path)
+    known <- if (group == path) c(0.001, unlist(of_table("tests"))) else c(of_group("numbers", group), of_group("categories", group))
+    for (text in unlist(regmatches(result[[path]], gregexpr("-?[0-9.]+(E[-+]?[0-9]+|e[-+]?[0-9]+)?", result[[path]])))) {
+      unit <- as.numeric(sub("0(e|$)", "1\\1", paste0(gsub("[0-9]", "0", sub("^-?([0-9.]+).*", "\\1", text)), sub("^[-0-9.]+", "", tolower(text)))))
+      check(any(abs(known - as.numeric(text)) <= 0.5001 * unit, na.rm = TRUE), path, " prints ", text, ", which is none of its numbers")
+    }
+  }
+}
+
+expect_table_one <- function(question, result, merged) {
+  cohort <- answered_cohort(question, result, merged, compared = question$required)
+  rows <- cohort$rows
+  groups <- if (is.null(rows$by)) rep(1, nrow(rows)) else rows$by
+  for (key in setdiff(names(question$variables), "by")) {
+    variable <- question$variables[[key]]
+    x <- rows[[key]]
+    if (!variable$name %in% c(result$`numbers:variable`, result$`categories:variable`)) {
+      sizes <- if (is.factor(x)) table(x, groups) else mapply(varying, split(x, groups), split(rows$site, groups))
+      check(any(sizes < MIN_ROWS) && any(grepl(variable$name, result$warnings, fixed = TRUE)), "'", variable$name, "' is left out")
+    } else if (is.factor(x)) {
+      expect_category(cohort, result, variable$name, merged_as(x, variable, merged[[variable$name]], groups), rows$by)
+    } else {
+      expect_number(cohort, result, variable$name, x, rows$by)
+    }
+  }
+  for (name in names(cohort$counts)) expect(paste0("summary:", name), rep(cohort$counts[[name]], length(result$`summary:variable`)))
+  check_summary(result)
+}
+
+expect_statistics <- function(question, result, merged) {
+  rows <- pooled[question$columns]
+  numbers <- names(Filter(is.numeric, rows))
+  # A count may have noise only beside a small one, and a small one must have it. The noise has the stated deviation.
+  taken <- list()
+  take <- function(path, size) {
+    taken[[path]] <<- sum(taken[[path]], size)
+    result[[path]][taken[[path]] - size + seq_len(size)]
+  }
+  counted <- function(path, flags, counts, is_protected = FALSE) {
+    is_exact <- take(flags, length(counts))
+    check(if (any(is_small(counts[is_protected]))) !is_exact[is_small(counts) & is_protected] else is_exact, flags, " is ", toString(is_exact),
+          " for the counts ", toString(counts))
+    expect(path, counts - 12 * result$noise * !is_exact, counts + 12 * result$noise * !is_exact)
+  }
+  in_json <- function(path, ...) counted(paste0(path, "/count"), paste0(path, "/exact"), ...)
+  expect("noise", 1, 5 * MIN_ROWS)
+  expect("sites", length(unique(pooled$site)))
+  in_json("rows", nrow(rows))
+  expect("columns/name", names(rows))
+  for (name in names(rows)) {
+    x <- na.omit(rows[[name]])
+    in_json("columns/values", length(x))
+    in_json("columns/missing", nrow(rows) - length(x))
+    if (is.factor(x)) {
+      expect("columns/levels/label", levels(x))
+      in_json("columns/levels/rows", c(table(x)), TRUE)
+      counted("categories:rows", "categories:exact", c(table(x), nrow(rows) - length(x)), c(rep(TRUE, nlevels(x)), FALSE))
+      next
+    }
+    expect_rows("numbers", NULL, column = name, values = length(x), missing = nrow(rows) - length(x), mean = between(mean(x), scale = sd(x)),
+                sd = sd(x))
+    expect("columns/mean", mean(x), scale = sd(x))
+    expect("columns/deviation", sd(x))
+    ends <- take("columns/cells/to", which(is.na(tail(result$`columns/cells/to`, length(result$`columns/cells/to`) - sum(taken$`columns/cells/to`))))[1])
+    edges <- c(-Inf, head(ends, -1), Inf)
+    expect("columns/cells/from", head(edges, -1))
+    expect("columns/cells/to", edges[-1])
+    in_json("columns/cells/rows", tabulate(findInterval(x, edges), length(ends)))
+    if (length(ends) == 1) next
+    shares <- c(0.05, 0.25, 0.5, 0.75, 0.95)
+    bin <- findInterval(quantile(x, shares, type = 1), edges)
+    last <- edges[bin + 1] - (name %in% question$integers)
+    expect("columns/quantiles/share", shares)
+    expect("columns/quantiles/from", edges[bin])
+    expect("columns/quantiles/to", last)
+    expect("columns/quantiles/value", ifelse(is.finite(edges[bin]), edges[bin], last), ifelse(is.finite(last), last, edges[bin]))
+  }
+  cells <- c(t(table(rows[question$cross], useNA = "always")))
+  in_json("crossed/rows", cells, TRUE)
+  counted("cross:rows", "cross:exact", cells, TRUE)
+
+  # A noisy count decides about a column that is close to 80 % complete.
+  correlated <- result$`correlations/columns`
+  known <- colSums(!is.na(rows[setdiff(numbers, question$dates)]))
+  is_clear <- abs(known - 0.8 * nrow(rows)) > 12 * result$noise
+  check((names(known) %in% correlated == (known > 0.8 * nrow(rows)))[is_clear], "the correlations are of ", toString(correlated))
+  complete <- na.omit(rows[correlated])
+  expect("correlations/rows", nrow(complete))
+  expect("correlations/leftOut", 0)
+  expect("correlations/values", c(cor(complete)), scale = 0.01)
+  for (name in correlated) expect(paste0("correlations:", name), cor(complete)[, name], scale = 0.01)
+}

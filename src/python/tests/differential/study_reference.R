@@ -1,0 +1,117 @@
+# The reference of `scripts/differential studies`. It evaluates one call per line of its input, and states what a result must hold.
+#
+# A kind of question is a function of the question and of the result's values by path. It takes from the result only the choices that are
+# the product's to make, such as a grid, and checks that they are allowed.
+library(survival)
+library(sandwich)
+MIN_ROWS <- 10
+
+load_rows <- function(path, categories) {
+  pooled <<- read.csv(path, na.strings = "")
+  for (name in names(categories)) pooled[[name]] <<- factor(pooled[[name]], categories[[name]])
+}
+
+send <- function(subject, ...) {
+  as_json <- function(x) {
+    text <- if (is.character(x)) encodeString(x, quote = '"') else if (is.logical(x)) tolower(x) else sprintf("%.17g", as.numeric(x))
+    text[is.na(x) | is.infinite(x)] <- "null"
+    paste0("[", paste(text, collapse = ","), "]")
+  }
+  cat('["', subject, '",', paste(sapply(list(...), as_json), collapse = ","), "]\n", sep = "")
+}
+
+# The next values at a path lie between low and high. An undefined or infinite value must be null.
+expect <- function(path, low, high = low, scale = 1e-290) {
+  send(path, low, high, rep_len(ifelse(is.finite(scale), scale, 0), length(low)))
+}
+
+check <- function(holds, ...) if (!isTRUE(all(holds))) send("fault", paste0(...)[1])
+
+between <- function(low, high = low, scale = 1e-290) list(low = low, high = high, scale = scale)
+
+# The next rows of a table. Each column is a vector or a call of between(). A study's tables end with the counts of its cohort.
+expect_rows <- function(table, cohort, ...) {
+  columns <- c(list(...), cohort$counts)
+  columns <- lapply(columns, function(column) if (is.list(column)) column else between(column))
+  size <- max(sapply(columns, function(column) length(column$low)))
+  for (name in names(columns)) {
+    with(columns[[name]], expect(paste0(table, ":", name), rep_len(low, size), rep_len(high, size), scale))
+  }
+}
+
+is_small <- function(counts) counts > 0 & counts < MIN_ROWS
+
+# The rows that differ from their site's most frequent value.
+varying <- function(x, site) sum(unlist(tapply(x, site, function(own) sum(!is.na(own)) - max(0, tabulate(match(own, na.omit(own)))))), na.rm = TRUE)
+
+# The question's variables in the rows that pass its filter and are complete. Categories without rows vanish.
+cohort_of <- function(question) {
+  rows <- pooled
+  value_of <- function(code) {
+    x <- eval(str2lang(code), rows)
+    if (is.logical(x)) factor(tolower(x), c("false", "true")) else if (is.factor(x)) x else ifelse(is.finite(x), unclass(x), NA)
+  }
+  for (name in names(question$derive)) rows[[name]] <- value_of(question$derive[[name]])
+  passes <- if (is.null(question$where)) rep(TRUE, nrow(rows)) else eval(str2lang(question$where), rows)
+  eligible <- sum(passes | is.na(passes))
+  rows <- rows[which(passes), ]
+  values <- function() data.frame(lapply(question$variables, function(variable) value_of(variable$code)), site = rows$site)
+  frame <- values()
+  required <- if ("required" %in% names(question)) question$required else names(frame)
+  lost <- sapply(names(question$variables), function(key) {
+    source <- question$variables[[key]]$source
+    if (is.na(source)) 0 else sum(is.na(frame[[key]]) & !is.na(rows[[source]]))
+  })
+  rows <- rows[complete.cases(frame[c(required, "site")]), ]
+  counts <- list("rows used" = nrow(rows), "rows missing" = eligible - nrow(rows), sites = length(unique(pooled$site)))
+  list(rows = droplevels(values()), counts = counts, lost = lost[lost > 0], variables = question$variables)
+}
+
+# Merges a variable's categories as the result says, and checks that this was needed, sufficient and sensible.
+merged_as <- function(x, variable, merged, groups = rep(1, length(x))) {
+  before <- table(x, groups)
+  is_rare <- apply(is_small(before), 1, any)
+  labels <- levels(x)
+  for (label in names(merged)) {
+    members <- which(levels(x) %in% merged[[label]])
+    what <- paste0("'", variable$name, "' merges ", toString(merged[[label]]), " into '", label, "', but ")
+    check(any(is_rare[members]), what, "none of them is rare")
+    check(sum(apply(before[members, , drop = FALSE] >= MIN_ROWS, 1, all)) <= 1, what, "two of them are frequent")
+    if (label == "other") {
+      check(!isTRUE(variable$is_ordered), what, "its categories are ordered")
+    } else {
+      check(!isFALSE(variable$is_ordered), what, "its categories have no order")
+      check(diff(members) == 1, what, "they are not neighbours")
+    }
+    labels[members] <- label
+  }
+  reference <- labels[match(variable$reference, levels(x))]
+  x <- factor(labels[x], unique(c(setdiff(c(na.omit(reference), labels), "other"), intersect(labels, "other"))))
+  check(!is_small(table(x, groups)), "'", variable$name, "' keeps a category with fewer than ", MIN_ROWS, " rows")
+  x
+}
+
+# The cohort of an answered question, with the categories of these variables merged.
+answered_cohort <- function(question, result, merged, compared = names(question$variables)) {
+  cohort <- cohort_of(question)
+  for (key in compared) {
+    variable <- question$variables[[key]]
+    if (is.factor(cohort$rows[[key]])) cohort$rows[[key]] <- merged_as(cohort$rows[[key]], variable, merged[[variable$name]])
+  }
+  Map(expect, c("rows", "missing", "sites"), cohort$counts)
+  for (key in names(cohort$lost)) {
+    is_told <- grepl(paste0("\\b", cohort$lost[[key]], " (row|value)"), gsub("(\\d),(\\d{3})", "\\1\\2", result$warnings))
+    check(any(is_told), "no warning says that '", question$variables[[key]]$name, "' loses ", cohort$lost[[key]], " rows")
+  }
+  cohort
+}
+
+answer <- function(kind, question, result, merged) get(paste0("expect_", kind))(question, result, merged)
+
+for (file in c("study_descriptive.R", "study_models.R", "study_survival.R", "study_refusals.R")) source(file.path(commandArgs(TRUE), file))
+input <- file("stdin", "r")
+while (length(line <- readLines(input, 1))) {
+  tryCatch(suppressWarnings(eval(str2lang(line))), error = function(e) send("error", paste(conditionMessage(e), deparse(e$call)[1])))
+  cat("\n")
+  flush(stdout())
+}

@@ -1,0 +1,88 @@
+"""Takes a drawn table through `describe` and `check` as its owners would, and asks its sites questions."""
+
+import json
+
+import numpy as np
+import pandas as pd
+
+from table_formats import FORMATS
+
+SECONDS = {"s": 1, "seconds": 1, "d": 86400, "days": 86400}
+
+
+class Refusal(Exception):
+    """A command ended with a message and without a result."""
+
+
+class StudySites:
+    """The owners add the categories that a draft may not publish, and answer no other question. `faults` are those of the draft."""
+
+    def __init__(self, host, table, seed, folder):
+        folder.mkdir(parents=True)
+        self.host, self.table, self.folder, self.faults = host, table, folder, []
+        self.formats = [str(name) for name in np.random.default_rng([seed, 11]).choice(list(FORMATS), len(table.sites))]
+        files = [FORMATS[name](rows, folder / f"site-{i}") for i, (name, rows) in enumerate(zip(self.formats, table.sites))]
+        path = folder / "schema.json"
+        for i, file in enumerate(files):
+            self._command("data", "describe", file, f"--out={path}", f"--with={path}" if i else "--target=outcome")
+        self.schema = json.loads(path.read_text())
+        self.fields = {field["name"]: field for field in self.schema["fields"]}
+        for name in table.rows:
+            self._complete(self.fields[name], table.rows[name].dropna())
+        path.write_text(json.dumps(self.schema, indent=1))
+        self.data = [f"{file},mapping={folder}/mapping-{i}.json" for i, file in enumerate(files)]
+        for i, file in enumerate(files):
+            self._command("data", "check", file, f"--schema={path}", f"--out={folder}/mapping-{i}.json")
+
+    def categories(self, name):
+        """The column's categories in the schema's order; none for a number or date."""
+        field = self.fields[name]
+        if field["type"] == "boolean":
+            return [field.get("falseValues", ["false"])[0], field.get("trueValues", ["true"])[0]]
+        return [str(entry["value"] if isinstance(entry, dict) else entry) for entry in field.get("categories", [])]
+
+    def pooled(self):
+        """The generator's values. The schema supplies only the unit of durations, and which numbers are codes."""
+        rows = self.table.rows
+        dates = {name: (column - pd.Timestamp(0)).dt.days for name, column in rows.select_dtypes("datetime").items()}
+        durations = {
+            name: column.dt.total_seconds() / SECONDS[self.fields[name].get("unit", "s")]
+            for name, column in rows.select_dtypes("timedelta").items()}
+        return rows.assign(**dates, **durations, site=self.table.site)
+
+    def ask(self, name, question):
+        """The content of result.json."""
+        schema = self.folder / "schema.json"
+        if question.only:
+            fields = [field if field["name"] in question.only else {**field, "exclude": True} for field in self.schema["fields"]]
+            schema = self.folder / f"schema-{name}.json"
+            schema.write_text(json.dumps({**self.schema, "fields": fields, "target": question.only[0]}, indent=1))
+        keys = {**question.keys, "level": "audited", "schema": schema}
+        policy = self.folder / "policy.yaml"
+        policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\n")
+        commands = self.host.federate(self.folder / name, keys, self.data, f"--policy={policy}", "--no-log", "--no-book", "--stay")
+        if commands[0].code or not (self.folder / name / "result.json").exists():
+            said = [line for command in commands for line in command.errors if not line.startswith("No --roster")]
+            reasons = [event["reason"] for event in map(json.loads, commands[0].events) if event["event"] == "finished"]
+            raise Refusal(" ".join(dict.fromkeys(reasons or said)))
+        return json.loads((self.folder / name / "result.json").read_text())
+
+    def _command(self, *arguments):
+        done = self.host.run(*arguments)
+        if done.code:
+            raise Refusal(f"{' '.join(map(str, arguments[:3]))} ended with {done.code}: {' '.join([*done.events, *done.errors])}")
+
+    def _complete(self, field, values):
+        name, drafted = field["name"], self.categories(field["name"])
+        if values.dtype == "category" and values.cat.ordered:
+            if drafted != [label for label in values.cat.categories if label in drafted]:
+                self.faults.append(f"the draft orders the categories of '{name}' as {drafted}")
+            field.update(type="string", categories=list(values.cat.categories))
+        elif field["type"] != "boolean" and (drafted or values.dtype == "category"):
+            labels = {value if isinstance(value, str) else f"{value:g}" for value in values}
+            field["categories"] = field.get("categories", []) + sorted(labels - set(drafted))
+        elif values.dtype == float:
+            bounds = field.get("constraints", {})
+            if not values.between(bounds.get("minimum", -np.inf), bounds.get("maximum", np.inf)).all():
+                self.faults.append(f"the draft bounds '{name}' by {bounds}, and its values run from {values.min()} to {values.max()}")
+                del field["constraints"]

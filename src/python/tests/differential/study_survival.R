@@ -1,0 +1,97 @@
+# Kaplan-Meier curves and the log-rank test.
+
+# Rounding errors apart, as in 12 * (1 / 12), a time on the grid is that grid time.
+snapped <- function(times, grid) {
+  nearest <- grid[pmax(1, findInterval(times * (1 + 1e-12), grid))]
+  ifelse(abs(times - nearest) <= 1e-12 * times, nearest, times)
+}
+
+curve_of <- function(time, event) survfit(Surv(time, event) ~ 1, conf.type = "log-log")
+
+# Kaplan-Meier's estimate at these times. Without any event its interval is the point 1, where R has none.
+estimates_at <- function(time, event, times) {
+  at <- summary(curve_of(time, event), times = times, extend = TRUE)
+  is_certain <- at$surv %in% 0:1
+  list(survival = at$surv, error = ifelse(is_certain, 0, at$std.err),
+       low = ifelse(is_certain, at$surv, at$lower), high = ifelse(is_certain, at$surv, at$upper))
+}
+
+# The times if the censored rows inside each interval of the grid left before its events, or after them.
+coarsened <- function(time, event, grid, are_censored_first) {
+  edges <- c(grid, max(grid, time) + 1)
+  before <- findInterval(time, edges)
+  ifelse(time == edges[before] | (are_censored_first & event == 0), edges[before], edges[before + 1])
+}
+
+# The columns of estimates at grid times. On a coarse grid they lie between those of the two orders, as the true ones do.
+estimates_on <- function(own, grid, times, result, shown) {
+  if (isTRUE(result$exact)) return(setNames(estimates_at(own$time, own$event, times), c("survival", "std. error", "low", "high")))
+  least <- estimates_at(coarsened(own$time, own$event, grid, TRUE), own$event, times)
+  most <- estimates_at(coarsened(own$time, own$event, grid, FALSE), own$event, times)
+  survival <- shown("survival")
+  relative <- function(at) ifelse(at$survival > 0, at$error / at$survival, 1e300)
+  spread <- ifelse(survival %in% 0:1, 0, qnorm(0.975) * shown("std. error") / (survival * -log(survival)))
+  list(survival = between(least$survival, most$survival), "std. error" = between(survival * relative(most), survival * relative(least)),
+       low = survival^exp(spread), high = survival^exp(-spread))
+}
+
+at_risk <- function(time, times) length(time) - findInterval(times, sort(time), left.open = TRUE)
+
+expect_medians <- function(own, grid, result, group, shown) {
+  true <- unlist(quantile(curve_of(own$time, own$event), 0.5), use.names = FALSE)
+  if (isTRUE(result$exact)) {
+    true[true > max(grid)] <- NA
+    return(list(median = true[1], "median from" = true[1], "median to" = true[1], "median low" = true[2], "median high" = true[3]))
+  }
+  # The range holds the true median, and is no wider than the intervals in which the two orders reach one half.
+  stated <- function(column) result[[paste0("groups:", column)]][match(group, result$`groups:group`)]
+  reached <- function(values) c(which(values <= 0.5 + 1e-9), NA)[1]
+  order <- function(are_censored_first) estimates_at(coarsened(own$time, own$event, grid, are_censored_first), own$event, grid)$survival
+  first <- max(1, reached(order(TRUE)) - 1)
+  last <- c(which(order(FALSE) < 0.5 - 1e-9), NA)[1]
+  around <- function(index) between(grid[max(1, index - 1)], grid[index])
+  from <- if (is.na(stated("median from")) && is.na(last)) NA else between(c(na.omit(grid[first]), max(grid))[1], min(true[1], 1e300, na.rm = TRUE))
+  to <- if (is.na(stated("median to")) && is.na(last)) NA else between(true[1], c(na.omit(grid[last]), max(grid))[1])
+  list(median = NA, "median from" = from, "median to" = to,
+       "median low" = around(reached(shown("low"))), "median high" = around(reached(shown("high"))))
+}
+
+expect_curve <- function(question, cohort, result, group, own) {
+  column_of <- function(table) function(column) result[[paste0(table, ":", column)]][result[[paste0(table, ":group")]] == group]
+  grid <- column_of("survival")("time")
+  own$time <- snapped(own$time, grid)
+  last <- sort(own$time, decreasing = TRUE)[MIN_ROWS]
+  check(grid[1] == 0 && max(grid) <= last && max(grid) + result$step > last * (1 + 1e-12),
+        "the curve of '", group, "' runs from ", grid[1], " to ", max(grid), ", and ", MIN_ROWS, " rows are at risk until ", last)
+  interval <- findInterval(own$time, grid, left.open = TRUE) + 1
+  exits <- function(event) tabulate(interval[own$event == event], length(grid))
+  do.call(expect_rows, c(
+    list("survival", cohort, group = group, time = grid, "at risk" = at_risk(own$time, grid), events = exits(1), censored = exits(0)),
+    estimates_on(own, grid, grid, result, column_of("survival"))))
+  do.call(expect_rows, c(
+    list("groups", cohort, group = group, n = nrow(own), events = sum(own$event)),
+    expect_medians(own, grid, result, group, column_of("survival"))))
+
+  for (time in question$times) {
+    at <- snapped(time, grid)
+    shown <- function(column) column_of("times")(column)[match(time, question$times)]
+    columns <- c(list("at risk" = at_risk(own$time, at)), estimates_on(own, grid, at, result, shown))
+    if (at > last || (at > max(grid) && is.na(shown("survival")))) columns[] <- NA
+    do.call(expect_rows, c(list("times", cohort, group = group, time = time), columns))
+  }
+}
+
+expect_survival <- function(question, result, merged) {
+  cohort <- answered_cohort(question, result, merged)
+  rows <- cohort$rows
+  expect("events", sum(rows$event))
+  if (question$must_be_exact) expect("exact", TRUE)
+  expect("step", if (is.null(question$step)) result$step else question$step)
+  groups <- if (is.null(rows$by)) list(all = rows) else split(rows, rows$by)
+  for (group in names(groups)) expect_curve(question, cohort, result, group, groups[[group]])
+  if (!is.null(rows$by)) {
+    test <- survdiff(Surv(time, event) ~ by + strata(site), rows)
+    df <- length(groups) - 1
+    expect_rows("tests", cohort, statistic = between(test$chisq, scale = 1), df = df, p = pchisq(test$chisq, df, lower.tail = FALSE))
+  }
+}
