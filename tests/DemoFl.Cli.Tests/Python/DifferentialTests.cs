@@ -11,11 +11,16 @@ public sealed class DifferentialTests
 
     /// <summary>Seed 12 also shifts or scales a column, and seed 13 adds private trees.</summary>
     [PythonFact("xgboost", "sklearn", "pandas")]
-    public async Task Tables_SeededDraws_EqualXgboostAndScikitLearn()
+    public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() => PassInHostAsync("table_models.py", "--first", "12", "--draws", "2");
+
+    [RFact]
+    public Task Studies_SeededDraws_EqualR() => PassInHostAsync("studies.py", "--first", "0", "--draws", "1");
+
+    private static async Task PassInHostAsync(string name, params string[] options)
     {
-        string script = Path.Combine(Interpreter.Package, "tests", "differential", "table_models.py");
+        string script = Path.Combine(Interpreter.Package, "tests", "differential", name);
         string host = Path.Combine(AppContext.BaseDirectory, "DemoFl.CommandHost.dll");
-        await Interpreter.RunAsync(script, "--host", host, "--first", "12", "--draws", "2").SucceededAsync();
+        await Interpreter.RunAsync([script, "--host", host, .. options]).SucceededAsync();
     }
 
     private static async Task PassAsync(string family) =>

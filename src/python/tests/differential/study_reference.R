@@ -53,8 +53,8 @@ cohort_of <- function(question) {
   }
   for (name in names(question$derive)) rows[[name]] <- value_of(question$derive[[name]])
   passes <- if (is.null(question$where)) rep(TRUE, nrow(rows)) else eval(str2lang(question$where), rows)
-  eligible <- sum(passes | is.na(passes))
-  rows <- rows[which(passes), ]
+  rows <- rows[passes | is.na(passes), ]
+  eligible <- nrow(rows)
   values <- function() data.frame(lapply(question$variables, function(variable) value_of(variable$code)), site = rows$site)
   frame <- values()
   required <- if ("required" %in% names(question)) question$required else names(frame)
@@ -62,7 +62,7 @@ cohort_of <- function(question) {
     source <- question$variables[[key]]$source
     if (is.na(source)) 0 else sum(is.na(frame[[key]]) & !is.na(rows[[source]]))
   })
-  rows <- rows[complete.cases(frame[c(required, "site")]), ]
+  rows <- rows[complete.cases(frame[c(required, "site")]) & !is.na(passes[passes | is.na(passes)]), ]
   counts <- list("rows used" = nrow(rows), "rows missing" = eligible - nrow(rows), sites = length(unique(pooled$site)))
   list(rows = droplevels(values()), counts = counts, lost = lost[lost > 0], variables = question$variables)
 }

@@ -60,10 +60,11 @@ class StudySites:
         keys = {**question.keys, "level": "audited", "schema": schema}
         policy = self.folder / "policy.yaml"
         policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\n")
-        commands = self.host.federate(self.folder / name, keys, self.data, f"--policy={policy}", "--no-log", "--no-book", "--stay")
+        commands = self.host.federate(self.folder / name, keys, self.data, f"--policy={policy}", "--no-log", "--no-book")
         if commands[0].code or not (self.folder / name / "result.json").exists():
             said = [line for command in commands for line in command.errors if not line.startswith("No --roster")]
-            reasons = [event["reason"] for event in map(json.loads, commands[0].events) if event["event"] == "finished"]
+            events = [json.loads(line) for command in commands for line in command.events]
+            reasons = [event["reason"] for event in events if event["event"] == "finished" and event.get("reason")]
             raise Refusal(" ".join(dict.fromkeys(reasons or said)))
         return json.loads((self.folder / name / "result.json").read_text())
 

@@ -11,9 +11,7 @@ curve_of <- function(time, event) survfit(Surv(time, event) ~ 1, conf.type = "lo
 # Kaplan-Meier's estimate at these times. Without any event its interval is the point 1, where R has none.
 estimates_at <- function(time, event, times) {
   at <- summary(curve_of(time, event), times = times, extend = TRUE)
-  is_certain <- at$surv %in% 0:1
-  list(survival = at$surv, error = ifelse(is_certain, 0, at$std.err),
-       low = ifelse(is_certain, at$surv, at$lower), high = ifelse(is_certain, at$surv, at$upper))
+  list(survival = at$surv, error = at$std.err, low = ifelse(at$surv == 1, 1, at$lower), high = ifelse(at$surv == 1, 1, at$upper))
 }
 
 # The times if the censored rows inside each interval of the grid left before its events, or after them.
@@ -29,32 +27,34 @@ estimates_on <- function(own, grid, times, result, shown) {
   least <- estimates_at(coarsened(own$time, own$event, grid, TRUE), own$event, times)
   most <- estimates_at(coarsened(own$time, own$event, grid, FALSE), own$event, times)
   survival <- shown("survival")
-  relative <- function(at) ifelse(at$survival > 0, at$error / at$survival, 1e300)
-  spread <- ifelse(survival %in% 0:1, 0, qnorm(0.975) * shown("std. error") / (survival * -log(survival)))
+  relative <- function(at) ifelse(at$survival > 0, at$error / at$survival, NA)
+  spread <- ifelse(survival == 1, 0, qnorm(0.975) * shown("std. error") / (survival * -log(survival)))
   list(survival = between(least$survival, most$survival), "std. error" = between(survival * relative(most), survival * relative(least)),
        low = survival^exp(spread), high = survival^exp(-spread))
 }
 
 at_risk <- function(time, times) length(time) - findInterval(times, sort(time), left.open = TRUE)
 
-expect_medians <- function(own, grid, result, group, shown) {
+medians_of <- function(own, grid, result, stated, shown) {
   true <- unlist(quantile(curve_of(own$time, own$event), 0.5), use.names = FALSE)
   if (isTRUE(result$exact)) {
-    true[true > max(grid)] <- NA
+    true[true > max(grid) * (1 + 1e-12)] <- NA
     return(list(median = true[1], "median from" = true[1], "median to" = true[1], "median low" = true[2], "median high" = true[3]))
   }
-  # The range holds the true median, and is no wider than the intervals in which the two orders reach one half.
-  stated <- function(column) result[[paste0("groups:", column)]][match(group, result$`groups:group`)]
-  reached <- function(values) c(which(values <= 0.5 + 1e-9), NA)[1]
-  order <- function(are_censored_first) estimates_at(coarsened(own$time, own$event, grid, are_censored_first), own$event, grid)$survival
-  first <- max(1, reached(order(TRUE)) - 1)
-  last <- c(which(order(FALSE) < 0.5 - 1e-9), NA)[1]
+  # The range holds the true median, and is no wider than the intervals in which the two orders pass one half.
+  bound <- function(are_censored_first) estimates_at(coarsened(own$time, own$event, grid, are_censored_first), own$event, grid)$survival
+  reached <- function(values) which(values <= 0.5 + 1e-9)[1]
   around <- function(index) between(grid[max(1, index - 1)], grid[index])
-  from <- if (is.na(stated("median from")) && is.na(last)) NA else between(c(na.omit(grid[first]), max(grid))[1], min(true[1], 1e300, na.rm = TRUE))
-  to <- if (is.na(stated("median to")) && is.na(last)) NA else between(true[1], c(na.omit(grid[last]), max(grid))[1])
-  list(median = NA, "median from" = from, "median to" = to,
+  from <- between(around(reached(bound(TRUE)))$low, min(true[1], max(grid), na.rm = TRUE))
+  passed <- grid[which(bound(FALSE) < 0.5 - 1e-9)[1]]
+  to <- between(if (is.na(passed)) NA else true[1], passed)
+  is_narrow <- isTRUE(stated("median to") - stated("median from") <= 0.05 * stated("median to"))
+  list(median = if (is_narrow) to else NA, "median from" = from, "median to" = to,
        "median low" = around(reached(shown("low"))), "median high" = around(reached(shown("high"))))
 }
+
+# A small count of events is suppressed.
+published <- function(events) ifelse(is_small(events), NA, events)
 
 expect_curve <- function(question, cohort, result, group, own) {
   column_of <- function(table) function(column) result[[paste0(table, ":", column)]][result[[paste0(table, ":group")]] == group]
@@ -69,25 +69,25 @@ expect_curve <- function(question, cohort, result, group, own) {
     list("survival", cohort, group = group, time = grid, "at risk" = at_risk(own$time, grid), events = exits(1), censored = exits(0)),
     estimates_on(own, grid, grid, result, column_of("survival"))))
   do.call(expect_rows, c(
-    list("groups", cohort, group = group, n = nrow(own), events = sum(own$event)),
-    expect_medians(own, grid, result, group, column_of("survival"))))
+    list("groups", cohort, group = group, n = nrow(own), events = published(sum(own$event))),
+    medians_of(own, grid, result, column_of("groups"), column_of("survival"))))
 
-  for (time in question$times) {
-    at <- snapped(time, grid)
-    shown <- function(column) column_of("times")(column)[match(time, question$times)]
-    columns <- c(list("at risk" = at_risk(own$time, at)), estimates_on(own, grid, at, result, shown))
-    if (at > last || (at > max(grid) && is.na(shown("survival")))) columns[] <- NA
-    do.call(expect_rows, c(list("times", cohort, group = group, time = time), columns))
+  times <- if (is.null(question$times)) column_of("times")("time") else question$times
+  for (i in seq_along(times)) {
+    at <- snapped(times[i], grid)
+    columns <- c(list("at risk" = at_risk(own$time, at)), estimates_on(own, grid, at, result, function(name) column_of("times")(name)[i]))
+    if (at > last) columns[] <- NA
+    do.call(expect_rows, c(list("times", cohort, group = group, time = times[i]), columns))
   }
 }
 
 expect_survival <- function(question, result, merged) {
   cohort <- answered_cohort(question, result, merged)
   rows <- cohort$rows
-  expect("events", sum(rows$event))
   if (question$must_be_exact) expect("exact", TRUE)
   expect("step", if (is.null(question$step)) result$step else question$step)
   groups <- if (is.null(rows$by)) list(all = rows) else split(rows, rows$by)
+  expect("events", sum(published(sapply(groups, function(own) sum(own$event)))))
   for (group in names(groups)) expect_curve(question, cohort, result, group, groups[[group]])
   if (!is.null(rows$by)) {
     test <- survdiff(Surv(time, event) ~ by + strata(site), rows)
