@@ -59,6 +59,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
         RecordException => $"{what} failed: {DropReasons.Unrecorded}",
         WireFormatException => $"{what} failed: {e.Message}",
         TrainerException { Told: DropReasons.TooSlow or DropReasons.Unreachable } trainer => trainer.Told,
+        _ when Datasets.ReasonOf(e, isPrivate) is { } reason => reason,
         _ when isPrivate => DropReasons.Withheld,
         TrainerException trainer => trainer.Told,
         NonFiniteUpdateException or TrainingDivergedException => DropReasons.NotFinite,

@@ -5,6 +5,8 @@ internal sealed class LimitedRows(IRowSource source, TableRead read) : IRowSourc
 {
     public bool? HasNames => source.HasNames;
 
+    public char? Delimiter => source.Delimiter;
+
     public bool Read(Row row)
     {
         read.Token.ThrowIfCancellationRequested();
@@ -18,6 +20,8 @@ internal sealed class LimitedRows(IRowSource source, TableRead read) : IRowSourc
         read.CountRow();
         return true;
     }
+
+    public DeclaredCategories? CategoriesOf(string column) => source.CategoriesOf(column);
 
     public void Dispose()
     {
