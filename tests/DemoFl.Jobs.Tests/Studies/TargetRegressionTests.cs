@@ -127,10 +127,13 @@ public sealed class TargetRegressionTests : FolderTests
     private static async Task<JsonObject> OutcomeAsync(Hospitals sites, string job)
     {
         var result = await sites.AskAsync(job);
+
+        // Release 3 lacked the round of the linear test.
+        int added = StudyState.Find(sites.Seen[^1].State.Content) is { Question.IsStrict: true } ? 1 : 0;
         return new JsonObject
         {
             ["job"] = $"{Hash256.Of(Encoding.UTF8.GetBytes(JobFactory.Make(sites.ValuesOf(job)).Text))}",
-            ["rounds"] = sites.Seen.Count,
+            ["rounds"] = sites.Seen.Count - added,
             ["result"] = result.Details,
             ["text"] = result.ToText().ReplaceLineEndings("\n"),
             ["logs"] = string.Join(' ', sites.Rows.Select((_, site) => DigestOfLog(sites, site))),
