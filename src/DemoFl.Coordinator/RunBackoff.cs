@@ -17,6 +17,10 @@ internal static class RunBackoff
 
     public static bool IsDiskFault(string reason) => reason.EndsWith(DropReasons.Unrecorded, StringComparison.Ordinal);
 
+    /// <summary>Whether a party's reason is its owner's refusal, and neither a fault nor a missed deadline.</summary>
+    public static bool IsRefusal(string reason) =>
+        KindOf(reason) == DeclineKind.Refusal && Reports.DroppedRow.OfRefusal(reason).Cause == Reports.DroppedRow.Refused;
+
     private static DeclineKind KindOf(string reason) =>
         Release3Reasons.Translate(reason) switch
         {

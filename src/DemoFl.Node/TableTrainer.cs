@@ -34,6 +34,9 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         set;
     }
 
+    /// <summary>The table as the owner's approvals see it; null if its columns and filter need none. Used only with a <see cref="Log"/>.</summary>
+    internal Func<OwnerTableSource>? Source { get; init; }
+
     /// <summary>The fewest rows that a filter may keep or leave out.</summary>
     internal int MinRows { get; set; } = SmallestCount.Usual;
 
@@ -46,7 +49,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <summary>Reads it, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
-    /// <exception cref="NoAnswerException">The job's filter is refused.</exception>
+    /// <exception cref="NoAnswerException">The job's filter, or its schema's reading of a column, is refused.</exception>
     public Task ReadAsync(JobTerms job) => ReadAsync(job, default, ProtectionLevel.Strict);
 
     /// <summary>Reads it for a run, under the owner's level.</summary>
@@ -57,7 +60,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
             return;
         }
 
-        var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => job.Filter is null ? read(job) : ReadFiltered(job, run, level));
+        var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => ReadAdmitted(job, run, level));
         _preparing = job.Table is { IsAgreed: true } table ? SubjectsOf(table, job.Model, rows, heldOut) : [];
         _table = (job.Table?.Hash, job.Noise is null);
         _trainer = new EmbeddedTrainer(name, rows, turns) { Validation = heldOut };
@@ -73,6 +76,25 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     /// <inheritdoc/>
     public Task<TrainingResult> EvaluateAsync(ReadOnlyMemory<float> parameters, RoundSpec spec, CancellationToken cancellation) =>
         Read.EvaluateAsync(parameters, spec, cancellation);
+
+    private TrainTest ReadAdmitted(JobTerms job, RunId run, ProtectionLevel level)
+    {
+        if (job is not { Noise: null, Table: { IsAgreed: true } task } || Log is not { } log || Source is null)
+        {
+            return job.Filter is null ? read(job) : ReadFiltered(job, run, level);
+        }
+
+        var source = Source() with { Author = log.Author, IsAudited = level == ProtectionLevel.Audited };
+        string text = job.Filter is null ? "training" : $"training where {job.Filter}";
+        new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
+        TrainTest? rows = null;
+        TableAdmission.Concealing(() => source, task.Filter, () =>
+            rows = TableAdmission.LoggingRefusal(() => source, run, text, task.Schema.ToJson(), () =>
+                job.Filter is null ? read(job) : ReadFiltered(job, run, level)
+            )
+        );
+        return rows!;
+    }
 
     /// <summary>Checks a filter here and not in the preparation round, which a job or a late party may skip.</summary>
     private TrainTest ReadFiltered(JobTerms job, RunId run, ProtectionLevel level)

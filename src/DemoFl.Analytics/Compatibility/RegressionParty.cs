@@ -40,7 +40,9 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
             return await _study.AnswerAsync(order, StudyState.Of(state.ToQuestion()), cancellation);
         }
 
-        return await HeavyWork.OnThreadOfItsOwn(() => Answer(order, state, cancellation));
+        return await HeavyWork.OnThreadOfItsOwn(() =>
+            TableAdmission.LoggingRefusal(source, order.Run, "regression", state.Schema, () => Answer(order, state, cancellation))
+        );
     }
 
     /// <inheritdoc/>
@@ -68,7 +70,7 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
         {
             (_read, _selection) = (null, null);
             var log = new QueryLog(source());
-            _read = read = (plan.Question, log.Read(plan.Schema, plan.Fields, cancellation), log);
+            _read = read = (plan.Question, log.Read(order, "regression", plan.Schema, plan.Fields, cancellation), log);
         }
 
         if (state.Stage != RegressionStage.Steps || _selection is null || _selection.Query.Level != state.Level.ToProtection())

@@ -28,12 +28,31 @@ internal sealed class QueryLog(OwnerTableSource source)
 
     public ExactAnswer Answer(long[] values) => new(values) { Book = source.KeepsBook ? Book : null };
 
-    /// <summary>Takes a snapshot of these fields.</summary>
-    public OwnerTable Read(TableSchema schema, ImmutableArray<int> fields, CancellationToken cancellation)
+    /// <summary>Takes a snapshot of these fields, if the owner accepts how the schema reads them.</summary>
+    /// <param name="order">The round request.</param>
+    /// <param name="text">The question, for the owner.</param>
+    /// <param name="schema">The question's schema.</param>
+    /// <param name="fields">The fields.</param>
+    /// <param name="cancellation">Aborts reading.</param>
+    public OwnerTable Read(RoundOrder order, string text, TableSchema schema, ImmutableArray<int> fields, CancellationToken cancellation)
     {
         Earlier.Schema = schema.ToJson();
         using var rows = source.Open(schema, fields);
-        return OwnerTable.Read(rows, fields, source.Path, Book.Salt, row => row % source.Parts == source.Part, cancellation);
+        if (source.KeepsBook)
+        {
+            bool asksOwner = source.AsksOwner && QueryLevels.Of(order) != Protection.Audited;
+            new TableAdmission(source, order.Run, text).Admit(rows, fields, asksOwner, filter: null, cancellation);
+        }
+
+        return OwnerTable.Read(rows, fields, source.Path, Book.Salt, row => row % source.Parts == source.Part, cancellation, UseKeys);
+
+        void UseKeys(Action<ReadingPins> use)
+        {
+            if (source.KeepsBook)
+            {
+                ReadingPins.Update(Book, source.Book, use);
+            }
+        }
     }
 
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>

@@ -15,6 +15,7 @@ internal sealed class OwnerTable
     private readonly Dictionary<int, ulong[]> _levelHashes = [];
     private readonly Dictionary<int, (string Name, ColumnVersion Version)> _versions = [];
     private readonly Dictionary<int, string> _features = [];
+    private readonly Dictionary<int, SchemaField> _keyed = [];
     private readonly ulong _salt;
 
     private OwnerTable(int rows, ulong salt) =>
@@ -39,6 +40,7 @@ internal sealed class OwnerTable
     /// <param name="salt">The disclosure log's salt.</param>
     /// <param name="isOwn">Whether the row with this index belongs to this party.</param>
     /// <param name="cancellation">Aborts reading.</param>
+    /// <param name="useKeys">Lends the log's <see cref="ColumnKeys"/>. Without them, the schema's names and labels are the keys.</param>
     /// <exception cref="InvalidDataException">The file violates the schema; the message lists all violations.</exception>
     public static OwnerTable Read(
         SchemaRows rows,
@@ -46,7 +48,8 @@ internal sealed class OwnerTable
         string path,
         ulong salt,
         Func<long, bool> isOwn,
-        CancellationToken cancellation
+        CancellationToken cancellation,
+        Action<Action<ReadingPins>>? useKeys = null
     )
     {
         if (rows.Schema.Target is { } target && !rows.HasTarget)
@@ -55,6 +58,8 @@ internal sealed class OwnerTable
         }
 
         using var own = new RowBlocks(fields.Length);
+        SchemaField[] keyed = [.. fields.Select(field => rows.Schema.Fields[field])];
+        ulong?[][] firstCells = Array.ConvertAll(keyed, field => new ulong?[field.Levels.Length]);
         for (long row = 0; rows.Read(); row++)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -64,6 +69,10 @@ internal sealed class OwnerTable
                 for (int i = 0; i < values.Length; i++)
                 {
                     values[i] = rows[fields[i]];
+                    if (firstCells[i] is not [] && !double.IsNaN(values[i]))
+                    {
+                        firstCells[i][(int)values[i]] ??= rows.TextOf(fields[i]).Aggregate(salt, (hash, c) => Mixing.Of(hash ^ c));
+                    }
                 }
             }
         }
@@ -77,10 +86,19 @@ internal sealed class OwnerTable
             rows.Misfits.RequireNone(path);
         }
 
+        useKeys?.Invoke(pins =>
+        {
+            foreach (var (i, field) in fields.Index())
+            {
+                var keys = pins.KeysOf(rows.ColumnOf(field), keyed[i]);
+                int[] labels = keys.Resolve(keyed[i].Levels, firstCells[i]);
+                keyed[i] = keyed[i] with { Name = keys.Field, Levels = [.. labels.Select(label => keys.Labels[label])] };
+            }
+        });
         var (table, columns) = (new OwnerTable(own.Count, salt), own.ToColumns());
         foreach (var (index, field) in fields.Index())
         {
-            table.Take(field, rows.Schema.Fields[field], rows.ColumnOf(field), columns[index]);
+            table.Take(field, keyed[index], rows.ColumnOf(field), columns[index]);
         }
 
         return table;
@@ -119,6 +137,9 @@ internal sealed class OwnerTable
 
     /// <summary>The file's name of a field's column.</summary>
     public string NameOf(int field) => _versions[field].Name;
+
+    /// <summary>A field with the name and categories that key its sketches and noise, whatever the question's schema calls them.</summary>
+    public SchemaField KeysOf(int field) => _keyed[field];
 
     /// <summary>A digest of a row set.</summary>
     public ulong RowHashesOf(IEnumerable<int> rows) => rows.Aggregate(0UL, (digest, row) => digest + RowHashes[row]);
@@ -213,7 +234,7 @@ internal sealed class OwnerTable
             version.Add(row, HashOf(values[row], levels));
         }
 
-        (_columns[field], _versions[field]) = (values, (name, version));
+        (_columns[field], _versions[field], _keyed[field]) = (values, (name, version), of);
     }
 
     /// <summary>A value as sketches hold it. Categories need their hashes.</summary>

@@ -24,7 +24,9 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
         var state = StatisticsState.In(await content.BytesAsync(cancellation));
-        return await HeavyWork.OnThreadOfItsOwn(() => Answer(order, state, cancellation));
+        return await HeavyWork.OnThreadOfItsOwn(() =>
+            TableAdmission.LoggingRefusal(source, order.Run, "statistics", state.Schema, () => Answer(order, state, cancellation))
+        );
     }
 
     /// <inheritdoc/>
@@ -42,7 +44,7 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             ExactGroup.Require(order, isDryRun ? QueryLevels.PartiesOf(order) : state.Parties, state.Least, least);
         }
 
-        var (_, log, query) = Read(plan, cancellation);
+        var (_, log, query) = Read(order, plan, cancellation);
         query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
         log.Earlier.Cancellation = cancellation;
         ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
@@ -120,13 +122,13 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         + string.Concat(plan.State.Crossed.Select(pair => $"; {plan.Schema.Fields[pair[0]].Name} by {plan.Schema.Fields[pair[1]].Name}"));
 
     /// <summary>Returns the snapshot from the start of the query; a new query rereads the file.</summary>
-    private Snapshot Read(StatisticsPlan plan, CancellationToken cancellation)
+    private Snapshot Read(RoundOrder order, StatisticsPlan plan, CancellationToken cancellation)
     {
         if (_read?.Schema != plan.State.Schema || plan.State.Parties is [])
         {
             _read = null;
             var log = new QueryLog(source());
-            var table = log.Read(plan.Schema, plan.Fields, cancellation);
+            var table = log.Read(order, TextOf(plan), plan.Schema, plan.Fields, cancellation);
             var query = new TableQuery(plan.State.Level.ToProtection(), TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
             _read = new Snapshot(plan.State.Schema, log, query with { Sketches = table.VersionOf(plan.Fields), Weights = StatisticsWeights.OfTotals(plan, query.Text) });
         }

@@ -83,9 +83,10 @@ internal abstract class Analysis
 
         var (rows, fields) = (new StudyRows(table, study.Cohort, log.Noise), study.Cohort.Fields);
         var level = Question.IsStrict ? Protection.Strict : Protection.Audited;
+        var conditions = Question.IsStrict ? [] : Scope.Conditions.Where(condition => condition.Fields.IsSubsetOf(fields));
         var query = new TableQuery(level, $"{Question}", Question.MinRows, table, fields, rows.Used)
         {
-            Subsets = [.. Groupings.SelectMany(rows.GroupsOf)],
+            Subsets = [.. Groupings.UnionBy(conditions, grouping => grouping.Key).SelectMany(rows.GroupsOf)],
         };
         return new RowSelection(rows, query, rows.DigestOf($"{Question}", fields));
     }

@@ -27,7 +27,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         {
             lock (_turn)
             {
-                return Answer((SubjectOrder)order, Replay(state), cancellation);
+                return TableAdmission.LoggingRefusal(source, order.Run, $"{state.Question}", state.Question.Schema, () =>
+                    Answer((SubjectOrder)order, Replay(state), cancellation)
+                );
             }
         });
 
@@ -64,7 +66,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         }
 
         ExactGroup.Require(order, isFirst ? QueryLevels.PartiesOf(order) : study.State.Parties, question.MinRows, minRows);
-        var (_, log, table, previous) = _snapshot?.Question == question ? _snapshot : Read(study, cancellation);
+        var (_, log, table, previous) = _snapshot?.Question == question ? _snapshot : Read(order, study, cancellation);
         var selection = study.Analysis.Select(study, table, log, order, previous);
         var weights = selection.Query.Weights ?? (study.HasDeclaredWeights ? study.Weights() : null);
         selection = selection with { Query = selection.Query with { Weights = weights, IsApproved = question.IsApproved } };
@@ -72,7 +74,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         return selection.Answer(order, round, log, cancellation);
     }
 
-    private Snapshot Read(Study study, CancellationToken cancellation)
+    private Snapshot Read(RoundOrder order, Study study, CancellationToken cancellation)
     {
         var (dataset, question, cohort) = (source(), study.State.Question, study.Cohort);
         var log = new QueryLog(dataset);
@@ -80,16 +82,18 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             question.IsStrict
             && dataset.KeepsBook
             && Cohort.TermsOf(question) is { } terms
-            && !new CohortApprovals(dataset.Book).Request(terms)
+            && new CohortApprovals(dataset.Book) { Arrived = dataset.OnRequest }.Submit(terms, dataset.Author)
+                is { State: not RequestState.Approved } request
         )
         {
             throw new NoAnswerException(
-                "at level strict its owner must approve the cohort, "
-                    + $"with `demofl privacy cohort TABLE --approve {CohortApprovals.IdOf(terms)}`"
+                request.State == RequestState.Denied
+                    ? "its owner has denied the cohort"
+                    : $"at level strict its owner must approve the cohort; {request.HowToApprove}"
             );
         }
 
-        return new Snapshot(question, log, log.Read(study.Analysis.Schema, cohort.Fields, cancellation), null);
+        return new Snapshot(question, log, log.Read(order, $"{question}", study.Analysis.Schema, cohort.Fields, cancellation), null);
     }
 
     private sealed record Snapshot(StudyQuestion Question, QueryLog Log, OwnerTable Table, RowSelection? Selection);

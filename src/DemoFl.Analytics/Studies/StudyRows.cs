@@ -118,7 +118,9 @@ internal sealed class StudyRows
             .Variables.SelectMany(v => v.Fields)
             .Distinct()
             .Aggregate(Mixing.Of(Digest), (sum, f) => sum + Table.DigestOf(f));
-        return cells.Zip(tabulation.Labels, (cell, label) => cell.Count + (withNoise ? Noise.Of(columns, HashOf(label), cell.Rows) : 0));
+        return withNoise
+            ? cells.Zip(tabulation.KeysIn(Table), (cell, key) => cell.Count + Noise.Of(columns, HashOf(key), cell.Rows))
+            : cells.Select(cell => (long)cell.Count);
     }
 
     /// <summary>A digest of a question and the data that it reads.</summary>

@@ -1,3 +1,6 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using DemoFl.Learning;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -6,7 +9,7 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Variables">The values that decide a row's cell.</param>
 /// <param name="Labels">One per cell. They key the noise, so that asking again in another order does not redraw it.</param>
 /// <param name="Classify">Prepares the function from a row's index to its cell, or to -1 for none.</param>
-internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Func<StudyRows, Func<int, int>> Classify)
+internal sealed partial record Tabulation(RowExpression[] Variables, string[] Labels, Func<StudyRows, Func<int, int>> Classify)
 {
     /// <summary>
     /// Reduces the summed counts to as many numbers that may be stored and sent to the parties. Only the coordinator sees its input.
@@ -18,7 +21,7 @@ internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Fu
     {
         IEnumerable<string> labels = [""];
         labels = factors.Aggregate(labels, (before, f) =>
-            before.SelectMany(_ => f.Levels, (a, level) => $"{a} {f.Name}={level}".TrimStart())
+            before.SelectMany(_ => f.Levels.Index(), (a, level) => $"{a} {NameOf(f)}={LabelOf(f, level.Index)}".TrimStart())
         );
         return new Tabulation(factors, [.. labels], rows =>
         {
@@ -35,6 +38,22 @@ internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Fu
             };
         });
     }
+
+    /// <summary>The cells' keys for a site's noise: the labels, with columns and categories named as its disclosure log knows them.</summary>
+    public IEnumerable<string> KeysIn(OwnerTable table) =>
+        Labels.Select(label =>
+            Placeholder()
+                .Replace(label, match =>
+                {
+                    var keys = table.KeysOf(int.Parse(match.Groups["field"].ValueSpan, CultureInfo.InvariantCulture));
+                    return match.Groups["level"] is { Success: true } level
+                        ? keys.Levels[int.Parse(level.ValueSpan, CultureInfo.InvariantCulture)]
+                        : keys.Name;
+                })
+        );
+
+    /// <summary>Counts only the rows of one category.</summary>
+    public Tabulation InGroup(RowExpression factor, int level) => Where(factor, LabelOf(factor, level), value => value == level);
 
     /// <summary>Counts only rows whose value meets a condition.</summary>
     public Tabulation Where(RowExpression variable, string condition, Func<double, bool> holds) =>
@@ -69,6 +88,15 @@ internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Fu
                 .ToDictionary(cell => cell.Key, Mode);
             return row => double.IsNaN(values[row]) || values[row] == modes[cellOf(row)] ? -1 : cellOf(row);
         });
+
+    private static string NameOf(RowExpression factor) => factor.Column is null ? factor.Name : $"\0{factor.Fields.Min}\0";
+
+    /// <summary>A column's categories may have been reordered or merged since it was read.</summary>
+    private static string LabelOf(RowExpression factor, int level) =>
+        factor.Column?.Levels.IndexOf(factor.Levels[level]) is >= 0 and int index ? $"\0{factor.Fields.Min}:{index}\0" : factor.Levels[level];
+
+    [GeneratedRegex(@"\x00(?<field>[0-9]+)(:(?<level>[0-9]+))?\x00", RegexOptions.ExplicitCapture)]
+    private static partial Regex Placeholder();
 
     private static double Mode(IEnumerable<double> values) => values.CountBy(value => value).MaxBy(value => value.Value).Key;
 }

@@ -72,7 +72,7 @@ internal static class NodeCommand
 
     private static readonly Option<bool> RequireApproval = new("--require-approval")
     {
-        Description = "Join a job only after its approval with `demofl node approve`.",
+        Description = "Join a job only after its approval with `demofl approve`.",
     };
 
     private static readonly Option<bool> KeepModel = new("--keep-model")

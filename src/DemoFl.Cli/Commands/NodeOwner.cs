@@ -4,7 +4,7 @@ using DemoFl.Hosting.Policies;
 
 namespace DemoFl.Cli.Commands;
 
-/// <summary><c>--policy</c>, <c>--state</c> and <c>--no-log</c>.</summary>
+/// <summary><c>--policy</c>, <c>--state</c>, <c>--on-request</c> and <c>--no-log</c>.</summary>
 internal static class NodeOwner
 {
     private static readonly Option<FileInfo?> PolicyFile = new("--policy")
@@ -19,8 +19,15 @@ internal static class NodeOwner
         Description = "Folder for the node log, approvals, models, and the disclosure logs of read-only data. Default: that of --keys.",
     };
 
+    private static readonly Option<string?> OnRequest = new("--on-request")
+    {
+        HelpName = "PROGRAM",
+        Description = "Run this program, without a shell, whenever a request waits for `demofl approve`. Its arguments are the ID and kind.",
+    };
+
     public static void AddTo(Command command)
     {
+        command.Options.Add(OnRequest);
         command.Options.Add(PolicyFile);
         command.Options.Add(State);
         command.Options.Add(NoLog);
@@ -37,7 +44,11 @@ internal static class NodeOwner
     public static DataOwner Read(ParseResult parsed, DirectoryInfo keys, DataSettings data)
     {
         var policy = parsed.GetValue(PolicyFile) is { } file ? PolicyReader.Read(file.FullName) : null;
-        var owner = new DataOwner(policy, keys.FullName, parsed.GetValue(State)?.FullName, !parsed.GetValue(NoLog));
+        string? state = parsed.GetValue(State)?.FullName;
+        var owner = new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog))
+        {
+            Notifier = new RequestNotifier(parsed.GetValue(OnRequest), state ?? keys.FullName, Console.Error.WriteLine, TimeProvider.System),
+        };
         owner.RequireFit(data);
         return owner;
     }

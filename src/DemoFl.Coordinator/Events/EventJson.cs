@@ -51,6 +51,13 @@ public static class EventJson
                 ["reason"] = m.Reason,
                 ["repeat"] = true,
             },
+            CoordinatorEvent.Refused { IsFinal: true } m => new()
+            {
+                ["round"] = m.Round.Value,
+                ["node"] = m.Node.ToString(),
+                ["reason"] = m.Reason,
+                ["final"] = true,
+            },
             CoordinatorEvent.Refused m => new()
             {
                 ["round"] = m.Round.Value,

@@ -36,6 +36,7 @@ public static class EventWords
                 $"term {line["term"]}: leaders {string.Join(", ", line["leaders"]!.AsArray().Select(Name))} elected in {Seconds(line)}",
             "keysReady" =>
                 $"term {line["term"]}: {line["nodes"]} nodes agreed keys with them in {Seconds(line)}{((int?)line["absent"] is > 0 and var absent ? $", {absent} have not" : "")}",
+            "refused" when line["final"] is not null => $"round {line["round"]}: {Name(line["node"])} refuses the query",
             "refused" when line["repeat"] is null => $"round {line["round"]}: {Name(line["node"])} sits out: {line["reason"]}",
             "dropped" when (bool?)line["declined"] != true => $"round {line["round"]}: {line["name"]} is dropped: {line["reason"]}",
             "aborted" => $"round {line["round"]} aborted: {line["reason"]}",

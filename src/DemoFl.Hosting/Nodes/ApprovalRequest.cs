@@ -31,6 +31,8 @@ internal sealed record ApprovalRequest(
     string[] Reveals
 )
 {
+    public const string Kind = "job";
+
     private const int IdLength = 32;
 
     private static readonly string[] ShownElsewhere = [TaskRegistry.Key, QueueKeys.Purpose, QueueKeys.Dataset, "processes"];
@@ -79,8 +81,8 @@ internal sealed record ApprovalRequest(
         Declaration[] variants = [TrainingDeclarations.Groups, TrainingDeclarations.Linear];
         var main = Array.Find(variants, d => d.Subject == offer.Brief.Declaration) ?? offer.Declaration;
 
-        // The announcement does not fix the preparation rounds, so every kind is listed.
-        return offer.Terms.Table is { IsAgreed: true } ? [main, .. PreparationDeclarations.All]
+        // The announcement does not fix the level of the preparation. The first declaration of each round reveals the most.
+        return offer.Terms.Table is { IsAgreed: true } ? [main, .. PreparationDeclarations.All.DistinctBy(d => d.Title)]
             : Models.IsStandardized(offer.Terms.Model) ? [main, TrainingDeclarations.Standardisation]
             : [main];
     }

@@ -1,15 +1,9 @@
 using System.Text.Json;
+using DemoFl.Privacy;
 using DemoFl.Storage;
 using DemoFl.Wire;
 
 namespace DemoFl.Hosting.Nodes;
-
-internal enum ApprovalState
-{
-    Pending,
-    Approved,
-    Denied,
-}
 
 /// <summary>
 /// One node's approval requests. The node writes <c>ID.json</c>; the owner's command adds an empty <c>ID.approved</c> or
@@ -24,18 +18,14 @@ internal sealed record ApprovalStore(string State, string Node)
     private string Folder => Path.Combine(State, Root, Node);
 
     /// <summary>The stores of one node, or of all nodes of a state folder.</summary>
-    /// <exception cref="CliException">No such node requires approval.</exception>
     public static ApprovalStore[] In(string state, string? node)
     {
-        var root = new DirectoryInfo(Path.Combine(state, Root));
+        var root = new DirectoryInfo(FolderOf(state, null));
         var names = (root.Exists ? root.GetDirectories() : []).Select(folder => folder.Name).Where(name => name == (node ?? name));
-        return names.Order(StringComparer.Ordinal).Select(name => new ApprovalStore(state, name)).ToArray() is { Length: > 0 } stores
-            ? stores
-            : throw new CliException(
-                $"There are no approvals in {Path.Combine(root.FullName, node ?? "")}. "
-                    + "Start the node with --require-approval, and pass its --state or --keys here."
-            );
+        return [.. names.Order(StringComparer.Ordinal).Select(name => new ApprovalStore(state, name))];
     }
+
+    public static string FolderOf(string state, string? node) => Path.Combine(state, Root, node ?? "");
 
     public void Create() => Directory.CreateDirectory(Folder);
 
@@ -49,10 +39,12 @@ internal sealed record ApprovalStore(string State, string Node)
         ];
 
     /// <summary>Stores a request. It replaces another announcement of the same job, whose approval lapses.</summary>
-    public void Add(ApprovalRequest request)
+    /// <returns>Whether it is new.</returns>
+    public bool Add(ApprovalRequest request)
     {
         var known = Requests();
-        if (known.All(other => other.Id != request.Id))
+        bool isNew = known.All(other => other.Id != request.Id);
+        if (isNew)
         {
             Remove(known.Where(other => other.Job == request.Job).Concat(known.SkipLast(NodeReports.MaxHolds - 1)));
             Create();
@@ -60,17 +52,27 @@ internal sealed record ApprovalStore(string State, string Node)
                 JsonSerializer.Serialize(file, request, ApprovalJson.Default.ApprovalRequest)
             );
         }
+
+        return isNew;
     }
 
-    public ApprovalState StateOf(ApprovalRequest request) =>
-        File.Exists(PathOf(request, "denied")) ? ApprovalState.Denied
-        : File.Exists(PathOf(request, "approved")) ? ApprovalState.Approved
-        : ApprovalState.Pending;
+    public RequestState StateOf(ApprovalRequest request) =>
+        File.Exists(PathOf(request, "denied")) ? RequestState.Denied
+        : File.Exists(PathOf(request, "approved")) ? RequestState.Approved
+        : RequestState.Pending;
 
-    public void Decide(ApprovalRequest request, bool approves)
+    public void Decide(ApprovalRequest request, RequestState state)
     {
-        DurableFile.WriteShared(PathOf(request, approves ? "approved" : "denied"), _ => { });
-        File.Delete(PathOf(request, approves ? "denied" : "approved"));
+        string decision = $"{state}".ToLowerInvariant();
+        if (state != RequestState.Pending)
+        {
+            DurableFile.WriteShared(PathOf(request, decision), _ => { });
+        }
+
+        foreach (string other in ((string[])["approved", "denied"]).Where(other => other != decision))
+        {
+            File.Delete(PathOf(request, other));
+        }
     }
 
     public void Remove(IEnumerable<ApprovalRequest> requests)

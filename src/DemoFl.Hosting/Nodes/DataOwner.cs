@@ -19,6 +19,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>The folder for everything that a node writes, except its key and a disclosure log beside writable data.</summary>
     public string State => state ?? keys;
 
+    /// <summary>Tells the owner of new requests; null for nobody. Disposed with this object.</summary>
+    public RequestNotifier? Notifier { get; init; }
+
     public DatasetLimits Limits => new(policy?.Columns, policy?.DataShare ?? 1);
 
     /// <summary>The lifetime privacy budget of each dataset.</summary>
@@ -29,6 +32,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
 
     /// <summary>The tasks that the policy allows besides training.</summary>
     public IReadOnlyList<string> Subjects => policy?.Subjects ?? [];
+
+    /// <inheritdoc cref="OwnerPolicy.LevelOf"/>
+    public ProtectionLevel? LevelOf(string? dataset) => policy?.LevelOf(dataset);
 
     public string ModelsOf(string node) => Path.Combine(State, "models", node);
 
@@ -84,6 +90,7 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
 
     public void Dispose()
     {
+        Notifier?.Dispose();
         while (_open.TryPop(out var opened))
         {
             opened.Dispose();

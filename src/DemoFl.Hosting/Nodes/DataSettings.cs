@@ -22,9 +22,15 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
 
     public static bool IsTrainer(string spec) => spec.StartsWith(TrainerPrefix, StringComparison.Ordinal);
 
-    /// <summary>The unnamed dataset; null if a trainer holds it.</summary>
-    public DataSource? SourceFor(DataOwner owner) =>
-        IsTrainer(Specs[Unnamed]) ? null : new DataSource(Specs[Unnamed], Partition, owner.Limits, owner.State);
+    /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>
+    public DataSource? SourceFor(DataOwner owner, string name = Unnamed) =>
+        IsTrainer(Specs[name])
+            ? null
+            : new DataSource(Specs[name], Partition, owner.Limits, owner.State)
+            {
+                IsAudited = owner.LevelOf(name) == Privacy.ProtectionLevel.Audited,
+                Notifier = owner.Notifier,
+            };
 
     /// <summary>The first party's view of the unnamed dataset.</summary>
     public PartyDataset ViewFor(DataOwner owner, int minRows) =>

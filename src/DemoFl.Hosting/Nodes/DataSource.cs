@@ -12,6 +12,12 @@ namespace DemoFl.Hosting.Nodes;
 /// <param name="State">The node's state folder.</param>
 internal sealed record DataSource(string Spec, DataPartition Partition, DatasetLimits Limits, string State)
 {
+    /// <summary>Whether the owner accepts level audited for this dataset.</summary>
+    public bool IsAudited { get; init; }
+
+    /// <summary>Tells the owner of new requests; null for nobody.</summary>
+    public RequestNotifier? Notifier { get; init; }
+
     public bool IsTable => Datasets.IsTable(Spec);
 
     /// <summary>The file or folder; null for synthetic data.</summary>
@@ -62,6 +68,8 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
             Parts = Partition.Parts,
             Part = Partition.PartOf(party),
             FindBook = () => BookOf(party),
+            IsAudited = IsAudited,
+            OnRequest = request => Notifier?.Announce(request, Place!),
         };
 
     /// <summary>A party's privacy budget; null for synthetic data, or without a cap.</summary>
@@ -81,6 +89,10 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         }
     }
 
-    private string BookOf(int party) =>
-        new DisclosureLogPlace(OwnerTableSource.BookOf(Place!, Partition.Parts, Partition.PartOf(party)), State).Prepare();
+    private string BookOf(int party)
+    {
+        string beside = OwnerTableSource.BookOf(Place!, Partition.Parts, Partition.PartOf(party));
+        new DatasetIndex(State).Add(Path.GetFullPath(Place!), beside);
+        return new DisclosureLogPlace(beside, State).Prepare();
+    }
 }

@@ -28,7 +28,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         {
             _datasets[name] = DataSettings.IsTrainer(spec)
                 ? new TrainerDataset(await ConnectAsync(spec, logging, cancellation), owner.TrainerBookOf(parties[0], name))
-                : new LocalDataset(new DataSource(spec, settings.Partition, owner.Limits, owner.State), parties, _turns, isForOneJob);
+                : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
@@ -14,6 +15,9 @@ namespace DemoFl.Hosting.Nodes;
 internal sealed record DisclosureLogPlace(string Beside, string State)
 {
     public const string FolderName = "disclosure-logs";
+
+    /// <summary>The files beside a log that only grow.</summary>
+    private static readonly Func<string, string>[] Growing = [QuestionLog.PathOf, AskedQuestion.PathOf, OwnerBook.WeightsPathOf];
 
     /// <summary>The hash keeps equal file names in different folders apart.</summary>
     public string InState =>
@@ -65,12 +69,13 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         {
             // The log moves back. An approval left here may since have been revoked in the other place.
             new CohortApprovals(target).RevokeAll();
+            new OwnerRequests(target).RevokeAll();
             File.SetLastWriteTimeUtc(target, TimeProvider.System.GetUtcNow().UtcDateTime);
         }
 
         if (Newest() is { } newest && newest != target)
         {
-            Copy(QuestionLog.PathOf(newest), QuestionLog.PathOf(target));
+            Array.ForEach([.. Growing, ReadingPins.PinnedOf], pathOf => Copy(pathOf(newest), pathOf(target)));
             Copy(newest, target);
         }
 
@@ -87,7 +92,8 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         }
     }
 
-    private static long QuestionBytes(string book) => new FileInfo(QuestionLog.PathOf(book)) is { Exists: true } file ? file.Length : 0;
+    private static long QuestionBytes(string book) =>
+        Growing.Sum(pathOf => new FileInfo(pathOf(book)) is { Exists: true } file ? file.Length : 0);
 
     private static bool Continues(DisclosureLogFile later, DisclosureLogFile earlier) =>
         later.Marks.AsSpan().StartsWith(earlier.Marks.AsSpan())

@@ -61,7 +61,11 @@ internal sealed class LocalDataset : NodeDataset
                 _latest.SetTarget(version = new JobVersion(run, _source, _parties.Count) { Readers = { party } });
             }
 
-            return new TableTrainer(_parties[party], job => version.PartsFor(job)[party], _turns) { Spending = spending };
+            return new TableTrainer(_parties[party], job => version.PartsFor(job)[party], _turns)
+            {
+                Spending = spending,
+                Source = _source.IsTable ? () => (_source with { Limits = _source.Limits with { TrainingShare = 1 } }).TableOf(party) : null,
+            };
         }
     }
 

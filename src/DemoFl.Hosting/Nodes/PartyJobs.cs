@@ -66,20 +66,26 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         }
 
         var request = ApprovalRequest.Of(offer);
-        if (FailureOf(() => _approvals.Add(request)) is { } failure)
+        bool isNew = false;
+        if (FailureOf(() => isNew = _approvals.Add(request)) is { } failure)
         {
             throw new Holdup("it cannot store the request for approval") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
         }
 
+        if (isNew)
+        {
+            host.Owner.Notifier?.Call(request.Id, ApprovalRequest.Kind, request.Title, request.Author, table: null);
+        }
+
         var state = _approvals.StateOf(request);
-        if (state != ApprovalState.Approved)
+        if (state != RequestState.Approved)
         {
             var (holdup, reason) =
-                state == ApprovalState.Denied
+                state == RequestState.Denied
                     ? (new Holdup("its owner has denied the job"), $"its owner has denied {request.Title}")
                     : (
                         new Holdup("it waits for its owner's approval", HoldKind.Approval),
-                        $"{request.Title} waits for approval; review it with `demofl node approve --state {host.Owner.State}`"
+                        $"{request.Title} waits for approval; review it with `demofl approve {request.Id} --show --state {host.Owner.State}`"
                     );
             throw (holdup with { IsLifted = () => _approvals.StateOf(request) != state }).ToException(_name, reason);
         }

@@ -236,7 +236,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 _address.TrySetResult(json["address"]!.GetValue<string>());
                 break;
             case "refused":
-                _lastRefusal = $"{_names.Show(json["node"]!.GetValue<string>())}: {json["reason"]}";
+                _lastRefusal = json["final"] is null ? $"{_names.Show(json["node"]!.GetValue<string>())}: {json["reason"]}" : null;
                 break;
             case "dropped":
                 _lastRefusal = json["declined"]!.GetValue<bool>() ? _lastRefusal : $"{json["name"]}: {json["reason"]}";

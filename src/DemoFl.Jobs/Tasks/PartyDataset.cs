@@ -19,5 +19,5 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     public string? Filter { get; init; }
 
     /// <summary>The table for trees, whose rounds must use the announced filter.</summary>
-    public OwnerTableSource FilteredSource() => Source() with { AdmitsFilter = filter => filter == Filter };
+    public OwnerTableSource FilteredSource() => LoggedSource() with { AdmitsFilter = filter => filter == Filter };
 }

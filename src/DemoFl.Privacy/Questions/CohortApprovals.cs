@@ -7,55 +7,66 @@ namespace DemoFl.Privacy;
 /// <summary>The cohorts that analysts have asked for and an owner has approved: one file each, beside the disclosure log.</summary>
 internal sealed class CohortApprovals(string disclosureLog)
 {
-    private const string Approved = ".approved";
-    private const string Pending = ".pending";
+    public const string Kind = "cohort";
 
     /// <summary>Older requests are dropped, so that a server cannot fill the disk.</summary>
     private const int MaxPending = 20;
 
     private readonly string _folder = $"{disclosureLog}.cohorts";
 
+    /// <summary>Called when a cohort becomes pending.</summary>
+    public Action<OwnerRequest>? Arrived { get; init; }
+
     /// <summary>Oldest first.</summary>
-    public IEnumerable<(string Id, bool IsApproved, string Terms)> All =>
+    public IEnumerable<OwnerRequest> All =>
         from file in Directory.Exists(_folder) ? new DirectoryInfo(_folder).GetFiles() : []
-        where file.Extension is Approved or Pending
+        from state in Enum.GetValues<RequestState>()
+        where file.Extension == ExtensionOf(state)
         orderby file.LastWriteTimeUtc
-        select (Path.GetFileNameWithoutExtension(file.Name), file.Extension == Approved, File.ReadAllText(file.FullName));
+        select RequestOf(File.ReadAllText(file.FullName)) with { State = state, Time = file.LastWriteTimeUtc };
 
     public static string IdOf(string terms) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(terms)), 0, 16);
 
-    /// <summary>Whether the owner has approved these terms. If not, they are kept for the owner to read.</summary>
-    public bool Request(string terms)
+    /// <summary>The owner's decision on these terms, as a request. New terms are kept for the owner to read.</summary>
+    public OwnerRequest Submit(string terms, string author = "")
     {
-        if (All.Any(cohort => cohort.IsApproved && cohort.Terms == terms))
+        if (All.FirstOrDefault(cohort => cohort.Terms == terms) is { } known)
         {
-            return true;
+            return known;
         }
 
         Directory.CreateDirectory(_folder);
-        DurableFile.WriteShared(PathOf(IdOf(terms), isApproved: false), stream => stream.Write(Encoding.UTF8.GetBytes(terms)));
-        foreach (var old in All.Where(cohort => !cohort.IsApproved).SkipLast(MaxPending))
+        DurableFile.WriteShared(PathOf(IdOf(terms), RequestState.Pending), stream => stream.Write(Encoding.UTF8.GetBytes(terms)));
+        foreach (var old in All.Where(cohort => cohort.State == RequestState.Pending).SkipLast(MaxPending))
         {
-            File.Delete(PathOf(old.Id, isApproved: false));
+            File.Delete(PathOf(old.Id, old.State));
         }
 
-        return false;
+        var request = RequestOf(terms) with { Author = author };
+        Arrived?.Invoke(request);
+        return request;
     }
 
-    /// <summary>Approves a cohort or revokes its approval; false if there is none with this id.</summary>
-    public bool Decide(string id, bool approve)
+    /// <summary>Records a decision; false if there is no cohort with this ID.</summary>
+    public bool Decide(string id, RequestState state)
     {
-        var found = All.FirstOrDefault(cohort => cohort.Id == id);
-        if (found.Id is not null && found.IsApproved != approve)
+        var found = All.Where(cohort => cohort.Id == id).ToList();
+        foreach (var cohort in found.Where(cohort => cohort.State != state))
         {
-            File.Move(PathOf(id, found.IsApproved), PathOf(id, approve), overwrite: true);
+            File.Move(PathOf(id, cohort.State), PathOf(id, state), overwrite: true);
             DurableFile.SyncDirectory(_folder);
         }
 
-        return found.Id is not null;
+        return found.Count > 0;
     }
 
-    public void RevokeAll() => All.ToList().ForEach(cohort => Decide(cohort.Id, approve: false));
+    /// <inheritdoc cref="OwnerRequests.RevokeAll"/>
+    public void RevokeAll() => All.Where(c => c.State == RequestState.Approved).ToList().ForEach(c => Decide(c.Id, RequestState.Pending));
 
-    private string PathOf(string id, bool isApproved) => Path.Combine(_folder, id + (isApproved ? Approved : Pending));
+    private static OwnerRequest RequestOf(string terms) =>
+        new(Kind, terms, "A cohort for queries at level strict") { Details = terms.Split('\n', StringSplitOptions.RemoveEmptyEntries) };
+
+    private static string ExtensionOf(RequestState state) => $".{state}".ToLowerInvariant();
+
+    private string PathOf(string id, RequestState state) => Path.Combine(_folder, id + ExtensionOf(state));
 }

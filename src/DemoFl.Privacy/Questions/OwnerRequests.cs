@@ -12,13 +12,17 @@ internal enum RequestState
 }
 
 /// <summary>Something that an analyst may do with a dataset only if its owner approves.</summary>
-/// <param name="Kind">What it is, in one word: plan, question, reading or filter.</param>
+/// <param name="Kind">What it is, in one word: plan, question, reading, filter or cohort.</param>
 /// <param name="Terms">Exactly what an approval covers. The same terms have the same ID at every site.</param>
 /// <param name="Title">One line for the owner.</param>
 internal sealed record OwnerRequest(string Kind, string Terms, string Title)
 {
     [JsonIgnore]
-    public string Id => CohortApprovals.IdOf($"{Kind}\n{Terms}");
+    public string Id => CohortApprovals.IdOf(Kind == CohortApprovals.Kind ? Terms : $"{Kind}\n{Terms}");
+
+    /// <summary>The last clause of a refusal.</summary>
+    [JsonIgnore]
+    public string HowToApprove => $"its owner can approve it with `demofl approve {Id}`";
 
     /// <summary>The version of the data that an approval covers; empty for any. Another version makes the request pending again.</summary>
     public string Version { get; init; } = "";
@@ -89,6 +93,9 @@ internal sealed class OwnerRequests(string disclosureLog)
         Write(found with { State = state });
         return true;
     }
+
+    /// <summary>Makes every approved request pending again.</summary>
+    public void RevokeAll() => All.Where(r => r.State == RequestState.Approved).ToList().ForEach(r => Decide(r.Id, RequestState.Pending));
 
     private static OwnerRequest? Read(string path)
     {

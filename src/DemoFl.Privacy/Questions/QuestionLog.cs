@@ -36,49 +36,12 @@ internal static class QuestionLog
         int number = parts.Count > 0 ? parts[0].Number : entries.Select(e => e.Number).DefaultIfEmpty().Max() + 1;
         question = question with { Number = number, Time = TimeProvider.System.GetUtcNow() };
         question = question with { Flags = [.. entries.Append(question).Select(question.Against).OfType<DifferencingFlag>()] };
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.OpenOrCreate,
-            Access = FileAccess.Write,
-            Share = FileShare.Read,
-        };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        using var file = new FileStream(PathOf(book), options);
-        file.SetLength(length);
-        file.Position = length;
-        file.Write([.. JsonSerializer.SerializeToUtf8Bytes(question, QuestionLogJson.Default.LoggedQuestion), (byte)'\n']);
-        file.Flush(flushToDisk: true);
+        JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(question, QuestionLogJson.Default.LoggedQuestion));
         return true;
     }
 
-    /// <summary>Ignores a last line that a crash cut short: its answer never left.</summary>
-    private static List<LoggedQuestion> Entries(string path, out int length)
-    {
-        byte[] bytes = File.Exists(path) ? File.ReadAllBytes(path) : [];
-        List<LoggedQuestion> entries = [];
-        length = 0;
-        try
-        {
-            while (bytes.AsSpan(length).IndexOf((byte)'\n') is >= 0 and int line)
-            {
-                entries.Add(
-                    JsonSerializer.Deserialize(bytes.AsSpan(length, line), QuestionLogJson.Default.LoggedQuestion)
-                        ?? throw new JsonException()
-                );
-                length += line + 1;
-            }
-        }
-        catch (JsonException e)
-        {
-            throw new InvalidDataException($"{path} is damaged in line {entries.Count + 1}; restore it from a backup.", e);
-        }
-
-        return entries;
-    }
+    private static List<LoggedQuestion> Entries(string path, out int length) =>
+        JsonLines.Read(path, QuestionLogJson.Default.LoggedQuestion, out length);
 }
 
 [JsonSourceGenerationOptions(

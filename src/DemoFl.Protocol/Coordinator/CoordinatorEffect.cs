@@ -108,6 +108,9 @@ public abstract partial record CoordinatorEvent
     {
         /// <summary>Whether the party was dropped for this reason before. Set by the host.</summary>
         public bool IsRepeat { get; init; }
+
+        /// <summary>Whether the run ends because of it, with this refusal in its reason.</summary>
+        public bool IsFinal { get; init; }
     }
 
     /// <summary>

@@ -335,7 +335,7 @@ public sealed class CoordinatorMachine
 
         round.End(now);
         _pace.Conclude(round);
-        _run.Conclude(round, party => _members.Find(party) is not null, now, effects);
+        _run.Conclude(round, party => _members.Find(party) is not null, party => _members.Find(party)?.Name ?? $"{party}", now, effects);
         RejectSgdOnly(effects);
         if (_run.Outcome is { } outcome)
         {

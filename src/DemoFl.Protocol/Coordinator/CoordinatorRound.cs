@@ -12,6 +12,7 @@ internal sealed class CoordinatorRound
     private readonly UploadWatch _uploads;
     private readonly UploadPatience? _patience;
     private readonly TimeSpan _openedAt;
+    private readonly List<CoordinatorEvent.Refused> _lastingRefusals = [];
     private LeaderSet? _leaders;
     private EarlyAttempt? _early;
     private RoundClosing? _closing;
@@ -76,6 +77,10 @@ internal sealed class CoordinatorRound
 
     /// <summary>The round failed for k_min.</summary>
     public bool HadTooFew { get; private set; }
+
+    /// <summary>The refusals that no retry changes, if they put k_min out of reach; otherwise none.</summary>
+    public IReadOnlyList<CoordinatorEvent.Refused> FinalRefusals =>
+        Spec.Participants.Length - _lastingRefusals.Count < Spec.KMin ? _lastingRefusals : [];
 
     /// <summary>Set when the round is durable.</summary>
     public CoordinatorInput.CommitDone? Commit { get; private set; }
@@ -148,9 +153,7 @@ internal sealed class CoordinatorRound
                 GoOn(now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.Declined m } said when m.Round == Spec.Round && _uploads.Leave(said.Node, OutCause.Declined, m.Reason):
-                _refusal ??= Spec is SubjectOrder ? $"; a party refused: {m.Reason}" : null;
-                effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Refused(Spec.Round, said.Node, m.Reason)));
-                OnAbsent(said.Node, now, effects);
+                OnDeclined(said.Node, m.Reason, now, effects);
                 break;
             case CoordinatorInput.NodeDeparted m when _uploads.Leave(m.Node, OutCause.Left, "left"):
                 OnAbsent(m.Node, now, effects);
@@ -254,6 +257,20 @@ internal sealed class CoordinatorRound
             _halfIn ??= 2 * _uploads.Count >= Spec.Participants.Length ? Age(now) : null;
             GoOn(now, effects);
         }
+    }
+
+    private void OnDeclined(NodeId party, string reason, TimeSpan now, List<CoordinatorEffect> effects)
+    {
+        var refused = new CoordinatorEvent.Refused(Spec.Round, party, reason);
+        if (!_uploads.HasUploaded(party) && reason != NodeMessage.Declined.NoKeysYet && _rules.IsFinalRefusal?.Invoke(reason) == true)
+        {
+            _lastingRefusals.Add(refused);
+            refused = refused with { IsFinal = FinalRefusals.Count > 0 };
+        }
+
+        _refusal ??= Spec is SubjectOrder && !refused.IsFinal ? $"; a party refused: {reason}" : null;
+        effects.Add(new CoordinatorEffect.Report(refused));
+        OnAbsent(party, now, effects);
     }
 
     private void OnAbsent(NodeId party, TimeSpan now, List<CoordinatorEffect> effects)

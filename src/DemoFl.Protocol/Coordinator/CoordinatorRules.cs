@@ -77,6 +77,12 @@ public sealed record CoordinatorRules(
     public BackoffRules? Backoff { get; init; }
 
     /// <summary>
+    /// Whether a party's reason for declining is one that no retry changes; null if every abort is retried. Such refusals end the run once
+    /// they put k_min out of reach. Must be a pure function.
+    /// </summary>
+    public Func<string, bool>? IsFinalRefusal { get; init; }
+
+    /// <summary>
     /// The longest that uploads may take, up to 24 h, if deadlines follow progress and earlier rounds: <see cref="UploadDeadline"/> and
     /// <see cref="CloseDeadline"/> are then the shortest waits. Null for fixed deadlines.
     /// </summary>

@@ -14,6 +14,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Failed attempts after which a repeatable run draws other parties, because one of these may never answer.</summary>
     private const int AttemptsPerDraw = 3;
 
+    /// <summary>The distinct reasons that a refused run's outcome quotes. The events have all.</summary>
+    private const int RefusalsShown = 3;
+
     private readonly EarlierNodes _earlier = new();
     private NextStep _next = progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next;
     private Absence _absence = new();
@@ -135,9 +138,10 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Takes a round that ended into account and tells everybody.</summary>
     /// <param name="round">It.</param>
     /// <param name="isThere">Who is there now: a round that failed because one of its named parties has gone is none of the run's failures.</param>
+    /// <param name="nameOf">Names a party.</param>
     /// <param name="now">The time.</param>
     /// <param name="effects">What follows.</param>
-    public void Conclude(CoordinatorRound round, Func<NodeId, bool> isThere, TimeSpan now, List<CoordinatorEffect> effects)
+    public void Conclude(CoordinatorRound round, Func<NodeId, bool> isThere, Func<NodeId, string> nameOf, TimeSpan now, List<CoordinatorEffect> effects)
     {
         _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
         bool isOutage = Outcome is null && Training?.IfSkipped is null && Backoff.IsOutage(round, Question);
@@ -160,6 +164,12 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
+            }
+            else if (round.FinalRefusals.Count > 0)
+            {
+                var reasons = round.FinalRefusals.GroupBy(refusal => refusal.Reason, refusal => nameOf(refusal.Node));
+                var clauses = reasons.Select(names => $"{string.Join(", ", names.Order(StringComparer.Ordinal))} refused: {names.Key}");
+                GoOnWith(new NextStep.End(false, string.Join("; ", clauses.Order(StringComparer.Ordinal).Take(RefusalsShown))));
             }
         }
 

@@ -25,7 +25,11 @@ public abstract record NodeMessage
     public sealed record VectorDelivered(Round Round, Hash256 NonceHash) : NodeMessage;
 
     /// <summary>A party sits this round out, and why.</summary>
-    public sealed record Declined(Round Round, string Reason) : NodeMessage;
+    public sealed record Declined(Round Round, string Reason) : NodeMessage
+    {
+        /// <summary>The reason of a node that would take the next round. The coordinator recognises it, so it must not change.</summary>
+        internal const string NoKeysYet = "this node has no keys with the leaders yet";
+    }
 
     /// <summary>A leader's B_j, within B_0.</summary>
     public sealed record HoldingsReported(Round Round, Attempt Attempt, ImmutableArray<NodeId> Holdings) : NodeMessage;

@@ -205,7 +205,7 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
         bool keyed = !spec.Delivery.HasLeaders || _keys is { IsComplete: true };
         string? objection = spec.Run != settings.Run ? "the round belongs to another run"
             : spec is { Round.Value: 0 } and not RoundSpec { Purpose: RoundPurpose.Calibration } ? "round 0 is reserved for calibration"
-            : !keyed ? "this node has no keys with the leaders yet"
+            : !keyed ? NodeMessage.Declined.NoKeysYet
             : settings.Objection(spec, leaders);
         if (objection is not null)
         {

@@ -10,6 +10,10 @@ internal sealed class ExpressionScope(TableSchema schema)
     private const int MaxExpandedLength = 4 * ExpressionParser.MaxLength;
 
     private readonly OrderedDictionary<string, RowExpression> _derived = [];
+    private readonly OrderedDictionary<string, RowExpression> _conditions = [];
+
+    /// <summary>Every computed condition or category that has been bound, also inside another expression. Each can select rows.</summary>
+    public RowExpression[] Conditions => [.. _conditions.Values];
 
     /// <summary>The derived columns, in the order of their definitions.</summary>
     public IEnumerable<RowExpression> Derived => _derived.Values;
@@ -52,6 +56,11 @@ internal sealed class ExpressionScope(TableSchema schema)
             { Kind: SyntaxKind.Call, Value: "I", Operands: [var inner] } => Bind(inner) with { Name = syntax.Source },
             _ => Compute(syntax) with { Name = syntax.Source, Source = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
         };
+        if (bound is { HasLevels: true, Column: null, Fields.IsEmpty: false })
+        {
+            _conditions.TryAdd(bound.Key, bound);
+        }
+
         return bound.Key.Length <= MaxExpandedLength ? bound : throw syntax.Error("it is too long once derived columns are written out");
     }
 

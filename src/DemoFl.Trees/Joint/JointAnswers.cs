@@ -18,10 +18,10 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     /// <exception cref="NoAnswerException">The log would refuse the run.</exception>
     public void Check(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
-        var (table, book) = Read(progress, cancellation);
+        var (table, book) = Read(order, progress, cancellation);
         if (book?.RefusalOf(EntryOf(order, progress, table)) is { } refusal)
         {
-            throw new NoAnswerException(refusal);
+            TableAdmission.Concealing(source, progress.Task.Filter, () => throw new NoAnswerException(refusal));
         }
     }
 
@@ -29,8 +29,8 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     /// <exception cref="NoAnswerException">The disclosure log refuses the answer.</exception>
     public ExactAnswer Answer(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
-        var (table, book) = Read(progress, cancellation);
-        ExactGroup.Enter(() => book?.Enter(EntryOf(order, progress, table)));
+        var (table, book) = Read(order, progress, cancellation);
+        TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => book?.Enter(EntryOf(order, progress, table))));
         long[] answer = Sums(progress, table, cancellation);
         Array.Resize(ref answer, order.Length);
         return new ExactAnswer(answer) { Book = book };
@@ -63,13 +63,14 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
         return JointLevel.Answer(sums, layout, trees, units);
     }
 
-    private (PartyTable Table, OwnerBook? Book) Read(JointProgress progress, CancellationToken cancellation)
+    private (PartyTable Table, OwnerBook? Book) Read(RoundOrder order, JointProgress progress, CancellationToken cancellation)
     {
         if (_read is null)
         {
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
-            _read = (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, minRows: least), book);
+            RunId? beginning = progress.Trees is null ? order.Run : null;
+            _read = (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book);
         }
 
         return _read.Value;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using DemoFl.Learning;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Tables;
 
 namespace DemoFl.Trees;
@@ -15,7 +16,10 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
     public ValueSample? Sample { get; private init; }
 
     /// <summary>Reads the dataset, skipping rows that lack a target or fail the filter.</summary>
-    /// <remarks>If it clamps, only a missing column is a mismatch.</remarks>
+    /// <remarks>
+    /// If it clamps, only a missing column is a mismatch. The owner's approvals are checked for a run that begins, since all of its
+    /// parties answer its first round.
+    /// </remarks>
     /// <exception cref="NoAnswerException">The filter was not announced, or singles out fewer than minRows rows.</exception>
     /// <exception cref="InvalidDataException">The data does not match the schema; the message lists every mismatch.</exception>
     public static PartyTable Read(
@@ -24,7 +28,8 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         ulong? salt,
         CancellationToken cancellation,
         bool clamps = false,
-        int minRows = 0
+        int minRows = 0,
+        RunId? beginning = null
     )
     {
         if (!source.AdmitsFilter(task.FilterText))
@@ -33,13 +38,19 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         }
 
         var schema = task.Schema;
+        if (salt is not null && beginning is { } run)
+        {
+            string text = task.Filter is null ? "trees" : $"trees where {task.FilterText}";
+            new TableAdmission(source, run, text).AdmitModel(schema, task.Filter, cancellation);
+        }
+
         var inputs = new TreeInputs(schema);
         var (values, targets, row) = (new FloatRows(inputs.Features.Length), new List<float>(), new double[inputs.Features.Length]);
         var sample = new ValueSample(source.Path, inputs);
         int target = schema.Target!.Value;
         var fields = schema.Inputs.Add(target);
-        var versions = salt is { } secret ? fields.ToDictionary(f => schema.Fields[f].Name, _ => new ColumnVersion(secret)) : [];
         using var rows = source.Open(schema, fields);
+        var sketches = salt is { } secret ? SketchesOf(rows, fields, source.Book, secret) : [];
         (rows.Clamps, rows.Filter) = (clamps, task.Filter);
         if (!rows.HasTarget)
         {
@@ -55,11 +66,10 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
                 sample.Offer(values.Count, row);
                 values.Add(row);
                 targets.Add((float)rows[target]);
-                foreach (int field in versions.Count > 0 ? fields : [])
+                foreach (var (field, _, labels, version) in sketches)
                 {
-                    double value = rows[field];
-                    versions[schema.Fields[field].Name]
-                        .Add(values.Count, BitConverter.DoubleToUInt64Bits(double.IsNaN(value) ? double.NaN : value + 0.0));
+                    double value = labels is [] || double.IsNaN(rows[field]) ? rows[field] : labels[(int)rows[field]];
+                    version.Add(values.Count, OwnerTable.HashOf(value, levels: null));
                 }
             }
         }
@@ -75,10 +85,26 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
 
         if (task.Filter is not null && FilterCounts.Of(rows).Refusal(minRows, guardsDifferencing: salt is not null) is { } refusal)
         {
-            throw new NoAnswerException(refusal);
+            TableAdmission.Concealing(() => source, salt is null ? null : task.Filter, () => throw new NoAnswerException(refusal));
         }
 
         sample.WarnOfRounding();
-        return new PartyTable(values, [.. targets], versions.ToImmutableSortedDictionary(StringComparer.Ordinal)) { Sample = sample };
+        var versions = sketches.DistinctBy(s => s.Name).ToImmutableSortedDictionary(s => s.Name, s => s.Version, StringComparer.Ordinal);
+        return new PartyTable(values, [.. targets], versions) { Sample = sample };
     }
+
+    /// <summary>Empty sketches, keyed as the log knows the columns, so that another name or order of categories hides no change.</summary>
+    private static ColumnSketch[] SketchesOf(SchemaRows rows, ImmutableArray<int> fields, string book, ulong salt)
+    {
+        var pins = ReadingPins.Read(ReadingPins.PinnedOf(book));
+        return
+        [
+            .. from index in fields
+            let field = rows.Schema.Fields[index]
+            let keys = pins.KeysOf(rows.ColumnOf(index), field)
+            select new ColumnSketch(index, keys.Field, keys.Resolve(field.Levels, new ulong?[field.Levels.Length]), new(salt)),
+        ];
+    }
+
+    private sealed record ColumnSketch(int Field, string Name, int[] Labels, ColumnVersion Version);
 }

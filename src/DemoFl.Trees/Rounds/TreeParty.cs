@@ -47,13 +47,15 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
-            (_read, _grower) = ((PartyTable.Read(from, progress.Task, book?.Salt, cancellation, minRows: least), book), null);
+            RunId? beginning = progress.Stage == TreeStage.Spread ? order.Run : null;
+            (_read, _grower) = ((PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book), null);
         }
 
         var (table, own) = _read.Value;
         if (own is not null)
         {
-            ExactGroup.Enter(() => own.Enter(new ExactAnswers(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions)));
+            var entry = new ExactAnswers(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
+            TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => own.Enter(entry)));
         }
 
         long[] answer = new long[order.Length];

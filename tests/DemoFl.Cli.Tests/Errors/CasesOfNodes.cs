@@ -27,6 +27,10 @@ internal static class CasesOfNodes
             f => ["node", "approve", "--deny"],
         ["There is no request {id}; its job may have ended or changed. Run the command without an ID to list them."] =
             f => ["node", "approve", "1", "--state", With(f, "approvals/alice")],
+        ["Give the ID of a request, and at most one of --show, --deny and --revoke. Without them, requests are listed."] =
+            f => ["approve", "--revoke"],
+        ["There is no request {id} in {folder}. Pass the node's --state or --keys, or name the --table."] =
+            f => ["approve", "1", "--state", f.Path],
         ["The disclosure logs {file} and {file} each have entries that the other lacks. Remove one, and lower max-epsilon by its spending."] =
             f => ["privacy", "book", WithTwoLogs(f), "--state", f.Path],
         ["--index {n} with --count {n} is out of range: --parts is {n}."] =

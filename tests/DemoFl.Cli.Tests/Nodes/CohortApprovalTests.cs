@@ -13,16 +13,16 @@ public sealed class CohortApprovalTests : FolderTests
         var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);
         var approvals = new CohortApprovals(place.Beside);
         OwnerBook.Open(place.Beside);
-        approvals.Request(Terms);
-        approvals.Decide(CohortApprovals.IdOf(Terms), approve: true);
+        approvals.Submit(Terms);
+        approvals.Decide(CohortApprovals.IdOf(Terms), RequestState.Approved);
         File.SetLastWriteTimeUtc(place.Beside, DateTime.UnixEpoch);
         File.SetLastWriteTimeUtc(place.Prepare(isWritable: false), DateTime.UnixEpoch.AddDays(1));
 
         place.Prepare(isWritable: true);
-        Assert.False(approvals.Request(Terms));
+        Assert.Equal(RequestState.Pending, approvals.Submit(Terms).State);
 
-        approvals.Decide(CohortApprovals.IdOf(Terms), approve: true);
+        approvals.Decide(CohortApprovals.IdOf(Terms), RequestState.Approved);
         place.Prepare(isWritable: true);
-        Assert.True(approvals.Request(Terms));
+        Assert.Equal(RequestState.Approved, approvals.Submit(Terms).State);
     }
 }

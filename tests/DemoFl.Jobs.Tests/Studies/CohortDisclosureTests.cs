@@ -102,8 +102,8 @@ public sealed class CohortDisclosureTests : FolderTests
         var approvals = new CohortApprovals(Sites.SourceOf(0).Book);
 
         Assert.Contains("must approve", await Sites.RefusalAsync($"{question}; x = (age == 99) * time"), StringComparison.Ordinal);
-        Assert.Contains("age == 99", approvals.All.Single(cohort => !cohort.IsApproved).Terms, StringComparison.Ordinal);
-        approvals.Decide(approvals.All.Single(cohort => cohort.IsApproved).Id, approve: false);
+        Assert.Contains("age == 99", approvals.All.Single(cohort => !cohort.State == RequestState.Approved).Terms, StringComparison.Ordinal);
+        approvals.Decide(approvals.All.Single(cohort => cohort.State == RequestState.Approved).Id, RequestState.Pending);
         Assert.Contains("must approve", await Sites.RefusalAsync(question), StringComparison.Ordinal);
     }
 
@@ -166,8 +166,8 @@ public sealed class CohortDisclosureTests : FolderTests
         string terms = Cohort.TermsOf(QuestionOf(job))!;
         foreach (var approvals in Sites.Rows.Select((_, site) => new CohortApprovals(Sites.SourceOf(site).Book)))
         {
-            approvals.Request(terms);
-            approvals.Decide(CohortApprovals.IdOf(terms), approve: true);
+            approvals.Submit(terms);
+            approvals.Decide(CohortApprovals.IdOf(terms), RequestState.Approved);
         }
 
         return job;

@@ -49,8 +49,8 @@ public sealed class LinearTestTests : FolderTests
         string? terms = Cohort.TermsOf(QuestionOf(question));
         foreach (var cohorts in terms is null ? [] : Sites.Rows.Select((_, site) => new CohortApprovals(Sites.SourceOf(site).Book)))
         {
-            cohorts.Request(terms!);
-            cohorts.Decide(CohortApprovals.IdOf(terms!), approve: true);
+            cohorts.Submit(terms!);
+            cohorts.Decide(CohortApprovals.IdOf(terms!), RequestState.Approved);
         }
 
         for (int site = 0; site < 3; site++)

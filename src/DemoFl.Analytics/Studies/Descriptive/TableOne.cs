@@ -96,7 +96,7 @@ internal sealed class TableOne : Analysis
     private static QuartileSearch?[] SearchesOf(Study study, RowExpression number, RowExpression[] by, GroupMoments[] moments)
     {
         var groups = by.SelectMany(b =>
-            b.Levels.Select((label, level) => (Rows: Tabulation.Of().Where(b, label, x => x == level), Moments: moments[level]))
+            b.Levels.Select((_, level) => (Rows: Tabulation.Of().InGroup(b, level), Moments: moments[level]))
         );
         return
         [

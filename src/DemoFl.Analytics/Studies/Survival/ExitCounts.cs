@@ -115,6 +115,6 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
             double[] times = outcome.ValuesOf(rows).Times;
             return row => Rounding.Search(edges, times[row], TimeGrid.Error) is var found && found < 0 ? ~found : found;
         });
-        return by is null ? all : all.Where(by, by.Levels[group], level => level == group);
+        return by is null ? all : all.InGroup(by, group);
     }
 }

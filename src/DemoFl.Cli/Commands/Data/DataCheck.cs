@@ -27,6 +27,7 @@ internal static class DataCheck
         HelpName = "MAPPING",
     };
     private static readonly Option<bool> Json = Facts.JsonOption();
+    private static readonly SchemaAcceptance Acceptance = new();
     private static readonly Option<bool> RareAsMissing = new("--rare-as-missing")
     {
         Description = "Map categories that the schema lacks and that have fewer than 10 rows to missing.",
@@ -40,7 +41,8 @@ internal static class DataCheck
             Validate a table against the shared schema and propose a mapping for the differences.
 
             Different column names, units, codes and spellings are detected where the data allows. Each proposal is printed with
-            its reason and added to the mapping for you to review. No data leaves this machine.
+            its reason and added to the mapping for you to review. No data leaves this machine. By checking a schema you accept
+            how it reads your columns, so that your node answers with it at level strict.
 
             Examples:
               demofl data check patients.csv --schema schema.json --out mapping.json
@@ -57,6 +59,7 @@ internal static class DataCheck
             RareAsMissing,
             Json,
         };
+        Acceptance.AddTo(command);
         command.SetAction(Check);
         return command;
     }
@@ -76,6 +79,7 @@ internal static class DataCheck
             WholeFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(check.Mapping.ToJson())));
         }
 
+        Acceptance.Record(parsed, table, schema, check.Mapping, warns: true);
         string? written = path ?? (check.Proposals.IsEmpty ? given : null);
         Facts.Write(parsed, Json, FactsOf(check), output => Write(output, table, schema, check, written));
         return check.Fits ? ExitCode.Success : ExitCode.Failed;

@@ -30,6 +30,7 @@ internal static class DataDescribe
         HelpName = "SCHEMA",
     };
     private static readonly Option<bool> Json = Facts.JsonOption();
+    private static readonly SchemaAcceptance Acceptance = new();
 
     public static Command Create()
     {
@@ -55,6 +56,7 @@ internal static class DataDescribe
             Out,
             Json,
         };
+        Acceptance.AddTo(command);
         command.SetRefusingAction((parsed, _) => Describe(parsed));
         return command;
     }
@@ -88,6 +90,7 @@ internal static class DataDescribe
             WholeFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(schema.ToFileJson())));
         }
 
+        Acceptance.Record(parsed, table, schema, mapping is null ? null : TableMapping.Read(mapping), warns: extension is not null);
         if (parsed.GetValue(Json))
         {
             Facts.Write(parsed, Json, FactsOf(schema, notes, extension?.Changes ?? []), _ => { });

@@ -27,7 +27,8 @@ internal static class PrivacyBook
             """
             Show the privacy budget (epsilon) that a dataset has spent over all jobs, from its disclosure log. The log is next
             to the data or, if that folder is read-only, in the node's state folder.
-            Also lists the questions answered exactly, and flags pairs that differ by a few rows or one site.
+            Also lists the questions answered exactly, and flags pairs that differ by a few rows or one site. Then it lists the questions
+            that were refused or changed a reading. The JSON has every question with its schema.
 
             Example:
               demofl privacy book patients.csv
@@ -61,11 +62,13 @@ internal static class PrivacyBook
         string? log = new DisclosureLogPlace(book, state).Newest();
         double epsilon = log is null ? 0 : PrivacyLoss.Of(DisclosureLogFile.Read(log).Spent).EpsilonAt(delta);
         var questions = log is null ? [] : QuestionLog.Read(log);
+        var asked = AskedQuestion.Read(log ?? book);
         var json = new JsonObject
         {
             ["epsilon"] = epsilon,
             ["delta"] = delta,
             ["questions"] = QuestionLines.ToJson(questions),
+            ["asked"] = QuestionLines.ToJson(asked),
         };
         Facts.Write(parsed, Json, json, output =>
         {
@@ -78,6 +81,7 @@ internal static class PrivacyBook
                 )
             );
             QuestionLines.Write(questions, output);
+            QuestionLines.Write(asked, output);
         });
         return ExitCode.Success;
     }

@@ -27,6 +27,7 @@ internal static class PrivacyCohort
             """
             List, approve or revoke the cohorts of a dataset. At level strict, a node uses filters and derived columns only with its
             owner's approval. Do not approve an expression that could single out a person, such as (nodes == 51) * time.
+            `demofl approve` handles cohorts together with all other requests.
 
             Examples:
               demofl privacy cohort patients.csv
@@ -51,35 +52,34 @@ internal static class PrivacyCohort
             ? OwnerTableSource.BookOf(table, parts: 1, part: 0)
             : throw new CliException($"There is no {table}. Give the path of a node's dataset.");
         var approvals = new CohortApprovals(new DisclosureLogPlace(book, parsed.GetValue(State)!.FullName).InUse());
-        Decide(approvals, parsed.GetValue(Approve), approve: true);
-        Decide(approvals, parsed.GetValue(Revoke), approve: false);
+        Decide(approvals, parsed.GetValue(Approve), RequestState.Approved);
+        Decide(approvals, parsed.GetValue(Revoke), RequestState.Pending);
 
         var cohorts = approvals.All.ToList();
         var listed = cohorts.Select(c => new JsonObject
         {
             ["id"] = c.Id,
-            ["approved"] = c.IsApproved,
+            ["approved"] = c.State == RequestState.Approved,
             ["terms"] = c.Terms,
         });
         var texts = cohorts.Select(c =>
-            $"{c.Id}: {(c.IsApproved ? "approved" : "not approved")}\n{c.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
+            $"{c.Id}: {(c.State == RequestState.Approved ? "approved" : "not approved")}\n{c.Terms}".TrimEnd().ReplaceLineEndings("\n  ")
         );
         Facts.Write(parsed, Json, new JsonObject { ["cohorts"] = new JsonArray([.. listed]) }, output =>
             output.WriteLine(string.Join("\n\n", texts.DefaultIfEmpty("No cohort has been requested.")))
         );
     }
 
-    private static void Decide(CohortApprovals approvals, string? cohort, bool approve)
+    private static void Decide(CohortApprovals approvals, string? cohort, RequestState state)
     {
         if (File.Exists(cohort))
         {
             string terms = new CohortFile(cohort).Terms()
                 ?? throw new CliException($"{cohort} has no filter or derived column. Ask without an approval.");
-            approvals.Request(terms);
-            cohort = CohortApprovals.IdOf(terms);
+            cohort = approvals.Submit(terms).Id;
         }
 
-        if (cohort is not null && !approvals.Decide(cohort, approve))
+        if (cohort is not null && !approvals.Decide(cohort, state))
         {
             throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
         }

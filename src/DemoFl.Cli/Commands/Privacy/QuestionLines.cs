@@ -30,6 +30,43 @@ internal static class QuestionLines
         }
     }
 
+    public static JsonArray ToJson(List<AskedQuestion> questions) =>
+        new([
+            .. questions.Select(q => new JsonObject
+            {
+                ["time"] = q.Time,
+                ["run"] = q.Run,
+                ["author"] = q.Author,
+                ["text"] = q.Text,
+                ["schema"] = q.Schema,
+                ["changedReadings"] = JsonOutput.ArrayOf(q.ChangedReadings),
+                ["refusal"] = q.Refusal is "" ? null : q.Refusal,
+            }),
+        ]);
+
+    /// <summary>Writes the questions that were refused or changed a reading.</summary>
+    public static void Write(List<AskedQuestion> questions, TextWriter output)
+    {
+        var shown = questions.FindAll(q => q is not { Refusal: "", ChangedReadings: [] });
+        if (shown.Count > 0)
+        {
+            int refused = shown.Count(q => q.Refusal is not "");
+            output.WriteLine();
+            output.WriteLine($"Questions refused: {refused}; with a changed reading: {shown.Count - refused}.");
+        }
+
+        foreach (var q in shown)
+        {
+            string[] lines =
+            [
+                $"      {q.Time:u}  {(q.Author.Length > 0 ? q.Author : "(no author)")}",
+                $"      {q.Text}",
+                .. q.Refusal is "" ? q.ChangedReadings.Select(line => $"      FLAGGED: {line}") : [$"      REFUSED: {q.Refusal.ReplaceLineEndings(" ")}"],
+            ];
+            Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));
+        }
+    }
+
     private static string TextOf(DifferencingFlag flag, int number)
     {
         (int Count, string Unit)[] differences = [(flag.Rows, "row"), (flag.Sites, "site")];

@@ -1,0 +1,145 @@
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Decides whether a job may read a table with its schema and filter, and logs the question. Nothing here is for a job with an epsilon,
+/// or for a dataset without a disclosure log.
+/// </summary>
+/// <param name="source">The dataset.</param>
+/// <param name="run">The job's run.</param>
+/// <param name="text">The question, for the owner.</param>
+internal sealed class TableAdmission(OwnerTableSource source, RunId run, string text)
+{
+    /// <summary>Runs a party's work for a round, and logs a refusal.</summary>
+    public static T LoggingRefusal<T>(Func<OwnerTableSource> source, RunId run, string text, string schema, Func<T> work)
+    {
+        try
+        {
+            return work();
+        }
+        catch (Exception refusal) when (refusal is NoAnswerException or MisfitException or InvalidDataException)
+        {
+            try
+            {
+                if (source() is { KeepsBook: true } dataset)
+                {
+                    new AskedQuestion($"{run}", dataset.Author, text, schema) { Refusal = refusal.Message }.AppendTo(dataset.Book);
+                }
+            }
+            catch (Exception e) when (e is NoAnswerException or IOException or UnauthorizedAccessException or InvalidDataException)
+            {
+                // The refusal stands, and its reason matters more than the log's.
+            }
+
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Runs work whose refusal depends on the rows that a filter keeps. Only the owner hears such a reason; the analyst hears the same as
+    /// for a filter that is not approved.
+    /// </summary>
+    public static void Concealing(Func<OwnerTableSource> source, RowFilter? filter, Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (NoAnswerException refusal) when (filter is not null && source() is { AsksOwner: true } dataset)
+        {
+            TableRead.Warn(dataset.Path, $"The filter '{TextTable.Printable(filter.Text)}' is approved, but refused: {refusal.Message}.");
+            throw new NoAnswerException(RefusalOf(filter), refusal);
+        }
+    }
+
+    /// <summary>Admits training or trees, which read the schema's inputs and target.</summary>
+    /// <inheritdoc cref="Admit" path="/exception"/>
+    public void AdmitModel(TableSchema schema, RowFilter? filter, CancellationToken cancellation) =>
+        LoggingRefusal(() => source, run, text, schema.ToJson(), () =>
+        {
+            var fields = schema.Inputs.Add(schema.Target!.Value);
+            using var rows = source.Open(schema, fields);
+            Admit(rows, fields, source.AsksOwner, filter, cancellation);
+            return true;
+        });
+
+    /// <summary>Returns if the job may read these fields. Readings and a filter that need the owner's approval leave requests.</summary>
+    /// <param name="rows">The file, opened for the fields. With a filter, its rows may be read.</param>
+    /// <param name="fields">The fields.</param>
+    /// <param name="asksOwner">False at level audited, which flags a changed reading and needs no approval.</param>
+    /// <param name="filter">The filter of training or trees, or null.</param>
+    /// <param name="cancellation">Aborts reading.</param>
+    /// <exception cref="NoAnswerException">An approval is missing. The message is the same whatever the rows are.</exception>
+    public void Admit(SchemaRows rows, IEnumerable<int> fields, bool asksOwner, RowFilter? filter, CancellationToken cancellation)
+    {
+        if (BeganInEarlierRelease())
+        {
+            return;
+        }
+
+        var reading = ColumnReadings.Pin(source, rows, fields, cancellation);
+        string?[] refusals = asksOwner ? [RefusalOf(reading), RefusalOf(filter, rows, cancellation)] : [];
+        if (string.Join("; ", refusals.OfType<string>()) is [_, ..] refusal)
+        {
+            throw new NoAnswerException(refusal);
+        }
+
+        new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson()) { ChangedReadings = reading?.Details ?? [] }.AppendTo(source.Book);
+    }
+
+    private static OwnerRequest RequestOf(RowFilter filter) =>
+        new("filter", $"where: {filter.Text}\n", $"Training or trees on the rows where {filter.Text}");
+
+    private static string RefusalOf(RowFilter filter) =>
+        $"at level strict a filter needs approval, and must not single out rows; {RequestOf(filter).HowToApprove}";
+
+    /// <summary>Such a run has answers in the log, and no entry of its admission.</summary>
+    private bool BeganInEarlierRelease() =>
+        !AskedQuestion.Read(source.Book).Exists(asked => asked.Run == $"{run}" && asked.Refusal is "")
+        && QuestionLog.Read(source.Book).Any(answered => answered.Run == $"{run}");
+
+    private string? RefusalOf(OwnerRequest? reading) =>
+        (reading is null ? RequestState.Approved : source.Requests.Submit(reading)) switch
+        {
+            RequestState.Approved => null,
+            RequestState.Denied => "its owner has denied the schema's reading of a column",
+            _ => $"at level strict a schema's changed or regrouping reading of a column needs approval; {reading!.HowToApprove}",
+        };
+
+    private string? RefusalOf(RowFilter? filter, SchemaRows rows, CancellationToken cancellation)
+    {
+        if (filter is null)
+        {
+            return null;
+        }
+
+        var request = RequestOf(filter) with { Author = source.Author };
+        if (source.Requests.Find(request) is null)
+        {
+            (rows.Filter, rows.Warns) = (filter, false);
+            while (rows.Read())
+            {
+                cancellation.ThrowIfCancellationRequested();
+            }
+
+            request = request with
+            {
+                Details =
+                [
+                    $"It keeps {rows.Filtered.Kept} of your rows and leaves out {rows.Filtered.Dropped}.",
+                    "Do not approve a filter that is aimed at a person. Whether the node then takes part would tell a fact about them.",
+                ],
+            };
+        }
+
+        return source.Requests.Submit(request) switch
+        {
+            RequestState.Approved => null,
+            RequestState.Denied => "its owner has denied the filter",
+            _ => RefusalOf(filter),
+        };
+    }
+}

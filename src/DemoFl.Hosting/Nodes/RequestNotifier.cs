@@ -1,0 +1,119 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+using DemoFl.Privacy;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>
+/// Tells an owner of new requests, by a message and by running their program. The program gets the request's ID and kind as arguments.
+/// Text that an analyst wrote reaches it only as JSON on standard input, and nothing about rows does. Thread-safe, and never blocks.
+/// </summary>
+internal sealed class RequestNotifier : IDisposable
+{
+    /// <summary>A server cannot make the node start more than one process at a time, or queue more than this many.</summary>
+    private const int MaxQueued = 100;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    /// <summary>A node that exits because of a refusal waits this long for the program to announce it.</summary>
+    private static readonly TimeSpan LimitAtExit = TimeSpan.FromSeconds(5);
+
+    private readonly Channel<JsonObject> _queue = Channel.CreateBounded<JsonObject>(MaxQueued);
+    private readonly CancellationTokenSource _exit = new();
+    private readonly string _state;
+    private readonly Action<string> _say;
+    private readonly Task _calls;
+
+    /// <param name="program">The owner's program, or null.</param>
+    /// <param name="state">The state folder.</param>
+    /// <param name="say">Shows a line to the owner.</param>
+    /// <param name="clock">Limits the program's time.</param>
+    public RequestNotifier(string? program, string state, Action<string> say, TimeProvider clock)
+    {
+        (_state, _say) = (state, line => say(TextTable.Printable(line)));
+        _calls = program is null ? Task.CompletedTask : Task.Run(() => CallAllAsync(program, clock));
+    }
+
+    /// <summary>Announces a request about a dataset.</summary>
+    public void Announce(OwnerRequest request, string table)
+    {
+        _say($"{table}: a {request.Kind} waits for your approval. Review it with `demofl approve {request.Id} --show --state {_state}`.");
+        Call(request.Id, request.Kind, request.Title, request.Author, Path.GetFullPath(table));
+    }
+
+    /// <summary>Queues the program for a request that the node has already shown.</summary>
+    public void Call(string id, string kind, string title, string author, string? table) =>
+        _queue.Writer.TryWrite(
+            new JsonObject
+            {
+                ["id"] = id,
+                ["kind"] = kind,
+                ["title"] = title,
+                ["author"] = author,
+                ["table"] = table,
+                ["stateFolder"] = _state,
+            }
+        );
+
+    public void Dispose()
+    {
+        if (_queue.Writer.TryComplete())
+        {
+            _exit.CancelAfter(LimitAtExit);
+            _calls.GetAwaiter().GetResult();
+            _exit.Dispose();
+        }
+    }
+
+    private static async Task FeedAsync(StreamWriter input, JsonObject notice)
+    {
+        await using (input)
+        {
+            await input.WriteLineAsync(notice.ToJsonString());
+        }
+    }
+
+    private async Task CallAllAsync(string program, TimeProvider clock)
+    {
+        await foreach (var notice in _queue.Reader.ReadAllAsync())
+        {
+            if (!_exit.IsCancellationRequested && await FailureOfAsync(program, notice, clock) is { } failure)
+            {
+                _say($"WARNING: --on-request {program} {failure}. The request {notice["id"]} still waits.");
+            }
+        }
+    }
+
+    private async Task<string?> FailureOfAsync(string program, JsonObject notice, TimeProvider clock)
+    {
+        var start = new ProcessStartInfo(program, [$"{notice["id"]}", $"{notice["kind"]}"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        using var timeout = new CancellationTokenSource(Limit, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _exit.Token);
+        try
+        {
+            using var process = Process.Start(start)!;
+
+            // The program need not read its input, and its output must not mix with the node's JSON.
+            _ = Task.WhenAll(FeedAsync(process.StandardInput, notice), process.StandardOutput.BaseStream.CopyToAsync(Stream.Null))
+                .ContinueWith(pipes => pipes.Exception, TaskScheduler.Default);
+            await process.WaitForExitAsync(either.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (process.HasExited)
+            {
+                return process.ExitCode == 0 ? null : $"ended with exit code {process.ExitCode}";
+            }
+
+            process.Kill(entireProcessTree: true);
+            return "did not end in time, and was stopped";
+        }
+        catch (Exception e) when (e is Win32Exception or InvalidOperationException or AggregateException)
+        {
+            return $"failed: {e.Message.TrimEnd('.')}";
+        }
+    }
+}
