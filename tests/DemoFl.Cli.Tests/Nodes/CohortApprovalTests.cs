@@ -15,11 +15,15 @@ public sealed class CohortApprovalTests : FolderTests
         OwnerBook.Open(place.Beside);
         approvals.Submit(Terms);
         approvals.Decide(CohortApprovals.IdOf(Terms), RequestState.Approved);
+        var (requests, request) = (new OwnerRequests(place.Beside), new OwnerRequest("plan", Terms, ""));
+        requests.Submit(request);
+        requests.Decide(request.Id, RequestState.Approved);
         File.SetLastWriteTimeUtc(place.Beside, DateTime.UnixEpoch);
         File.SetLastWriteTimeUtc(place.Prepare(isWritable: false), DateTime.UnixEpoch.AddDays(1));
 
         place.Prepare(isWritable: true);
         Assert.Equal(RequestState.Pending, approvals.Submit(Terms).State);
+        Assert.Equal(RequestState.Pending, requests.Submit(request));
 
         approvals.Decide(CohortApprovals.IdOf(Terms), RequestState.Approved);
         place.Prepare(isWritable: true);

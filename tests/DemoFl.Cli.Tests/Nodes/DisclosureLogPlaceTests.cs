@@ -25,16 +25,29 @@ public sealed class DisclosureLogPlaceTests : FolderTests
     }
 
     [Fact]
-    public void Prepare_OnlyTheQuestionLogHasGrown_ItMovesAlong()
+    public void Prepare_TheLogMoves_ItsReadingsFollow()
+    {
+        var place = new DisclosureLogPlace(Folder["t.csv.book"], Folder["state"]);
+        OwnerBook.Open(place.Prepare());
+        Folder.Write("t.csv.book.readings", "pinned");
+
+        Assert.Equal("pinned", File.ReadAllText($"{place.Prepare(isWritable: false)}.readings"));
+    }
+
+    [Theory]
+    [InlineData(".questions")]
+    [InlineData(".asked")]
+    [InlineData(".weights")]
+    public void Prepare_OnlyAFileBesideTheLogHasGrown_ItMovesAlong(string suffix)
     {
         var place = new DisclosureLogPlace(Folder["t.csv.book"], Folder["state"]);
         OwnerBook.Open(place.Prepare());
         foreach (bool isWritable in (bool[])[true, false, true, true, false])
         {
-            File.AppendAllText(QuestionLog.PathOf(place.Prepare(isWritable)), "{}\n");
+            File.AppendAllText(place.Prepare(isWritable) + suffix, "{}\n");
         }
 
-        Assert.Equal(5, File.ReadAllLines(QuestionLog.PathOf(place.Newest()!)).Length);
+        Assert.Equal(5, File.ReadAllLines(place.Newest() + suffix).Length);
     }
 
     [Fact]

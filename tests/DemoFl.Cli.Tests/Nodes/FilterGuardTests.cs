@@ -12,7 +12,8 @@ namespace DemoFl.Cli.Tests.Nodes;
 /// <summary>A node's rules for the filter of training and trees. The table has each age from 0 to 99, and one row without an age.</summary>
 public sealed class FilterGuardTests : FolderTests
 {
-    private const string Few = "keeps or leaves out fewer than 10";
+    private const string Few = "keeps or leaves out fewer than 10",
+        Unapproved = "at level strict a filter needs approval";
 
     private static readonly SemaphoreSlim Turns = new(1);
 
@@ -21,6 +22,47 @@ public sealed class FilterGuardTests : FolderTests
             "t.csv",
             $"age,days,arm,died\n,1,a,true\n{string.Concat(Enumerable.Range(0, 100).Select(age => $"{age},1,a,{age % 3 == 0}\n"))}"
         );
+
+    /// <summary>The owner's level for trees.</summary>
+    private bool IsAudited { get; set; }
+
+    /// <summary>Whether the owner approves each filter in advance.</summary>
+    private bool Approves { get; set; } = true;
+
+    [Theory]
+    [InlineData("age < 50", "task=training", true)]
+    [InlineData("age == 51", "task=training", false)]
+    [InlineData("age < 0", "task=training", false)]
+    [InlineData("age < 50", "task=trees", true)]
+    [InlineData("age != 51", "task=trees", false)]
+    [InlineData("age < 50", "task=trees layout=coopetitive", true)]
+    [InlineData("age == 51", "task=trees layout=coopetitive", false)]
+    public async Task Filter_AtStrict_NeedsApprovalAndItsRefusalIsTheSameForAllRows(string filter, string keys, bool passes)
+    {
+        Approves = false;
+        var job = JobOf(filter, keys.Split(' '));
+        Task AskAsync() => job.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, filter);
+        string refusal = (await Assert.ThrowsAsync<NoAnswerException>(AskAsync)).Message;
+        var request = Assert.Single(Source().Requests.All);
+        Assert.Equal($"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Id}`", refusal);
+        Assert.Matches("^It keeps (0|1|50|99) of your rows", request.Details[0]);
+
+        Source().Requests.Decide(request.Id, RequestState.Approved);
+        Assert.Equal(passes ? null : refusal, (await Record.ExceptionAsync(AskAsync))?.Message);
+    }
+
+    [Theory]
+    [InlineData("task=training")]
+    [InlineData("task=trees")]
+    public async Task Model_WithAChangedReading_IsARequestUnlessThereIsNoise(string task)
+    {
+        Task AskAsync(Relay.Job job) => job.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, job.Table!.FilterText);
+        Approves = false;
+        await AskAsync(JobOf("none", task));
+        string changed = $"schema={Folder.Write("changed.json", Hosts.SampleJobs.Schema.Replace(""days",", ""days", "unit": "h","))}";
+        await ExpectAsync("changed or regrouping reading", () => AskAsync(JobOf("none", task, changed)));
+        await AskAsync(JobOf("age < 50", task, changed, "epsilon=1"));
+    }
 
     [Theory]
     [InlineData("age < 0", Few)]
@@ -33,7 +75,8 @@ public sealed class FilterGuardTests : FolderTests
     [InlineData("days == 1", null)]
     public async Task Filter_OfFewRows_IsRefusedUnlessThereIsNoise(string filter, string? refusal)
     {
-        await ExpectAsync(refusal, () => ReadAsync(JobOf(filter)));
+        IsAudited = true;
+        await ExpectAsync(refusal, () => ReadAsync(JobOf(filter), ProtectionLevel.Audited));
         await ExpectAsync(refusal, () => AnswerTreesAsync(JobOf(filter, "task=trees"), filter));
         await ExpectAsync(refusal, () => AnswerTreesAsync(JobOf(filter, "task=trees", "layout=coopetitive"), filter));
         await ReadAsync(JobOf(filter, "epsilon=1"));
@@ -46,13 +89,13 @@ public sealed class FilterGuardTests : FolderTests
         await ReadAsync(JobOf("age < 50"));
         await ReadAsync(JobOf("age <= 49"));
         await ReadAsync(JobOf("age >= 51"));
-        await ExpectAsync("differs from that of an earlier job", () => ReadAsync(JobOf("age < 51")));
+        await ExpectAsync(Unapproved, () => ReadAsync(JobOf("age < 51")));
         Assert.All(QuestionLog.Read(Folder["book"]), question => Assert.Empty(question.Flags));
         await ReadAsync(JobOf("age < 51"), ProtectionLevel.Audited);
         Assert.Equal(new DifferencingFlag(1, Rows: 1, Sites: 0), QuestionLog.Read(Folder["book"])[^1].Flags[0]);
 
         await AnswerTreesAsync(JobOf("age < 50", "task=trees"), "age < 50");
-        await ExpectAsync("differs in fewer than 10 rows", () => AnswerTreesAsync(JobOf("age < 51", "task=trees"), "age < 51"));
+        await ExpectAsync(Unapproved, () => AnswerTreesAsync(JobOf("age < 51", "task=trees"), "age < 51"));
     }
 
     [Theory]
@@ -132,15 +175,29 @@ public sealed class FilterGuardTests : FolderTests
     private static SubjectOrder OrderOf(SubjectTerms terms) =>
         new(default, new Round(1), terms, Layout.Masked, [default], 1, default, default);
 
-    private Relay.Job JobOf(string filter, params string[] settings) =>
-        JobFactory.Make(JobFile.Read(null, [$"schema={Folder.Write("s.json", Hosts.SampleJobs.Schema)}", $"where={filter}", .. settings]));
+    private Relay.Job JobOf(string filter, params string[] settings)
+    {
+        if (Approves)
+        {
+            var request = new OwnerRequest("filter", $"where: {filter}\n", "");
+            Source().Requests.Submit(request);
+            Source().Requests.Decide(request.Id, RequestState.Approved);
+        }
 
-    private OwnerTableSource Source() => Datasets.TableOf(Table, DatasetLimits.None);
+        string schema = $"schema={Folder.Write("s.json", Hosts.SampleJobs.Schema)}";
+        return JobFactory.Make(JobFile.Read(null, [schema, $"where={filter}", .. settings]));
+    }
+
+    private OwnerTableSource Source() => Datasets.TableOf(Table, DatasetLimits.None) with { IsAudited = IsAudited };
 
     private async Task<TableTrainer> ReadAsync(Relay.Job job, ProtectionLevel level = ProtectionLevel.Strict)
     {
         var source = new DataSource(Table, new DataPartition(), DatasetLimits.None, Folder["state"]);
-        var trainer = new TableTrainer("p", terms => source.Load(1, terms)[0], Turns) { Log = new(() => Folder["book"], 10, "") };
+        var trainer = new TableTrainer("p", terms => source.Load(1, terms)[0], Turns)
+        {
+            Log = new(() => Folder["book"], 10, ""),
+            Source = Source,
+        };
         await trainer.ReadAsync(TermsOf(job), default, level);
         return trainer;
     }

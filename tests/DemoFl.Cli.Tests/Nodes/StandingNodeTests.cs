@@ -114,8 +114,9 @@ public sealed class StandingNodeTests : FolderTests
         Assert.Contains("lr=0.5", request["settings"]!.AsArray().GetValues<string>());
         Assert.DoesNotContain(Folder.Path, request.ToJsonString(), StringComparison.Ordinal);
         Assert.Contains(TrainingDeclarations.Averaging.Server, (string)request["reveals"]![0]!, StringComparison.Ordinal);
+        Assert.Distinct(request["reveals"]!.AsArray().GetValues<string>().Select(text => text.Split('.')[0]));
 
-        await ApproveAsync(request.Text("id"));
+        await ApproveCommand.Create().RunAsync(request.Text("id"), "--state", Folder["state"]);
         await federation.UntilAsync(presence => presence.HoldsOf(1).Count == 0);
         var twin = await RequestAsync(federation, 2, Keys);
         var changed = await RequestAsync(federation, 1, $"{Trial} purpose=Sale");

@@ -92,7 +92,7 @@ public sealed class AuditedLevelTests : FolderTests
     public void Record_Subsets_FlagsOnlyCloseOnesAndSurvivesATornLine()
     {
         var (log, order) = (new QueryLog(Sites.SourceOf(0)), Sites.OrderOf(new("any", default, 1)));
-        var table = log.Read(Hospitals.ParsedSchema(), [3], default);
+        var table = log.Read(order, "", Hospitals.ParsedSchema(), [3], default);
         foreach (var rows in (Range[])[0..70, 70..140, 0..80, 0..61])
         {
             log.Record(order, new TableQuery(Protection.Audited, $"{rows}", 10, table, [3], table.All) { Subsets = [table.All[rows]] });

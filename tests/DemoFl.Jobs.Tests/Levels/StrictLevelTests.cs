@@ -125,7 +125,7 @@ public sealed class StrictLevelTests : FolderTests
     public void Check_RowSubsets_RefusesOnlyThoseThatDifferByAFewRows()
     {
         var (log, order) = (new QueryLog(Sites.SourceOf(0)), Sites.OrderOf(new("any", default, 1)));
-        var table = log.Read(Hospitals.ParsedSchema(), [0, 2, 3], default);
+        var table = log.Read(order, "", Hospitals.ParsedSchema(), [0, 2, 3], default);
         TableQuery Of(Range rows) => new(Protection.Strict, "", 10, table, [0, 2, 3], table.All[rows]);
         log.Record(order, Of(..70));
 

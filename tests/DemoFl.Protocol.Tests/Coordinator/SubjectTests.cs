@@ -185,6 +185,35 @@ public sealed class SubjectTests
         Assert.Equal(CoordinatorPhase.InRound, machine.Phase);
     }
 
+    [Theory]
+    [InlineData("it is not allowed", "node-3 refused: it is not allowed")]
+    [InlineData("its disk failed", null)]
+    [InlineData("this node has no keys with the leaders yet", null)]
+    public void Declined_ForAFinalReason_EndsTheRunAtOnceAndSaysItOnce(string reason, string? outcome)
+    {
+        var rules = Rules with { IsFinalRefusal = text => text != "its disk failed" };
+        var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Ask("sum", 1, 0, 1, 3)), entropy: 1);
+        Gather(machine, 4);
+        Upload(machine, 0, 1);
+        Say(machine, 3, new NodeMessage.Declined(machine.Round, reason));
+
+        Assert.Equal(outcome, _effects.OfType<CoordinatorEffect.Finish>().SingleOrDefault(finish => !finish.Succeeded)?.Reason);
+        Assert.Equal(outcome is not null, Reported<CoordinatorEvent.Refused>().IsFinal);
+        Assert.Equal(outcome is null, Reported<CoordinatorEvent.Aborted>().Reason.Contains(reason, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Query_LosesALeaderInItsRound_IsNotEnded()
+    {
+        var rules = Rules with { IsFinalRefusal = _ => true };
+        var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, Ask("sum", 1, 0, 1, 3)), entropy: 1);
+        Gather(machine, 5);
+        Say(machine, 1, new NodeMessage.LeaderRefused(machine.Round, "it has lost its keys"));
+
+        Assert.Contains("a leader refused", Reported<CoordinatorEvent.Aborted>().Reason, StringComparison.Ordinal);
+        Assert.Equal(CoordinatorPhase.Electing, machine.Phase);
+    }
+
     [Fact]
     public void Awaiting_ALeaderIsLost_ElectsAnotherAndWaitsOn()
     {

@@ -1,0 +1,125 @@
+using System.Runtime.Versioning;
+using System.Threading.Channels;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>An owner hears of every kind of request, and decides on it in one place.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class ApproveCommandTests : FolderTests
+{
+    private static readonly OwnerRequest Plan = new("plan", "terms", "$(touch pwned); \u001b[2J") { Details = ["It reveals one row."] };
+
+    private readonly Channel<string> _said = Channel.CreateUnbounded<string>();
+    private readonly FakeTimeProvider _clock = new();
+
+    private string State => Directory.CreateDirectory(Folder["state"]).FullName;
+
+    [Fact]
+    public async Task Approve_EveryKindOfRequest_IsListedApprovedDeniedAndRevoked()
+    {
+        var source = SourceOf("t.csv");
+        source.Requests.Submit(Plan);
+        new CohortApprovals(source.Book).Submit("where: age > 50\n");
+        new ApprovalStore(State, "alice").Add(new("0123", "run", 1, "", "training", "ana", "", "", [], [], []));
+
+        var listed = await ApproveAsync();
+        Assert.Equal(["cohort", "job", "plan"], listed.Select(request => request.Text("kind")).Order());
+        Assert.Equal(2, (await ApproveAsync(source.Path)).Length);
+        (string[] Flags, string State)[] steps = [(["--show"], "pending"), ([], "approved"), (["--revoke"], "pending"), (["--deny"], "denied")];
+        foreach (var (id, (flags, state)) in listed.SelectMany(_ => steps, (request, step) => (request.Text("id"), step)))
+        {
+            await ApproveAsync([id, .. flags]);
+            Assert.Equal(state, Assert.Single(await ApproveAsync(id, "--show")).Text("state"));
+        }
+
+        Assert.Equal(RequestState.Denied, source.Requests.Submit(Plan));
+        var (shown, _) = await ApproveCommand.Create().RunAsync(Plan.Id, "--show", "--state", State);
+        Assert.Contains("It reveals one row.", shown, StringComparison.Ordinal);
+        Assert.DoesNotContain('\u001b', shown);
+    }
+
+    [Fact]
+    public async Task Approve_OneRequestForTwoDatasets_NeedsTheTable()
+    {
+        OwnerTableSource[] sources = [SourceOf("a.csv"), SourceOf("b.csv")];
+        Array.ForEach(sources, source => source.Requests.Submit(Plan));
+
+        await ApproveCommand.Create().RefusesAsync([Plan.Id, "--state", State], ExitCode.Usage, "is for both", "Choose a dataset with --table");
+        await ApproveAsync(Plan.Id, "--table", sources[1].Path);
+        Assert.Equal([RequestState.Pending, RequestState.Approved], sources.Select(source => source.Requests.Submit(Plan)));
+    }
+
+    [Theory]
+    [InlineData("describe", "--out", true)]
+    [InlineData("check", "--schema", true)]
+    [InlineData("check --no-accept", "--schema", false)]
+    public async Task Data_DraftedOrChecked_AcceptsTheReadings(string command, string option, bool isAccepted)
+    {
+        var source = SourceOf("t.csv");
+        string path = Folder.Write("s.json", """{"fields": [{"name": "age", "type": "integer", "missingValues": ["45"]}]}""");
+        ColumnReadings.Accept(source, TableSchema.Parse("""{"fields": [{"name": "age", "type": "number"}]}"""u8), [0]);
+
+        await DataCommand.Create().RunAsync([.. command.Split(' '), source.Path, option, path]);
+        using var rows = source.Open(TableSchema.Read(path), [0]);
+        Assert.Equal(isAccepted, ColumnReadings.Pin(source, rows, [0], default) is null);
+    }
+
+    [Fact]
+    public async Task Request_ThatIsNew_IsAnnouncedOnceWithoutAShellOrDetails()
+    {
+        string program = Script($"echo \"$@\" >> '{Folder["heard"]}'; cat >> '{Folder["heard"]}'; exit 7");
+        using var notifier = new RequestNotifier(program, State, line => _said.Writer.TryWrite(line), _clock);
+        var source = SourceOf("t.csv", notifier);
+        source.Requests.Submit(Plan);
+        source.Requests.Submit(Plan);
+
+        Assert.Contains($"demofl approve {Plan.Id}", await _said.Reader.ReadAsync(), StringComparison.Ordinal);
+        Assert.Contains("exit code 7", await _said.Reader.ReadAsync(), StringComparison.Ordinal);
+        string[] heard = await File.ReadAllLinesAsync(Folder["heard"]);
+        Assert.Equal([$"{Plan.Id} plan", Plan.Title], [heard[0], .. heard[1..].Select(line => (string)JsonNode.Parse(line)!["title"]!)]);
+        Assert.DoesNotContain("reveals", heard[1], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true, "did not end in time")]
+    [InlineData(false, "failed")]
+    public async Task Program_ThatHangsOrIsMissing_IsReportedAndTheNextIsCalled(bool exists, string warning)
+    {
+        string program = exists ? Script("exec sleep 600") : Folder["none"];
+        using var notifier = new RequestNotifier(program, State, line => _said.Writer.TryWrite(line), _clock);
+        notifier.Call("1", "job", "", "", null);
+        notifier.Call("2", "job", "", "", null);
+
+        foreach (string id in (string[])["1", "2"])
+        {
+            var said = _said.Reader.ReadAsync().AsTask();
+            while (!said.IsCompleted)
+            {
+                _clock.Advance(TimeSpan.FromMinutes(1));
+                await Task.Yield();
+            }
+
+            Assert.Matches($"{warning}.* The request {id} still waits", await said);
+        }
+    }
+
+    private string Script(string body)
+    {
+        string path = Folder.Write("notify", $"#!/bin/sh\n{body}\n");
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        return path;
+    }
+
+    private OwnerTableSource SourceOf(string name, RequestNotifier? notifier = null)
+    {
+        string table = Folder.Write(name, $"age\n{string.Concat(Enumerable.Range(0, 60).Select(i => $"{30 + (i % 30)}\n"))}");
+        return new DataSource(table, new DataPartition(), DatasetLimits.None, State) { Notifier = notifier }.TableOf(0);
+    }
+
+    private async Task<JsonObject[]> ApproveAsync(params string[] args) =>
+        [.. (await ApproveCommand.Create().FactsAsync([.. args, "--state", State]))["requests"]!.AsArray().Cast<JsonObject>()];
+}
