@@ -54,20 +54,11 @@ internal static class IdentifierFinder
     private static readonly string[] Keys = ["", "id", "identifier", "uuid", "guid", "key", "nr", "no", "number", "code"];
 
     /// <summary>Whether a column identifies persons, some of whom have several rows.</summary>
-    public static bool IsRepeated(ColumnTally column) =>
-        NameWords.Joined(column.Name) is var name
-        && (
-            name is "id" or "pid" or "mrn" or "uuid" or "usubjid" or "subjid" or "recordid"
-            || Persons.Any(p => name.StartsWith(p, StringComparison.Ordinal) && Keys.Contains(name[p.Length..]))
-        )
-        && column.Cells.Count > FewRows
-        && column.Kinds.Fractions == 0
-        && column.Cells.Any(c => c.Count > 1)
-        && column.Cells.Any(c => c.Text.Any(char.IsDigit));
+    public static bool IsRepeated(ColumnTally column) => IsNamedForPersons(column) && column.Cells.Any(c => c.Count > 1);
 
     /// <summary>Whether a column could identify persons, whichever other column is the key.</summary>
     public static bool IsLikeOne(ColumnTally column, bool isFirst) =>
-        IsRepeated(column)
+        IsNamedForPersons(column)
         || (
             Find([column], target: null) is not null
             && (isFirst || column.Kinds.Numbers == 0 || Names.Contains(NameWords.Of(column.Name).LastOrDefault("")))
@@ -87,6 +78,16 @@ internal static class IdentifierFinder
         return Array.Find(apart, c => Names.Contains(NameWords.Of(c.Name).LastOrDefault("")))
             ?? Array.Find(apart, c => c == columns[0] && c.Present >= FewRows && NumbersOrNames(c));
     }
+
+    private static bool IsNamedForPersons(ColumnTally column) =>
+        NameWords.Joined(column.Name) is var name
+        && (
+            name is "id" or "pid" or "mrn" or "uuid" or "usubjid" or "subjid" or "recordid"
+            || Persons.Any(p => name.StartsWith(p, StringComparison.Ordinal) && Keys.Contains(name[p.Length..]))
+        )
+        && column.Cells.Count > FewRows
+        && column.Kinds.Fractions == 0
+        && column.Cells.Any(c => c.Text.Any(char.IsDigit));
 
     private static bool NumbersOrNames(ColumnTally column) =>
         column.Kinds.Numbers == 0 || (column.Numbers() is var numbers && numbers.Highest - numbers.Lowest < 2 * column.Present);

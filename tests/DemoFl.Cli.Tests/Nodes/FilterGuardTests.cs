@@ -56,10 +56,11 @@ public sealed class FilterGuardTests : FolderTests
     [InlineData("task=trees")]
     public async Task Model_WithAChangedReading_IsARequestUnlessThereIsNoise(string task)
     {
-        Task AskAsync(Relay.Job job) => job.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, job.Table!.FilterText);
+        Task AskAsync(Relay.Job job) => job.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, job.Table?.FilterText);
         Approves = false;
         await AskAsync(JobOf("none", task));
-        string changed = $"schema={Folder.Write("changed.json", Hosts.SampleJobs.Schema.Replace(""days",", ""days", "unit": "h","))}";
+        string schema = Hosts.SampleJobs.Schema.Replace("\"days\",", "\"days\", \"unit\": \"h\",", StringComparison.Ordinal);
+        string changed = $"schema={Folder.Write("changed.json", schema)}";
         await ExpectAsync("changed or regrouping reading", () => AskAsync(JobOf("none", task, changed)));
         await AskAsync(JobOf("age < 50", task, changed, "epsilon=1"));
     }

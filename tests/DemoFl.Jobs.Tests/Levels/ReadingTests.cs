@@ -13,7 +13,9 @@ public sealed class ReadingTests : FolderTests
         Load = """{"name": "load", "type": "number"}""",
         Ages = "table-one columns=age";
 
-    private Hospitals Sites => field ??= new(Folder, "{}", [.. Enumerable.Range(0, 3).Select(TableOf)]);
+    public ReadingTests() => Sites = new(Folder, schema: "", [.. Enumerable.Range(0, 3).Select(TableOf)]);
+
+    private Hospitals Sites { get; }
 
     [Theory]
     [InlineData("table-one columns=age")]

@@ -102,7 +102,7 @@ public sealed class CohortDisclosureTests : FolderTests
         var approvals = new CohortApprovals(Sites.SourceOf(0).Book);
 
         Assert.Contains("must approve", await Sites.RefusalAsync($"{question}; x = (age == 99) * time"), StringComparison.Ordinal);
-        Assert.Contains("age == 99", approvals.All.Single(cohort => !cohort.State == RequestState.Approved).Terms, StringComparison.Ordinal);
+        Assert.Contains("age == 99", approvals.All.Single(cohort => cohort.State == RequestState.Pending).Terms, StringComparison.Ordinal);
         approvals.Decide(approvals.All.Single(cohort => cohort.State == RequestState.Approved).Id, RequestState.Pending);
         Assert.Contains("must approve", await Sites.RefusalAsync(question), StringComparison.Ordinal);
     }
