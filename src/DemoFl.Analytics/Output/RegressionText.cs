@@ -51,6 +51,7 @@ internal static class RegressionText
             yield return "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small.";
         }
 
+        yield return Analytics.Studies.SiteStrata.Unadjusted;
         if (regression.Factors.Length > 0)
         {
             yield return $"Reference categories: {string.Join(", ", regression.Factors.Select(f => $"{f.Name}={f.Reference}"))}.";

@@ -38,6 +38,8 @@ internal sealed class CholeskyFactor
     /// <summary>The columns of a linear dependency, with the dependent one last; empty at full rank.</summary>
     public int[] Dependent { get; } = [];
 
+    public double LogDeterminant => 2 * _norms.Select((norm, i) => Math.Log(norm * _lower[i][i])).Sum();
+
     /// <summary>Solves A x = b.</summary>
     public double[] Solve(double[] right)
     {

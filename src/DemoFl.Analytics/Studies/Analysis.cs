@@ -20,6 +20,8 @@ internal abstract class Analysis
         {
             Scope.Define(definitions);
         }
+
+        Propensity = Propensity.Of(question, Scope);
     }
 
     public StudyQuestion Question { get; }
@@ -27,6 +29,12 @@ internal abstract class Analysis
     public TableSchema Schema { get; }
 
     public ExpressionScope Scope { get; }
+
+    /// <summary>The weights that are fitted before the method runs, if any.</summary>
+    public Propensity? Propensity { get; }
+
+    /// <summary>The groups, such as patients with several rows, that minimum counts refer to; null for rows.</summary>
+    public virtual RowExpression? Unit => null;
 
     /// <summary>Every value that the method reads from a row.</summary>
     public abstract IEnumerable<RowExpression> Variables { get; }

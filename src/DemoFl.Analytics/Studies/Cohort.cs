@@ -19,6 +19,8 @@ internal sealed class Cohort
         Filter = question.Where is { } where ? analysis.Scope.Bind(where).RequireCondition() : null;
         SortedBy = analysis.SortedBy;
         Required = question.IsStrict ? [.. listed, .. analysis.Scope.Derived, .. analysis.Variables] : [.. listed, .. analysis.Required];
+        Required = [.. Required, .. analysis.Propensity?.Model.Variables ?? []];
+        Unit = analysis.Unit;
         Fields = [.. Required.Concat(analysis.Variables).SelectMany(v => v.Fields).Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)
         {
@@ -30,6 +32,9 @@ internal sealed class Cohort
 
     /// <inheritdoc cref="Analysis.SortedBy"/>
     public RowExpression? SortedBy { get; }
+
+    /// <inheritdoc cref="Analysis.Unit"/>
+    public RowExpression? Unit { get; }
 
     public RowExpression[] Required { get; }
 
@@ -50,7 +55,7 @@ internal sealed class Cohort
         }
 
         var known = derived.Concat(listed.Select(column => column.Key)).ToHashSet();
-        if (listed.Length > 0 && analysis.Variables.FirstOrDefault(variable => !known.Contains(variable.Key)) is { } column)
+        if (listed.Length > 0 && analysis.Variables.FirstOrDefault(variable => !known.Contains(variable.Key) && variable != analysis.Unit) is { } column)
         {
             throw new ExpressionException(column.Name, "the cohort does not list this column; add it to complete");
         }

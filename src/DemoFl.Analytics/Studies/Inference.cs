@@ -50,7 +50,7 @@ internal static class Inference
         OverPairs(groups, (a, b) => Math.Abs(a.Mean - b.Mean) / Math.Sqrt((a.Variance + b.Variance) / 2));
 
     /// <summary>Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335); infinite if two groups share no category.</summary>
-    public static double Smd(long[][] groups)
+    public static double Smd(double[][] groups)
     {
         if (groups[0].Length < 2 || groups.Any(group => group.Sum() == 0))
         {
@@ -62,7 +62,7 @@ internal static class Inference
             return double.PositiveInfinity;
         }
 
-        var shares = Array.ConvertAll(groups, group => CreateVector.DenseOfEnumerable(group.Skip(1).Select(n => (double)n)) / group.Sum());
+        var shares = Array.ConvertAll(groups, group => CreateVector.DenseOfEnumerable(group.Skip(1)) / group.Sum());
         return OverPairs(shares, (p, q) =>
         {
             var covariance = (CreateMatrix.DenseOfDiagonalVector(p + q) - p.OuterProduct(p) - q.OuterProduct(q)) / 2;

@@ -12,7 +12,8 @@ internal static class IsolationTest
     /// <param name="study">The question.</param>
     /// <param name="design">The columns whose span must isolate no row. A constant is added.</param>
     /// <param name="others">Further columns, which are only compared in pairs: an outlier in an outcome is no obstacle.</param>
-    public static async Task RequireAsync(Study study, RowExpression[] design, IEnumerable<RowExpression> others)
+    /// <param name="strata">The groups that have intercepts of their own, if any.</param>
+    public static async Task RequireAsync(Study study, RowExpression[] design, IEnumerable<RowExpression> others, SiteStrata? strata = null)
     {
         RowExpression[] paired = [.. design.Concat(others).Where(column => !column.Fields.IsEmpty).DistinctBy(column => column.Key)];
         if (!study.IsStrict || study.IsRelease3 || paired.Length < 2)
@@ -22,19 +23,27 @@ internal static class IsolationTest
 
         (RowExpression A, RowExpression B)[] pairs = [.. paired.SelectMany((_, i) => paired.Take(i), (a, b) => (b, a))];
         design = [RowExpression.One, .. design.Where(column => !column.Fields.IsEmpty)];
-        double[] flags = await study.AskAsync(
-            new StudyRound.Counts(1 + (2 * pairs.Length), IsExact: true, rows =>
-                [IsolatesLocally(rows, design) ? 1 : 0, .. pairs.SelectMany(pair => Differences(rows, pair.A, pair.B, study.MinRows))]
+        List<double> flags = [];
+        foreach (var chunk in pairs.Chunk((study.MaxWords - 1) / 2))
+        {
+            int local = flags is [] ? 1 : 0;
+            var round = new StudyRound.Counts(local + (2 * chunk.Length), IsExact: true, rows =>
+                [
+                    .. Enumerable.Range(0, local).Select(_ => IsolatesLocally(rows, design, strata) ? 1L : 0),
+                    .. chunk.SelectMany(pair => Differences(rows, pair.A, pair.B, study.MinRows)),
+                ]
             )
             {
-                Redact = counts => [Math.Sign(counts[0]), .. counts[1..].Select(n => n > 0 && n < study.MinRows ? 1L : 0)],
-            }
-        );
-        if (Array.IndexOf(flags, 1, 1) is > 0 and int close && pairs[(close - 1) / 2] is var (first, second))
+                Redact = counts => [.. counts.Select((n, i) => n > 0 && (i < local || n < study.MinRows) ? 1L : 0)],
+            };
+            flags.AddRange(await study.AskAsync(round));
+        }
+
+        if (flags.IndexOf(1, 1) is > 0 and int close && pairs[(close - 1) / 2] is var (first, second))
         {
             await study.RequireApprovalAsync($"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few rows; leave one out");
         }
-        else if (flags[0] == 1 && await IsolatesPooledAsync(study, design))
+        else if (flags[0] == 1 && await IsolatesPooledAsync(study, design, strata))
         {
             await study.RequireApprovalAsync("the question's columns single out a row, whose values the sums would expose; use fewer of them, or transform one with an outlier");
         }
@@ -44,25 +53,23 @@ internal static class IsolationTest
     private static long[] Differences(StudyRows rows, RowExpression a, RowExpression b, int minRows)
     {
         var (x, y) = (rows.ReaderOf(a), rows.ReaderOf(b));
-        return [Count(row => x(row) != y(row)), Count(row => x(row) + y(row) != 1)];
-
-        long Count(Func<int, bool> differs) => Enumerable.Range(0, rows.Count).Where(differs).Take(minRows).Count();
+        return [rows.CountUnits(row => x(row) != y(row), minRows), rows.CountUnits(row => x(row) + y(row) != 1, minRows)];
     }
 
     /// <summary>Other sites' rows only lower a leverage. If no site finds a row among its own, no cross product needs to leave.</summary>
-    private static bool IsolatesLocally(StudyRows rows, RowExpression[] design)
+    private static bool IsolatesLocally(StudyRows rows, RowExpression[] design, SiteStrata? strata)
     {
         var basis = new ColumnBasis(design, _ => true);
         double[][] gram;
         do
         {
-            gram = MatrixOf(rows, basis).Gram();
+            gram = MatrixOf(rows, basis, strata).Gram();
         } while (basis.Refine(gram));
-        return MatrixOf(rows, basis).IsolatedBy(new Projection(gram)).Any();
+        return MatrixOf(rows, basis, strata).IsolatedBy(new Projection(gram)).Any();
     }
 
     /// <summary>The indicators come first, because the cross products of all columns would show an isolated row's other values.</summary>
-    private static async Task<bool> IsolatesPooledAsync(Study study, RowExpression[] design)
+    private static async Task<bool> IsolatesPooledAsync(Study study, RowExpression[] design, SiteStrata? strata)
     {
         var indicators = Array.FindAll(design, column => column.Fields.IsEmpty || column.IsIndicator);
         foreach (var columns in new[] { indicators, design }.DistinctBy(columns => columns.Length).Where(columns => columns.Length > 1))
@@ -72,10 +79,10 @@ internal static class IsolationTest
             do
             {
                 int width = basis.Columns.Length;
-                double[] sums = await study.SumAsync(width * (width + 1) / 2, rows => [.. MatrixOf(rows, basis).Gram().SelectMany((row, i) => row[..(i + 1)])]);
+                double[] sums = await study.SumAsync(width * (width + 1) / 2, rows => [.. MatrixOf(rows, basis, strata).Gram().SelectMany((row, i) => row[..(i + 1)])]);
                 gram = new LikelihoodSums(width, [.. new double[1 + width], .. sums]).Information;
             } while (basis.Refine(gram));
-            var found = new StudyRound.Counts(1, IsExact: true, rows => [MatrixOf(rows, basis).IsolatedBy(new Projection(gram)).Count()])
+            var found = new StudyRound.Counts(1, IsExact: true, rows => [MatrixOf(rows, basis, strata).IsolatedBy(new Projection(gram)).Count()])
             {
                 Redact = count => [Math.Sign(count[0])],
             };
@@ -88,9 +95,15 @@ internal static class IsolationTest
         return false;
     }
 
-    private static RowMatrix MatrixOf(StudyRows rows, ColumnBasis basis)
+    private static RowMatrix MatrixOf(StudyRows rows, ColumnBasis basis, SiteStrata? strata)
     {
         var readers = Array.ConvertAll(basis.Columns, rows.ReaderOf);
+        if (strata?.Of(rows) is { } groups)
+        {
+            // The first column is the constant.
+            readers = [.. readers.Select((valueAt, i) => i == 0 ? valueAt : groups.Centred(valueAt, rows[RowExpression.One]))];
+        }
+
         double[][] block = Array.ConvertAll(readers, _ => new double[RowMatrix.Block]);
         return new RowMatrix(rows.Count, readers.Length, BlockAt, rows.Cancellation);
 

@@ -15,6 +15,8 @@ internal sealed class Study
     /// <summary>The most numbers that a round may ask for.</summary>
     public const int MaxValues = 200_000;
 
+    private const int DefaultMinSites = 3;
+
     private static readonly string TooLarge = $"a round may need over {MaxValues:N0} sums; use fewer columns or categories";
 
     private readonly SmallestCount _smallest;
@@ -27,10 +29,11 @@ internal sealed class Study
         Labels = new StudyLabels(Analysis.Schema, state.Notes);
 
         // Most categories of factor(x) within wide bounds are empty, so only the rounds can tell whether such a question is too large.
-        bool isWide = Analysis.Variables.Any(variable => variable is { Column: null, Levels.Length: > ExpressionFunctions.MaxIntervals });
+        bool isWide = Analysis.Variables.Concat(Cohort.Required).Any(variable => variable is { Column: null, Levels.Length: > ExpressionFunctions.MaxIntervals });
+        long values = Math.Max(Analysis.MaxValues, Analysis.Propensity?.Model.MaxValues ?? 0);
         MaxWords =
-            Analysis.MaxValues <= MaxValues || isWide
-                ? 1 + (ExactSum.Words * (int)Math.Min(Analysis.MaxValues, MaxValues))
+            values <= MaxValues || isWide
+                ? 1 + (ExactSum.Words * (int)Math.Min(values, MaxValues))
                 : throw new ExpressionException($"{state.Question}", TooLarge);
 
         try
@@ -85,7 +88,11 @@ internal sealed class Study
 
     /// <summary>States the minimum, for messages.</summary>
     public string Minimum =>
-        IsStrict ? $"a noisy count must reach {_smallest.Threshold()} to ensure {MinRows}" : $"at least {MinRows} are required";
+        (IsStrict ? $"a noisy count must reach {_smallest.Threshold()} to ensure {MinRows}" : $"at least {MinRows} are required")
+        + (Cohort.Unit is { } unit ? $", counting each '{unit.Name}' once" : "");
+
+    /// <summary>The sites that must contribute to a sum which others leave at zero.</summary>
+    public int MinSites => Math.Min(State.MinSites ?? DefaultMinSites, State.Parties.Length);
 
     /// <summary>Whether a count of <see cref="ScreenAsync"/>, or the sum of several, shows at least m rows.</summary>
     public bool IsEnough(long count, int cells = 1) => count >= MinRows && (!IsStrict || _smallest.IsReachedBy(count, cells));
@@ -99,7 +106,7 @@ internal sealed class Study
     /// <summary>The weight vectors of the question's sums, with the categories as merged so far.</summary>
     public QuestionWeights Weights()
     {
-        var sets = Analysis.Weights.Select(set => new WeightSet(
+        var sets = Analysis.Weights.Concat(Analysis.Propensity?.Model.Weights ?? []).Select(set => new WeightSet(
             [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Distinct()],
             [.. set.Terms.Select(term => Array.ConvertAll(term, v => new WeightVariable(v.Source, v.HasLevels ? Categories.GetValueOrDefault(v.Source) : null)))],
             [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
@@ -122,7 +129,7 @@ internal sealed class Study
     public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
 
     /// <summary>Counts cells that may be small: with noise at level strict, otherwise exactly.</summary>
-    public Task<long[][]> ScreenAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: IsStrict);
+    public Task<long[][]> ScreenAsync(params Tabulation[] tables) => TabulateAsync(Array.ConvertAll(tables, table => table with { IsScreen = true }), withNoise: IsStrict);
 
     /// <summary>Whether every cell of each table has at least m rows. The counts themselves are not kept.</summary>
     public async Task<bool[]> HaveEnoughAsync(params Tabulation[] tables) =>
@@ -140,9 +147,21 @@ internal sealed class Study
     /// <summary>Counts cells exactly. At level strict they must have been screened.</summary>
     public Task<long[][]> CountAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: false);
 
-    /// <summary>Sums real numbers over the sites.</summary>
-    public async Task<double[]> SumAsync(int values, Func<StudyRows, double[]> sum) =>
-        values == 0 ? [] : await TrySumAsync(values, sum) ?? throw new StudyRefusal("a site sent an invalid answer; ask again");
+    /// <summary>Sums real numbers over the sites, in as many rounds as they need.</summary>
+    public async Task<double[]> SumAsync(int values, Func<StudyRows, double[]> sum)
+    {
+        List<double> sums = [];
+        while (sums.Count < values)
+        {
+            var (first, length) = (sums.Count, Math.Min(values - sums.Count, (MaxWords - 1) / ExactSum.Words));
+            sums.AddRange(
+                await TrySumAsync(length, rows => sum(rows)[first..(first + length)])
+                    ?? throw new StudyRefusal("a site sent an invalid answer; ask again")
+            );
+        }
+
+        return [.. sums];
+    }
 
     /// <summary>Sums real numbers; null if the function returned null at any site.</summary>
     public async Task<double[]?> TrySumAsync(int values, Func<StudyRows, double[]?> sum) =>
@@ -188,6 +207,11 @@ internal sealed class Study
     private async Task<TaskResult> RunAsync()
     {
         await AskAsync(StudyRound.DryRun);
+        if (IsRelease3 && State.Question is not { Propensity: null, PhTest: null })
+        {
+            throw new StudyRefusal("a node of an earlier release knows neither propensity nor ph-test; upgrade it, or leave the key out");
+        }
+
         if (Analysis.CountsOwnRows)
         {
             return await Analysis.RunAsync(this);
@@ -213,7 +237,9 @@ internal sealed class Study
         Missing = missing;
         Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
         await UndefinedRows.WarnAsync(this);
-        return WithProvenance(await Analysis.RunAsync(this), missing, sites);
+        string[] weighting = Analysis.Propensity is { } propensity ? [await propensity.FitAsync(this)] : [];
+        var result = await Analysis.RunAsync(this);
+        return WithProvenance(result with { Notes = [.. weighting, .. result.Notes] }, missing, sites);
     }
 
     private TaskResult WithProvenance(TaskResult result, RowCount missing, int sites)
@@ -236,7 +262,7 @@ internal sealed class Study
                     }
                 ),
             ],
-            Warnings = Warnings,
+            Warnings = [.. Warnings.Distinct()],
             Notes =
             [
                 .. result.Notes,

@@ -20,6 +20,9 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? By { get; init; }
     public string? Step { get; init; }
     public string? Times { get; init; }
+    public string? PhTest { get; init; }
+    public string? Propensity { get; init; }
+    public string? MaxWeight { get; init; }
 
     /// <summary>Not a job key: the field indices of a <see cref="TargetRegression"/>'s predictors, separated by commas.</summary>
     public string? Inputs { get; init; }
@@ -50,6 +53,9 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
             ("weights", Weights),
             ("step", Step),
             ("times", Times),
+            ("ph-test", PhTest),
+            ("propensity", Propensity),
+            ("max-weight", MaxWeight),
             ("where", Where),
             ("derive", Derive),
             ("complete", Complete),

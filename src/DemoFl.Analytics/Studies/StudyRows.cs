@@ -8,6 +8,7 @@ namespace DemoFl.Analytics.Studies;
 internal sealed class StudyRows
 {
     private readonly Dictionary<string, double[]> _columns = [];
+    private readonly RowExpression? _unit;
 
     public StudyRows(OwnerTable table, int[] used, int missing, CountNoise noise) =>
         (Table, Noise, Used, Missing, Digest) = (table, noise, used, missing, table.RowHashesOf(used));
@@ -32,7 +33,7 @@ internal sealed class StudyRows
             Array.Sort(Array.ConvertAll(Evaluate(key), value => -value), Used);
         }
 
-        (Missing, Digest) = (eligible - Count, table.RowHashesOf(Used));
+        (Missing, Digest, _unit) = (eligible - Count, table.RowHashesOf(Used), cohort.Unit);
     }
 
     public OwnerTable Table { get; }
@@ -103,12 +104,21 @@ internal sealed class StudyRows
             .Where(row => !double.IsNaN(row.Second))
             .GroupBy(row => row.Second, row => row.First, (_, rows) => rows.ToArray());
 
+    /// <summary>The rows that meet a condition, or their groups if minimum counts refer to groups. Counting stops at a limit.</summary>
+    public int CountUnits(Func<int, bool> holds, int limit)
+    {
+        var rows = Enumerable.Range(0, Count).Where(holds);
+        double[]? units = _unit is null ? null : this[_unit];
+        return (units is null ? rows : rows.DistinctBy(row => units[row])).Take(limit).Count();
+    }
+
     public IEnumerable<long> Tabulate(Tabulation tabulation, bool withNoise)
     {
         var (cells, cellOf) = (new CellTally[tabulation.Labels.Length], tabulation.Classify(this));
+        var (units, seen) = (tabulation.IsScreen && _unit is not null ? this[_unit] : null, new HashSet<(int, double)>());
         for (int row = 0; row < Count; row++)
         {
-            if (cellOf(row) is >= 0 and int cell)
+            if (cellOf(row) is >= 0 and int cell && (units is null || seen.Add((cell, units[row]))))
             {
                 cells[cell].Add(Table.RowHashes[Used[row]]);
             }

@@ -6,7 +6,8 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>The coordinator's side of a study question.</summary>
 /// <param name="question">The question.</param>
 /// <param name="notes">The labels and orders of the schema's fields.</param>
-internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = null) : IRoundSubject
+/// <param name="minSites">The job's k-min.</param>
+internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = null, int? minSites = null) : IRoundSubject
 {
     /// <summary>The typical number of rounds.</summary>
     public const int Rounds = 12;
@@ -37,6 +38,7 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
         {
             Format = before.Sums is [] ? Release3Study.FormatOf(order) : before.Format,
             Notes = before.Notes ?? notes,
+            MinSites = before.MinSites ?? minSites,
             Parties = QueryLevels.PartiesOf(order, sum),
             Sums = [.. before.Sums, new Study(before).Next!.Decode(sum.Integers())],
         };

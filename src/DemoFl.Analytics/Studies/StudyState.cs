@@ -16,6 +16,9 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
     /// <summary>What the schema file says beyond its canonical form, by field. Null in the first state, whose hash is in the job's text.</summary>
     public ColumnNotes[]? Notes { get; init; }
 
+    /// <summary>The job's k-min: the sites that must contribute to a sum which others leave at zero. Null like <see cref="Notes"/>.</summary>
+    public int? MinSites { get; init; }
+
     /// <summary>The first state. The first round decides the format of the others.</summary>
     public static StudyState Of(StudyQuestion question) => new(Release3Study.Format, question, [], []);
 

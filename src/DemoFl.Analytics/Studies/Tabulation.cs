@@ -13,6 +13,9 @@ internal sealed record Tabulation(RowExpression[] Variables, string[] Labels, Fu
     /// </summary>
     public Func<long[], long[]> Redact { get; init; } = counts => counts;
 
+    /// <summary>Whether the counts are compared with the minimum, and so count <see cref="Analysis.Unit"/>s.</summary>
+    public bool IsScreen { get; init; }
+
     /// <summary>The cross table of categorical variables, the last varying fastest. Without variables, one cell of all rows.</summary>
     public static Tabulation Of(params RowExpression[] factors)
     {

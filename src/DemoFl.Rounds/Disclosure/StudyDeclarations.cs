@@ -11,7 +11,7 @@ internal static class StudyDeclarations
             "table-one",
             "table-one",
             "Table 1",
-            "counts and moments by group",
+            "counts and moments by group, also with propensity weights",
             "the table, with quartiles on a public grid",
             "An extreme outlier shows in the standard deviation."
         ),
@@ -19,7 +19,7 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "gradients and X'WX at each step",
+            "gradients and X'WX at each step, and numbers of strata and groups, but no site's intercept",
             "coefficients, standard errors and tests",
             Forgery
         ),
@@ -27,7 +27,7 @@ internal static class StudyDeclarations
             "survival",
             "survival",
             "Survival curves",
-            "events and censored rows per interval, and log-rank sums",
+            "events and censored rows per interval, their propensity weights if any, and log-rank sums",
             "the curves and numbers at risk",
             "Intervals are merged to enough events, but the number of censored rows in one can be small."
         ),
@@ -54,7 +54,7 @@ internal static class StudyDeclarations
             new($"{subject}-strict", task, Protection.Strict)
             {
                 Title = title,
-                Server = $"noisy cell sizes, then exact {sums}",
+                Server = $"noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then exact {sums}",
                 Result = result,
                 Caveat = strictCaveat,
             },

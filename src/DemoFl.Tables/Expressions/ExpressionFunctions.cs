@@ -38,6 +38,12 @@ internal static class ExpressionFunctions
             ),
             ("cut", [var x, _, ..]) => Cut(scope, call, scope.Bind(x).RequireNumber()),
             ("factor" or "as.factor" or "C", [var x]) => Factor(call, scope.Bind(x)),
+            ("ns", [var x, _, ..]) when call.Operands[^1].Argument("column") is { } column => ExpressionOperators.Map(
+                FieldType.Number,
+                scope.Bind(x).RequireNumber(),
+                NaturalSpline.Of(scope, call with { Operands = call.Operands[..^1] }).Column(scope.Constant(column), call)
+            ),
+            ("ns", _) => throw call.Error("a spline must be a whole variable of a formula"),
             ("scale", _) => throw call.Error("scale(x) must be a whole variable of a formula; inside an expression, write the numbers"),
             _ => throw call.Error(
                 $"known functions are {string.Join(", ", Numeric.Keys.Select(name => $"{name}(x)"))}, "

@@ -55,6 +55,13 @@ internal sealed class ExpressionScope(TableSchema schema)
         return bound.Key.Length <= MaxExpandedLength ? bound : throw syntax.Error("it is too long once derived columns are written out");
     }
 
+    /// <summary>Binds a variable whose values only say which rows belong together. It may be the key column or free text.</summary>
+    /// <exception cref="ExpressionException">The expression is malformed or ill-typed.</exception>
+    public RowExpression BindGroup(string text) => IndexOf(text) is >= 0 and int index && !schema.Fields[index].IsExcluded ? ColumnAt(index) : Bind(text);
+
+    /// <summary>Whether the schema or a definition has a column of this name.</summary>
+    public bool Has(string name) => _derived.ContainsKey(name) || IndexOf(name) >= 0;
+
     /// <summary>The value of an expression without columns, such as <c>365 / 12</c>.</summary>
     /// <exception cref="ExpressionException">It is no constant number.</exception>
     public double Constant(Syntax syntax) =>
@@ -94,21 +101,27 @@ internal sealed class ExpressionScope(TableSchema schema)
         var field = schema.Fields[index];
         return index == schema.Identifier ? throw name.Error("the key column identifies people, and cannot be used")
             : field.Type == FieldType.Text ? throw name.Error("free text and excluded columns cannot be used")
-            : new RowExpression(field.Type, row => row[index])
-            {
-                Name = field.Name,
-                Source = field.Name,
-                Key = $"#{index}",
-                Fields = [index],
-                Column = field,
-                Levels = field.HasLevels ? field.Levels : [],
-            };
+            : ColumnAt(index);
+    }
+
+    private RowExpression ColumnAt(int index)
+    {
+        var field = schema.Fields[index];
+        return new RowExpression(field.Type, row => row[index])
+        {
+            Name = field.Name,
+            Source = field.Name,
+            Key = $"#{index}",
+            Fields = [index],
+            Column = field,
+            Levels = field.HasLevels ? field.Levels : [],
+        };
     }
 
     private int IndexOf(string name) => Enumerable.Range(0, schema.Fields.Length).FirstOrDefault(i => schema.Fields[i].Name == name, -1);
 
     private RowExpression? ColumnOf(Syntax syntax) =>
-        syntax.Kind == SyntaxKind.Name && (_derived.ContainsKey(syntax.Value) || IndexOf(syntax.Value) >= 0) ? Named(syntax) : null;
+        syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
 
     /// <summary>The length prefix keeps a text from imitating other nodes.</summary>
     private string KeyOf(Syntax syntax) =>

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Tables.Expressions;
 
 /// <summary>A typed function of one row. Values are encoded as in <see cref="SchemaRows"/>, with NaN for missing.</summary>
-/// <param name="Type">Never text.</param>
+/// <param name="Type">Text only for a group.</param>
 /// <param name="Evaluate">Takes the row's values by schema field. Never throws, and never returns an infinity.</param>
 internal sealed record RowExpression(FieldType Type, Func<double[], double> Evaluate)
 {

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Text;
+
 namespace DemoFl.Tables;
 
 /// <summary>Parses one field's cells as numbers; NaN for missing or unparsable values.</summary>
@@ -16,6 +19,7 @@ internal abstract class FieldCells(SchemaField field, FieldMapping mapping, Misf
         {
             FieldType.Number or FieldType.Integer => new NumberCells(field, mapping, misfits),
             FieldType.Date => new DateCells(field, mapping, misfits, monthFirst),
+            FieldType.Text => new TextCells(field, mapping, misfits),
             _ => new CategoryCells(field, mapping, misfits),
         };
 
@@ -29,4 +33,13 @@ internal abstract class FieldCells(SchemaField field, FieldMapping mapping, Misf
         misfits.Add(kind, Field, table.TextOf(column), table.Line);
         return kind == MisfitKind.NoLevel ? Field.RareValue : value;
     }
+}
+
+/// <summary>Reads an identifier as 52 bits of its hash, which only tell whether two rows belong together.</summary>
+internal sealed class TextCells(SchemaField field, FieldMapping mapping, MisfitList misfits) : FieldCells(field, mapping, misfits)
+{
+    protected override double ReadValue(TableReader table, int column) =>
+        table.TextOf(column) is var text && SaysMissing(text)
+            ? double.NaN
+            : BitConverter.ToUInt64(SHA256.HashData(Encoding.UTF8.GetBytes(text))) >> 12;
 }

@@ -5,28 +5,26 @@ namespace DemoFl.Jobs.Tests.Studies;
 /// <summary>Federated answers equal those of R on the pooled rows.</summary>
 public sealed class StudyReferenceTests : FolderTests
 {
-    private static readonly Dictionary<string, string[]> Expected = File.ReadAllText(Trial.PathOf("expected.txt"))
-        .ReplaceLineEndings("\n")
-        .Trim()
-        .Split("\n\n")
-        .Select(block => block.Split('\n'))
-        .ToDictionary(lines => lines[0], lines => lines[1..]);
+    private static readonly Dictionary<string, string[]> Trials = Read("expected.txt"),
+        Visits = Read("expected-visits.txt"),
+        Mixed = Read("expected-mixed.txt");
 
-    public static TheoryData<string> Questions => [.. Expected.Keys];
+    public static TheoryData<string> Questions => [.. Trials.Keys, .. Visits.Keys, .. Mixed.Keys];
 
     [Theory]
     [MemberData(nameof(Questions))]
     public async Task Ask_AtAudited_EqualsR(string question)
     {
-        var result = await Trial.In(Folder).AskAsync($"{question} | level=audited");
+        var result = await (Trials.ContainsKey(question) ? Trial.In(Folder) : Trial.VisitsIn(Folder)).AskAsync($"{question} | level=audited");
 
-        Assert.Empty(result.Warnings);
-        Assert.All(Expected[question].Select(line => line.Split(" | ")), line =>
+        // lme4 is good to a thousandth of a standard error, the smallest of which is 0.05.
+        Func<double, double> toleranceOf = Mixed.ContainsKey(question) ? _ => 5e-5 : value => 1e-6 * Math.Clamp(Math.Abs(value), 1e-3, 100);
+        Assert.DoesNotContain(result.Warnings, warning => !warning.Contains("are truncated at 2.3", StringComparison.Ordinal));
+        Assert.All(Trials.Concat(Visits).Concat(Mixed).Single(pair => pair.Key == question).Value.Select(line => line.Split(" | ")), line =>
             Assert.Equal(
                 line[2].Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture)),
                 result.Column(line[0], line[1]),
-                (expected, actual) =>
-                    expected.Equals(actual) || Math.Abs(expected - actual) <= 1e-6 * Math.Clamp(Math.Abs(expected), 1e-3, 100)
+                (expected, actual) => expected.Equals(actual) || Math.Abs(expected - actual) <= toleranceOf(expected)
             )
         );
     }
@@ -81,4 +79,12 @@ public sealed class StudyReferenceTests : FolderTests
         Assert.Contains("&lt;b&gt;", result.Figure, StringComparison.Ordinal);
         Assert.DoesNotContain("<b>", result.ToPage(), StringComparison.Ordinal);
     }
+
+    private static Dictionary<string, string[]> Read(string file) =>
+        File.ReadAllText(Trial.PathOf(file))
+            .ReplaceLineEndings("\n")
+            .Trim()
+            .Split("\n\n")
+            .Select(block => block.Split('\n'))
+            .ToDictionary(lines => lines[0], lines => lines[1..]);
 }

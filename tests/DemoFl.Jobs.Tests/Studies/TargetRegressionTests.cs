@@ -135,7 +135,7 @@ public sealed class TargetRegressionTests : FolderTests
             ["job"] = $"{Hash256.Of(Encoding.UTF8.GetBytes(JobFactory.Make(sites.ValuesOf(job)).Text))}",
             ["rounds"] = sites.Seen.Count - added,
             ["result"] = result.Details,
-            ["text"] = result.ToText().ReplaceLineEndings("\n"),
+            ["text"] = result.ToText().ReplaceLineEndings("\n").Replace($"{SiteStrata.Unadjusted}\n", "", StringComparison.Ordinal),
             ["logs"] = string.Join(' ', sites.Rows.Select((_, site) => DigestOfLog(sites, site))),
         };
     }

@@ -18,12 +18,27 @@ internal static class Trial
           {"name": "exit", "type": "date"}, {"name": "visits", "type": "integer"}, {"name": "score", "type": "number"}]}
         """;
 
+    private const string VisitsSchema = """
+        {"fields": [
+          {"name": "patient", "type": "string"}, {"name": "arm", "type": "string", "categories": ["a", "b"]},
+          {"name": "week", "type": "integer"}, {"name": "pain", "type": "number"}, {"name": "fell", "type": "boolean"},
+          {"name": "calls", "type": "integer"}, {"name": "noise", "type": "number"}, {"name": "centre", "type": "integer"}]}
+        """;
+
     public static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Jobs.Tests", "Studies", "Reference", file);
 
     public static Hospitals In(TemporaryFolder folder)
     {
         string[] lines = File.ReadAllLines(PathOf("trial.csv"));
         return new Hospitals(folder, Schema, [.. lines.Skip(1).Chunk(150).Select(rows => rows.Prepend(lines[0]).ToArray())]);
+    }
+
+    /// <summary>Thirty patients at each of four sites, with up to eight visits. One site has no falls, and one no calls.</summary>
+    public static Hospitals VisitsIn(TemporaryFolder folder)
+    {
+        string[] lines = File.ReadAllLines(PathOf("visits.csv"));
+        string header = lines[0].Replace("site", "centre", StringComparison.Ordinal);
+        return new Hospitals(folder, VisitsSchema, [.. lines.Skip(1).GroupBy(line => line[0], (_, rows) => rows.Prepend(header).ToArray())]);
     }
 
     public static double[] Column(this TaskResult result, string table, string column)

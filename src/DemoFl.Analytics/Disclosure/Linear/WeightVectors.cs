@@ -149,7 +149,7 @@ internal sealed class WeightVectors
         var mask = new BitArray(_rows, true);
         foreach (var (text, isFilter) in set.Complete.Select(text => (text, false)).Concat(where is null ? [] : [(where, true)]))
         {
-            var expression = source.Scope.Bind(text);
+            var expression = source.Scope.BindGroup(text);
             string key = $"{source.Id} {isFilter} {expression.Key}";
             if (!_conditions.TryGetValue(key, out var holds))
             {

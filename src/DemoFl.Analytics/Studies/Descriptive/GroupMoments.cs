@@ -17,25 +17,30 @@ internal readonly record struct GroupMoments(long Count, double Mean, double Squ
     }
 
     /// <summary>The moments by variable and then by group. Two passes, because raw squares would lose a small variance.</summary>
-    public static async Task<GroupMoments[][]> OfAsync(Study study, RowExpression[] variables, Tabulation groups)
+    /// <param name="study">The question.</param>
+    /// <param name="variables">The numbers.</param>
+    /// <param name="groups">The cells.</param>
+    /// <param name="weight">Sampling weights, which are scaled to a mean of 1 in each cell; null for none.</param>
+    public static async Task<GroupMoments[][]> OfAsync(Study study, RowExpression[] variables, Tabulation groups, RowExpression? weight = null)
     {
         int width = groups.Labels.Length,
             cells = variables.Length * width;
-        double[] first = await study.SumAsync(2 * cells, rows => [.. Sum(rows, (_, _) => 1), .. Sum(rows, (_, x) => x)]);
+        double[] first = await study.SumAsync(2 * cells, rows => [.. Sum(rows, weight, (_, _) => 1), .. Sum(rows, weight, (_, x) => x)]);
+        double[] counts = weight is null ? first : await study.SumAsync(cells, rows => Sum(rows, null, (_, _) => 1));
         double[] means = [.. Enumerable.Range(0, cells).Select(cell => first[cells + cell] / first[cell])];
-        double[] squares = await study.SumAsync(cells, rows => Sum(rows, (cell, x) => (x - means[cell]) * (x - means[cell])));
-        return [.. means.Select((mean, cell) => new GroupMoments((long)first[cell], mean, squares[cell])).Chunk(width)];
+        double[] squares = await study.SumAsync(cells, rows => Sum(rows, weight, (cell, x) => (x - means[cell]) * (x - means[cell])));
+        return [.. means.Select((mean, i) => new GroupMoments((long)counts[i], mean, squares[i] * (counts[i] / first[i]))).Chunk(width)];
 
-        double[] Sum(StudyRows rows, Func<int, double, double> term)
+        double[] Sum(StudyRows rows, RowExpression? by, Func<int, double, double> term)
         {
-            var (sums, groupOf) = (new double[cells], groups.Classify(rows));
+            var (sums, groupOf, weights) = (new double[cells], groups.Classify(rows), rows[by ?? RowExpression.One]);
             foreach (var (index, variable) in variables.Index())
             {
                 foreach (var (row, x) in rows[variable].Index())
                 {
                     if (!double.IsNaN(x) && groupOf(row) is >= 0 and int group)
                     {
-                        sums[(index * width) + group] += term((index * width) + group, x);
+                        sums[(index * width) + group] += weights[row] * term((index * width) + group, x);
                     }
                 }
             }

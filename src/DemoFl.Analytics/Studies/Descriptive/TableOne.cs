@@ -17,6 +17,11 @@ internal sealed class TableOne : Analysis
         : base(question)
     {
         _by = question.By is { } by ? [Scope.Bind(by).RequireGroups()] : [];
+        if (Propensity is not null && _by is [])
+        {
+            throw new ExpressionException(question.Propensity!, "balance is judged between groups; set by to the treatment");
+        }
+
         var all = question.Complete is { } complete ? ListOf(complete) : Scope.Columns;
         _columns = question.Columns is { } list
             ? [.. ListOf(list).Select(column => column.HasLevels ? column : column.RequireNumber()).DistinctBy(column => column.Key)]
@@ -89,7 +94,9 @@ internal sealed class TableOne : Analysis
             }
         }
 
-        return table.ToResult();
+        return Propensity?.Weight is { } weight
+            ? await WeightedBalance.AddAsync(study, table.ToResult(), by[0], [.. shown.OfType<RowExpression>()], weight)
+            : table.ToResult();
     }
 
     /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>

@@ -57,7 +57,7 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
                 .. groups,
             ];
         AddLine($"{study.Labels.Of(factor)}, n (%)", all.Select(_ => ""));
-        Compare(factor, () => (Inference.Smd(groups), Inference.OfCounts(groups)));
+        Compare(factor, () => (Inference.Smd([.. groups.Select(group => Array.ConvertAll(group, n => (double)n))]), Inference.OfCounts(groups)));
         foreach (var (level, label) in factor.Levels.Index())
         {
             _categories.AddRange(

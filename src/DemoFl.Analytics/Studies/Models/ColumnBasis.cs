@@ -28,6 +28,9 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
     private double[] _squares = [];
     private int _passes;
 
+    /// <summary>The strata within which rows are compared, for messages; null for none.</summary>
+    public string? Within { get; init; }
+
     /// <summary>The design's columns that have not been dropped.</summary>
     public RowExpression[] Columns { get; private set; } = columns;
 
@@ -47,7 +50,12 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
         foreach (int i in aliased.Where(i => !mayDrop(Columns[i])))
         {
             var others = all[..i].Where(j => Math.Abs(transform[i][j]) * Math.Sqrt(_squares[j]) > 1e-4 * Math.Sqrt(_squares[i]));
-            throw NewtonFit.Collinear(Columns[i], [.. others.Select(j => Columns[j])]);
+            throw Within is not null && !others.Any()
+                ? new StudyRefusal(
+                    $"'{Columns[i].Name}' is constant within each {Within}, and only rows of the same {Within} are compared, so its effect "
+                        + "cannot be told from theirs; a regression without strata can estimate it, confounded by site"
+                )
+                : NewtonFit.Collinear(Columns[i], [.. others.Select(j => Columns[j])]);
         }
 
         (Columns, _transform) = ([.. all.Except(aliased).Select(i => Columns[i])], aliased is [] ? transform : null);
@@ -66,6 +74,18 @@ internal sealed class ColumnBasis(RowExpression[] columns, Predicate<RowExpressi
     {
         double[][] half = Array.ConvertAll(covariance, Original);
         return [.. half.Select((_, i) => Original(Array.ConvertAll(half, row => row[i])))];
+    }
+
+    /// <summary>Turns a score in the basis into that of <see cref="Columns"/>.</summary>
+    public double[] OriginalScore(double[] score)
+    {
+        double[] original = [.. score];
+        for (int i = 0; i < original.Length && _transform is not null; i++)
+        {
+            original[i] -= _transform[i].Take(i).Zip(original, (weight, value) => weight * value).Sum();
+        }
+
+        return original;
     }
 
     private static double[] Combine(double[][] vectors, double[] weights)

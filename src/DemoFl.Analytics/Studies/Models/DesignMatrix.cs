@@ -11,7 +11,7 @@ internal sealed class DesignMatrix
     /// <summary>The minimum rows per coefficient, so that the sums are too few to reconstruct rows.</summary>
     public const int RowsPerCoefficient = 10;
 
-    /// <summary>Each column with its term, and the category of each of the term's variables; -1 for a number.</summary>
+    /// <summary>Each column with its term, and the category of each of the term's variables; -1 for a number, and -1 - i for a spline's column i.</summary>
     private readonly List<(int[] Term, int[] Levels, RowExpression Value)> _columns = [];
 
     public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
@@ -39,7 +39,9 @@ internal sealed class DesignMatrix
             foreach (int variable in term)
             {
                 int[] margin = [.. term.Where(other => other != variable)];
-                var coded = Code(variables[variable], dropsReference: spanned.Exists(known => known.SequenceEqual(margin)));
+                var coded = formula.Splines.TryGetValue(variables[variable].Key, out var spline)
+                    ? [.. spline.Columns.Select((column, i) => (-2 - i, column))]
+                    : Code(variables[variable], dropsReference: spanned.Exists(known => known.SequenceEqual(margin)));
                 products = products.SelectMany(_ => coded, (before, next) => ((int, RowExpression)[])[.. before, next]);
                 spanned.AddRange(variables[variable].HasLevels ? [margin] : []);
             }
@@ -70,6 +72,10 @@ internal sealed class DesignMatrix
         where term.Length > 0 && !_columns.Exists(other => other.Term.Length > term.Length && !term.Except(other.Term).Any())
         select (NameOf(term), Enumerable.Range(0, _columns.Count).Where(i => _columns[i].Term != term).ToArray());
 
+    /// <summary>Each term with its columns.</summary>
+    public IEnumerable<(string Term, RowExpression[] Columns)> Terms =>
+        _columns.Where(c => c.Term is not []).GroupBy(c => c.Term, (term, columns) => (NameOf(term), columns.Select(c => c.Value).ToArray()));
+
     /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
     public bool IsInteraction(RowExpression column) =>
         _columns.Find(known => known.Value.Key == column.Key) is { Term.Length: > 1 } found && found.Levels.Any(level => level >= 0);
@@ -82,7 +88,8 @@ internal sealed class DesignMatrix
             if (term is not [var one] || levels[0] < 0)
             {
                 var parts = term.Zip(levels, (v, level) =>
-                    labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
+                    level < -1 ? $"{labels.Of(Variables[v] with { Name = Variables[v].Source })}, spline {-1 - level}"
+                    : labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
                 );
                 yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts)) { Column = index };
                 continue;
@@ -107,7 +114,7 @@ internal sealed class DesignMatrix
         + (long)
             Math.Min(
                 int.MaxValue,
-                formula.Terms.Sum(term => term.Aggregate(1.0, (n, v) => n * Math.Max(1, formula.Variables[v].Levels.Length)))
+                formula.Terms.Sum(term => term.Aggregate(1.0, (n, v) => n * WidthOf(formula, formula.Variables[v])))
             );
 
     /// <summary>Builds the design once every coefficient is known to rest on enough rows.</summary>
@@ -132,6 +139,14 @@ internal sealed class DesignMatrix
         {
             if (cells.Contains(false))
             {
+                if (term is [_] && !study.IsRelease3 && await study.TestAsync((design.SupportOf(study, term).Item1, study.IsSome)) is [[false]])
+                {
+                    throw new StudyRefusal(
+                        $"'{design.NameOf(term)}' is constant within each site{(study.IsStrict ? ", or nearly so" : "")}, so its effect cannot be "
+                            + "told from the sites', whose own totals it would show; use strata(site) to adjust for it"
+                    );
+                }
+
                 throw new StudyRefusal(
                     $"a coefficient of '{design.NameOf(term)}' would rest on too few rows ({study.Minimum}); "
                         + "leave the term out or merge categories"
@@ -139,6 +154,7 @@ internal sealed class DesignMatrix
             }
         }
 
+        await RequireRowsBetweenKnotsAsync(study, formula);
         return design;
     }
 
@@ -156,6 +172,27 @@ internal sealed class DesignMatrix
                 Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - of.Mean) / of.StandardDeviation).Evaluate,
                 Key = $"{x.Key} applied",
             };
+    }
+
+    private static int WidthOf(ModelFormula formula, RowExpression variable) =>
+        formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns.Length : Math.Max(1, variable.Levels.Length);
+
+    /// <summary>A spline's piece over a few rows would fit their values.</summary>
+    private static async Task RequireRowsBetweenKnotsAsync(Study study, ModelFormula formula)
+    {
+        foreach (var variable in formula.Variables.Where(variable => formula.Splines.ContainsKey(variable.Key)))
+        {
+            double[] inner = formula.Splines[variable.Key].Knots[1..^1];
+            var pieces = new Tabulation([variable], [.. inner.Select(knot => $"{knot}"), "above"], rows =>
+            {
+                double[] values = rows[variable];
+                return row => inner.Count(knot => knot < values[row]);
+            });
+            if (await study.HaveEnoughAsync(pieces) is [false])
+            {
+                throw new StudyRefusal($"a piece of '{variable.Name}' would rest on too few rows ({study.Minimum}); use fewer knots, or move them");
+            }
+        }
     }
 
     /// <summary>Merges rare categories, and puts each reference first. Neighbours on a scale are found before that.</summary>

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -33,6 +34,20 @@ internal sealed record FittedModel(
     /// <summary>The event that the model is about, such as "status = dead"; null for a numeric outcome.</summary>
     public string? Event { get; init; }
 
+    public bool IsRobust { get; init; }
+
+    /// <summary>Whether terms are tested by <see cref="Reduced"/>; otherwise by <see cref="Covariance"/>.</summary>
+    public bool HasLikelihoodTests { get; init; }
+
+    /// <summary>Tables whose second column is a statistic, and whose last is its p-value.</summary>
+    public ResultTable[] FurtherTests { get; init; } = [];
+
+    /// <summary>Notes on the method.</summary>
+    public string[] Remarks { get; init; } = [];
+
+    /// <summary>The coefficients of the fit's columns.</summary>
+    public double[] Estimates => Fit.Basis?.Original(Fit.Coefficients) ?? Fit.Coefficients;
+
     private StudyQuestion Question => Study.State.Question;
 
     public TaskResult ToResult(string title, JsonObject details, params string[] notes)
@@ -54,21 +69,14 @@ internal sealed record FittedModel(
             Columns = ["term", "coefficient", "std. error", .. ratios.Take(1), "95 % CI", "p"],
             Rows = Array.ConvertAll(lines, line => (object?[])[line.Label, .. CellsOf(line, all)]),
         };
-        ResultTable[] tests = [.. Tests()];
-        var printedTests = tests[^1] with
-        {
-            Rows =
-            [
-                .. tests[^1].Rows.Select(row => (object?[])[row[0], $"{row[1]:0.00}", .. row[2..^1], TestResult.TextOf((double?)row[^1])]),
-            ],
-        };
-        (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, Question.Robust, Event);
+        ResultTable[] tests = HasLikelihoodTests ? [.. Tests()] : [WaldTests()];
+        (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, IsRobust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
-        return new TaskResult($"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}", [coefficients, .. tests])
+        return new TaskResult($"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}", [coefficients, .. tests, .. FurtherTests])
         {
-            Shown = [printed, printedTests],
+            Shown = [printed, .. FurtherTests.Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
             Details = details,
-            Notes = [.. notes, .. Notes(all)],
+            Notes = [.. notes, .. Remarks, .. Notes(all)],
             Figure = ForestPlot.Of(lines[(Design.HasIntercept ? 1 : 0)..], all, Ratio),
         };
     }
@@ -76,13 +84,40 @@ internal sealed record FittedModel(
     /// <summary>One per column of the design. That of a dropped column is undefined.</summary>
     private Coefficient[] Coefficients()
     {
-        double[] estimates = Fit.Basis?.Original(Fit.Coefficients) ?? Fit.Coefficients;
+        double[] estimates = Estimates;
         var distribution = Freedom is { } freedom ? new StudentDistribution(freedom) : StudentDistribution.Normal;
         return Array.ConvertAll(Design.Columns, column =>
             Array.FindIndex(Fit.Columns, kept => kept.Key == column.Key) is >= 0 and int i
                 ? Coefficient.Of(column.Name, estimates[i], Math.Sqrt(Dispersion * Covariance[i][i]), distribution)
                 : new Coefficient(column.Name, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN, double.NaN)
         );
+    }
+
+    /// <summary>The indices in the fit of those columns that it has not dropped.</summary>
+    public int[] IndicesOf(RowExpression[] columns) =>
+        [.. Enumerable.Range(0, Fit.Columns.Length).Where(i => Array.Exists(columns, column => column.Key == Fit.Columns[i].Key))];
+
+    /// <summary>Tests whether some entries of a vector are 0, given its covariance.</summary>
+    public static TestResult QuadraticTest(string name, double[] vector, double[][] covariance, int[] entries)
+    {
+        var factor = new CholeskyFactor(Array.ConvertAll(entries, i => Array.ConvertAll(entries, j => covariance[i][j])));
+        double[] part = Array.ConvertAll(entries, i => vector[i]);
+        return TestResult.ChiSquared(name, factor.Dependent is [] ? part.Zip(factor.Solve(part), (a, b) => a * b).Sum() : double.NaN, part.Length);
+    }
+
+    private static ResultTable Printed(ResultTable tests) =>
+        tests with
+        {
+            Rows = [.. tests.Rows.Select(row => (object?[])[row[0], $"{row[1]:0.00}", .. row[2..^1], TestResult.TextOf((double?)row[^1])])],
+        };
+
+    private ResultTable WaldTests()
+    {
+        var terms = Design.Terms.Where(term => Design.Droppable.Any(droppable => droppable.Term == term.Term));
+        var tests = terms
+            .Prepend((Term: "all terms", Columns: [.. Design.Terms.SelectMany(term => term.Columns)]))
+            .Select(term => QuadraticTest(term.Term, Estimates, Covariance, IndicesOf(term.Columns)));
+        return new("tests", "Wald tests", ["term", "chi-squared", "df", "p"], [.. tests.Where(test => test.Freedom > 0).Select(test => test.Cells)]);
     }
 
     private static string Text(double value) => double.IsFinite(value) ? NumberText.Of(value) : ResultTable.TextOf(value);
@@ -135,15 +170,15 @@ internal sealed record FittedModel(
 
         if (Question.Weights is { } weights)
         {
-            yield return $"Weighted by {weights}.{(Question.Robust ? "" : " For sampling or propensity weights, set robust.")}";
+            yield return $"Weighted by {weights}.{(IsRobust ? "" : " For sampling or propensity weights, set robust.")}";
         }
 
-        if (Question.Robust)
+        if (IsRobust && HasLikelihoodTests)
         {
-            yield return $"Standard errors are robust (sandwich, HC0). The {(Freedom is null ? "likelihood-ratio" : "F")} tests are not.";
+            yield return $"The {(Freedom is null ? "likelihood-ratio" : "F")} tests are not robust.";
         }
 
-        if (Design.Columns.Length > ModelAnalysis.MaxTestedColumns)
+        if (HasLikelihoodTests && Design.Columns.Length > ModelAnalysis.MaxTestedColumns)
         {
             yield return $"Single terms are tested only up to {ModelAnalysis.MaxTestedColumns} coefficients.";
         }

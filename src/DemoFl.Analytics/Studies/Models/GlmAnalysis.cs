@@ -13,6 +13,12 @@ internal sealed class GlmAnalysis : ModelAnalysis
     private readonly RowExpression _outcome;
     private readonly RegressionFamily _family;
 
+    /// <summary>What turns a deviance into minus twice the log-likelihood; known after the fit.</summary>
+    private double _constant;
+
+    /// <summary>The intercepts that stay at the sites; known after the fit.</summary>
+    private long _strata;
+
     public GlmAnalysis(StudyQuestion question)
         : base(question)
     {
@@ -29,28 +35,78 @@ internal sealed class GlmAnalysis : ModelAnalysis
         };
         _outcome =
             _family == RegressionFamily.Binomial || BinaryOutcome.IsOne(outcome) ? BinaryOutcome.Require(outcome) : outcome.RequireNumber();
+        string? problem = Formula.Groups.Random switch
+        {
+            not null when IsRobust => "a random intercept takes neither robust errors nor propensity weights; use cluster() instead",
+            { Fields.IsEmpty: true } when !question.IsApproved =>
+                "the sums of a few sites' random intercepts can be solved for each site; use strata(site), or ask in a plan that the owners approve",
+            _ => null,
+        };
+        if (problem is not null)
+        {
+            throw new ExpressionException(question.Formula!, problem);
+        }
     }
 
-    public override IEnumerable<RowExpression> Variables => [_outcome, .. Formula.Variables, .. Multipliers];
+    public override IEnumerable<RowExpression> Variables => [_outcome, .. Predictors];
+
+    /// <summary>Whether the formula has only terms.</summary>
+    public bool IsPlain => Formula is { Offsets: [], Groups.IsEmpty: true };
 
     protected override RowExpression Outcome => _outcome;
 
-    public override async Task<TaskResult> RunAsync(Study study)
+    protected override SiteStrata? Strata => Formula.Groups.Strata;
+
+    public static string TitleOf(RegressionFamily family) =>
+        family switch
+        {
+            RegressionFamily.Gaussian => "Linear regression",
+            RegressionFamily.Binomial => "Logistic regression",
+            _ => "Poisson regression",
+        };
+
+    /// <summary>The model without a random intercept, and the outcome as it is modelled.</summary>
+    public async Task<(FittedModel Model, RowExpression Outcome)> FitAsync(Study study, bool withTests)
     {
         if (await study.HaveEnoughAsync(Tabulation.Of().Varying(_outcome)) is [false])
         {
             throw new StudyRefusal($"too few rows differ from the rest in '{_outcome.Name}' ({study.Minimum}); widen the filter");
         }
 
-        var design = await DesignAsync(study, hasBaseline: false);
-        var outcome = BinaryOutcome.Oriented(study, (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0], followsWords: false);
-        double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(rows, outcome)]);
-        double intercept = totals is []
-            ? throw Dominance.Refusal
-            : RowFit.EffectsOf(_family, totals[0] / totals[1]) - (totals[2] / totals[1]);
-        var model = await FitAsync(study, design, intercept, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        var design = await DesignAsync(study);
+        var outcome = (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0];
+        if (Strata is not null)
+        {
+            _strata = await Strata.CountAsync(study, design.Columns.Length, rows => stratum => SiteStrata.IsInformative(_family, rows[outcome], stratum));
+        }
 
-        var (deviance, constant, freedom) = (model.Fit.Deviance, -2 * totals[3], study.Rows - model.Fit.Columns.Length);
+        double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(rows, outcome)]);
+        _constant = totals is [] ? throw Dominance.Refusal : -2 * totals[3];
+        double intercept = RowFit.EffectsOf(_family, totals[0] / totals[1]) - (totals[2] / totals[1]);
+        var model = await FitAsync(study, design, intercept, withTests, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        return (model, outcome);
+    }
+
+    public override async Task<TaskResult> RunAsync(Study study)
+    {
+        var (model, outcome) = await FitAsync(study, withTests: HasLikelihoodTests);
+        outcome = BinaryOutcome.Oriented(study, outcome, followsWords: false);
+        var (deviance, freedom) = (model.Fit.Deviance, study.Rows - model.Fit.Columns.Length - _strata);
+        var (isLinear, isCount) = (_family == RegressionFamily.Gaussian, _family == RegressionFamily.Poisson);
+        model = model with
+        {
+            Event = outcome.HasLevels || _family == RegressionFamily.Binomial ? BinaryOutcome.EventOf(outcome) : null,
+            Ratio = isLinear ? null : $"{(isCount ? "rate" : "odds")} ratio",
+            Criterion = d => d + _constant,
+            Remarks = [.. model.Remarks, .. SiteRemarks()],
+        };
+        if (Formula.Groups.Random is { } group)
+        {
+            return await RandomIntercept.AddAsync(model, _family, group, rows => RowsOf(rows, outcome, model.Fit), _constant);
+        }
+
+        model = isLinear ? model with { Dispersion = IsRobust ? 1 : deviance / freedom, Freedom = freedom } : model;
+        model = await WithHeterogeneityAsync(model, (rows, fit, _) => SumsOf(rows, outcome, fit, ofResiduals: false));
         var details = new JsonObject
         {
             ["family"] = _family.ToString().ToLowerInvariant(),
@@ -58,57 +114,55 @@ internal sealed class GlmAnalysis : ModelAnalysis
             ["nullDeviance"] = model.Reduced[0].Fit.Deviance,
             ["freedom"] = freedom,
         };
-        model = model with { Event = outcome.HasLevels || _family == RegressionFamily.Binomial ? BinaryOutcome.EventOf(outcome) : null };
-        if (_family == RegressionFamily.Gaussian)
+        if (isLinear)
         {
-            return LinearResult(model, details, constant);
+            return LinearResult(model, details, freedom);
         }
 
-        bool isCount = _family == RegressionFamily.Poisson;
-        if (isCount && !Question.Robust && deviance > 2 * freedom)
+        if (isCount && !IsRobust && deviance > 2 * freedom)
         {
             study.Warnings.Add("The counts are overdispersed, so the standard errors are too small. Set robust.");
         }
 
-        double aic = deviance + constant + (2 * model.Fit.Columns.Length);
+        double aic = deviance + _constant + (2 * (study.Rows - freedom));
         details["aic"] = JsonOutput.Number(aic);
-        return (model with { Criterion = d => d + constant, Ratio = isCount ? "rate ratio" : "odds ratio" }).ToResult(
-            isCount ? "Poisson regression" : "Logistic regression",
-            details,
-            $"Deviance {NumberText.Trimmed(deviance, 6)} on {freedom} degrees of freedom; AIC {aic:0.0}."
-        );
+        return model.ToResult(TitleOf(_family), details, $"Deviance {NumberText.Trimmed(deviance, 6)} on {freedom} degrees of freedom; AIC {aic:0.0}.");
     }
 
-    private TaskResult LinearResult(FittedModel model, JsonObject details, double constant)
+    private IEnumerable<string> SiteRemarks() =>
+        Strata is not null ? [$"Each {Strata.Name} has an intercept of its own, which stays at the site."]
+        : Formula.Groups.Random is { Fields.IsEmpty: true } ? []
+        : [SiteStrata.Unadjusted];
+
+    private TaskResult LinearResult(FittedModel model, JsonObject details, long freedom)
     {
-        var (n, width, squares) = (model.Study.Rows, model.Fit.Columns.Length, model.Fit.Deviance);
-        var (variance, unexplained) = (squares / (n - width), squares / model.Reduced[0].Fit.Deviance);
-        model = model with
-        {
-            Criterion = sum => (n * (1 + Math.Log(2 * Math.PI * sum / n))) + constant,
-            Dispersion = Question.Robust ? 1 : variance,
-            Freedom = n - width,
-        };
+        var (n, squares) = (model.Study.Rows, model.Fit.Deviance);
+        var (deviation, unexplained) = (Math.Sqrt(squares / freedom), squares / model.Reduced[0].Fit.Deviance);
+        model = model with { Criterion = sum => (n * (1 + Math.Log(2 * Math.PI * sum / n))) + _constant };
 
         // As in R, the residual variance counts as a parameter.
-        double aic = model.Criterion(squares) + (2 * (width + 1));
-        double adjusted = 1 - (unexplained * (n - (model.Design.HasIntercept ? 1 : 0)) / (n - width));
-        (details["aic"], details["residualSd"]) = (JsonOutput.Number(aic), JsonOutput.Number(Math.Sqrt(variance)));
+        double aic = model.Criterion(squares) + (2 * (n - freedom + 1));
+        double adjusted = 1 - (unexplained * (n - (model.Design.HasIntercept ? 1 : _strata)) / freedom);
+        (details["aic"], details["residualSd"]) = (JsonOutput.Number(aic), JsonOutput.Number(deviation));
         (details["rSquared"], details["adjustedRSquared"]) = (JsonOutput.Number(1 - unexplained), JsonOutput.Number(adjusted));
         return model.ToResult(
-            "Linear regression",
+            TitleOf(_family),
             details,
-            $"Residual SD {NumberText.Of(Math.Sqrt(variance))} on {n - width} degrees of freedom; "
-                + $"R² {1 - unexplained:0.000}, adjusted {adjusted:0.000}; AIC {aic:0.0}."
+            $"Residual SD {NumberText.Of(deviation)} on {freedom} degrees of freedom; "
+                + $"R²{(Strata is null ? "" : " within strata")} {1 - unexplained:0.000}, adjusted {adjusted:0.000}; AIC {aic:0.0}."
         );
     }
 
-    private LikelihoodSums SumsOf(StudyRows rows, RowExpression outcome, NewtonFit fit, bool ofResiduals)
+    private GlmRows RowsOf(StudyRows rows, RowExpression outcome, NewtonFit fit)
     {
         var columns = fit.ValuesAt(rows).Select(values => (Func<int, double>)(row => values[row]));
-        var model = new GlmRows(_family, rows[outcome], [.. columns], WeightsOf(rows), OffsetsOf(rows));
-        return model.SumsAt(fit.Coefficients, rows.Cancellation, ofResiduals);
+        return new GlmRows(_family, rows[outcome], [.. columns], WeightsOf(rows), OffsetsOf(rows)) { Clusters = ClustersOf(rows) };
     }
+
+    private LikelihoodSums SumsOf(StudyRows rows, RowExpression outcome, NewtonFit fit, bool ofResiduals) =>
+        Strata is null
+            ? RowsOf(rows, outcome, fit).SumsAt(fit.Coefficients, rows.Cancellation, ofResiduals)
+            : Strata.Profile(rows, RowsOf(rows, outcome, fit), fit.Coefficients).SumsAt(new double[fit.Columns.Length], rows.Cancellation, ofResiduals);
 
     /// <summary>Weighted sums of outcome, exposure and offset, for the first intercept; the likelihood's constant.</summary>
     private (double[], RowWeights) TotalsOf(StudyRows rows, RowExpression outcome)

@@ -16,6 +16,24 @@ internal sealed record GlmRows(
     double[]? Offsets = null
 )
 {
+    /// <summary>Each row's cluster, whose scores are added before their outer product; null if rows are independent.</summary>
+    public double[]? Clusters { get; init; }
+
+    /// <summary>The linear predictor with the offsets.</summary>
+    public double[] PredictorAt(double[] coefficients)
+    {
+        double[] predictor = [.. Offsets ?? new double[Outcome.Length]];
+        foreach (var (column, coefficient) in Columns.Zip(coefficients))
+        {
+            for (int row = 0; row < predictor.Length; row++)
+            {
+                predictor[row] += coefficient * column(row);
+            }
+        }
+
+        return predictor;
+    }
+
     /// <exception cref="NoAnswerException">A Poisson outcome is negative.</exception>
     public static void RequireValid(RegressionFamily family, string name, double[] outcome)
     {
@@ -29,6 +47,7 @@ internal sealed record GlmRows(
     public LikelihoodSums SumsAt(double[] coefficients, CancellationToken cancellation, bool ofResiduals = false)
     {
         var (sums, x, total, largest) = (new LikelihoodSums(Columns.Length), new double[Columns.Length], 0.0, 0.0);
+        var clusters = ofResiduals && Clusters is not null ? new ClusterScores(Clusters) : null;
         for (int row = 0; row < Outcome.Length; row++)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -45,10 +64,11 @@ internal sealed record GlmRows(
             sums.Deviance += caseWeight * deviance;
             LikelihoodSums.AddTo(sums.Score, score, x);
             sums.AddOuter(weight, x);
+            clusters?.Add(row, score, x);
             (total, largest) = (total + weight, Math.Max(largest, weight));
         }
 
         sums.Weights = new RowWeights(Outcome.Length, largest, total);
-        return sums;
+        return clusters?.Products(x.Length) ?? sums;
     }
 }

@@ -17,9 +17,15 @@ internal abstract class ModelAnalysis : Analysis
     {
         Formula = new ModelFormula(Scope, question.Formula);
         _weights = question.Weights is { } text ? Scope.Bind(text).RequireNumber() : null;
+        if (question.IsStrict && Formula.Splines.Count > 0)
+        {
+            throw new ExpressionException(question.Formula!, "knots can single out a row; ask in a plan that the owners approve, or at level audited");
+        }
     }
 
     public override IEnumerable<RowExpression> Multipliers => Formula.Offsets.Append(_weights).OfType<RowExpression>();
+
+    public override RowExpression? Unit => Formula.Groups.Unit;
 
     public override long MaxValues
     {
@@ -36,7 +42,7 @@ internal abstract class ModelAnalysis : Analysis
         get
         {
             RowExpression[] multiplier = _weights is null ? [] : [_weights];
-            var terms = Formula.Terms.Select(term => Array.ConvertAll(term, i => Formula.Variables[i])).Append([Outcome]).Append([]);
+            var terms = Formula.Terms.SelectMany(Expanded).Concat([[Outcome], Strata?.Factors ?? [], []]);
             return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])];
         }
     }
@@ -46,13 +52,49 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The outcome or event, which the score multiplies with every column.</summary>
     protected abstract RowExpression Outcome { get; }
 
+    /// <summary>The groups with an intercept or baseline of their own; null if the model has one intercept for all sites.</summary>
+    protected abstract SiteStrata? Strata { get; }
+
+    /// <summary>The variables apart from the outcome.</summary>
+    protected IEnumerable<RowExpression> Predictors => [.. Formula.Variables, .. Multipliers, .. Formula.Groups.Variables];
+
+    protected bool IsRobust => Question.Robust || Propensity is not null || Formula.Groups.Cluster is not null;
+
+    /// <summary>Whether terms are tested by refitting. Correlated rows and estimated weights need Wald tests instead.</summary>
+    protected bool HasLikelihoodTests => Propensity is null && Formula.Groups is { Random: null, Cluster: null };
+
+    /// <summary>Whether clustered errors are scaled by G / (G - 1) for G clusters.</summary>
+    protected virtual bool AdjustsForClusters => true;
+
+    /// <summary>The groups at all sites.</summary>
+    public static async Task<long> CountGroupsAsync(Study study, RowExpression group) =>
+        (long)(await study.SumAsync(1, rows => [rows[group].Distinct().Count()]))[0];
+
+    protected double[]? ClustersOf(StudyRows rows) => Formula.Groups.Cluster is { } cluster ? rows[cluster] : null;
+
+    /// <summary>Tests whether effects differ between sites, if the formula names strata.</summary>
+    protected async Task<FittedModel> WithHeterogeneityAsync(FittedModel model, ModelSums sumsOf) =>
+        Formula.Groups.Strata is null ? model
+        : IsRobust ? model with { Remarks = [.. model.Remarks, "Effects are tested for differences between sites only without robust errors."] }
+        : await Heterogeneity.AddAsync(model, rows => sumsOf(rows, model.Fit, ofResiduals: false));
+
+    /// <summary>A term as products of variables, one for each column of its splines.</summary>
+    private IEnumerable<RowExpression[]> Expanded(int[] term) =>
+        term.Select(i => Formula.Variables[i])
+            .Select(variable => Formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns : [variable])
+            .Aggregate(
+                (IEnumerable<RowExpression[]>)[[]],
+                (products, columns) => products.SelectMany(_ => columns, (before, next) => (RowExpression[])[.. before, next])
+            );
+
     /// <summary>The design, once it has passed the rules on small cells and the linear test.</summary>
-    protected async Task<DesignMatrix> DesignAsync(Study study, bool hasBaseline)
+    protected async Task<DesignMatrix> DesignAsync(Study study)
     {
+        bool hasBaseline = Strata is not null;
         var design = await DesignMatrix.OfAsync(study, Formula, hasBaseline);
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
         RowExpression[] columns = [.. design.Columns, .. outcome.IsIndicator ? [outcome] : (RowExpression[])[]];
-        await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome));
+        await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome), Strata);
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await DesignMatrix.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
@@ -65,7 +107,7 @@ internal abstract class ModelAnalysis : Analysis
 
     /// <summary>The case weights. Zero is refused, because weightless rows would pad the counts of a tiny subgroup.</summary>
     protected double[] WeightsOf(StudyRows rows) =>
-        _weights is null ? rows[RowExpression.One]
+        _weights is null ? rows[Propensity?.Weight ?? RowExpression.One]
         : Array.TrueForAll(rows[_weights], weight => weight > 0) ? rows[_weights]
         : throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
 
@@ -80,11 +122,12 @@ internal abstract class ModelAnalysis : Analysis
     /// <param name="study">The question.</param>
     /// <param name="design">The columns.</param>
     /// <param name="intercept">The intercept to start from.</param>
+    /// <param name="withTests">Whether to fit the models without one term too.</param>
     /// <param name="sumsOf">A site's sums.</param>
-    protected async Task<FittedModel> FitAsync(Study study, DesignMatrix design, double intercept, ModelSums sumsOf)
+    protected async Task<FittedModel> FitAsync(Study study, DesignMatrix design, double intercept, bool withTests, ModelSums sumsOf)
     {
         var full = Begin([.. Enumerable.Range(0, design.Columns.Length)]);
-        var tested = design.Columns.Length <= MaxTestedColumns ? design.Droppable : [];
+        var tested = withTests && design.Columns.Length <= MaxTestedColumns ? design.Droppable : [];
         (string Term, NewtonFit Fit)[] reduced =
         [
             ("all terms", Begin(design.HasIntercept ? [0] : [])),
@@ -93,21 +136,34 @@ internal abstract class ModelAnalysis : Analysis
         await IterateAsync(study, [full, .. reduced.Select(model => model.Fit)], (rows, fit) => sumsOf(rows, fit, ofResiduals: false));
 
         var covariance = CreateMatrix.DenseOfRowArrays(full.Covariance!);
-        if (Question.Robust)
+        if (IsRobust)
         {
             double[] sums = await SumAsync(study, [full], (rows, fit) => sumsOf(rows, fit, ofResiduals: true));
             var residuals = sums is [] ? throw Dominance.Refusal : new LikelihoodSums(full.Columns.Length, sums);
             covariance *= CreateMatrix.DenseOfRowArrays(residuals.Information) * covariance;
         }
 
-        return new FittedModel(study, design, full, full.Basis?.Original(covariance.ToRowArrays()) ?? covariance.ToRowArrays(), reduced);
+        string[] remarks = Question.Robust ? ["Standard errors are robust (sandwich, HC0)."] : [];
+        if (Formula.Groups.Cluster is { } cluster)
+        {
+            long clusters = await CountGroupsAsync(study, cluster);
+            covariance *= AdjustsForClusters ? clusters / (clusters - 1.0) : 1;
+            remarks = [$"Standard errors are clustered by {cluster.Name} ({clusters:N0} clusters)."];
+        }
+
+        return new FittedModel(study, design, full, full.Basis?.Original(covariance.ToRowArrays()) ?? covariance.ToRowArrays(), reduced)
+        {
+            IsRobust = IsRobust,
+            HasLikelihoodTests = withTests,
+            Remarks = remarks,
+        };
 
         NewtonFit Begin(int[] indices)
         {
             var columns = Array.ConvertAll(indices, i => design.Columns[i]);
             return new(columns, Array.ConvertAll(indices, i => i == 0 && design.HasIntercept ? intercept : 0))
             {
-                Basis = study.IsRelease3 ? null : new ColumnBasis(columns, design.IsInteraction),
+                Basis = study.IsRelease3 ? null : new ColumnBasis(columns, design.IsInteraction) { Within = Strata?.Name },
             };
         }
     }

@@ -24,6 +24,7 @@ internal sealed class ModelFormula
         }
 
         (_scope, Response, _text) = (scope, left, text!);
+        Groups = new FormulaGroups(scope);
         ulong[] terms = [.. Expand(right).OrderBy(ulong.PopCount)];
         int[] used = [.. Enumerable.Range(0, _named.Count).Where(i => terms.Any(term => Has(term, i)))];
         Variables = Array.ConvertAll(used, i => _named[i]);
@@ -39,6 +40,11 @@ internal sealed class ModelFormula
 
     /// <summary>Each term's ascending indices into <see cref="Variables"/>. Main effects come first.</summary>
     public int[][] Terms { get; }
+
+    public FormulaGroups Groups { get; }
+
+    /// <summary>The knots and columns of each variable that is written <c>ns(x, knots)</c>, by its key. Its own values are those of x.</summary>
+    public Dictionary<string, (double[] Knots, RowExpression[] Columns)> Splines { get; } = [];
 
     public List<RowExpression> Offsets { get; } = [];
 
@@ -113,7 +119,8 @@ internal sealed class ModelFormula
                     "put arithmetic in a formula inside I(), as in I(age^2) or I(age / 10)"
                 ),
                 (SyntaxKind.Call, "offset", [var value]) => Offset(value),
-                (SyntaxKind.Call, "strata", _) => throw syntax.Error("survival models are always stratified by site, and by nothing else"),
+                (SyntaxKind.Call, "ns", _) => [TermOf(Spline(syntax))],
+                _ when Groups.TryAdd(syntax) => [],
                 (SyntaxKind.Call, "C" or "factor" or "as.factor" or "relevel", { Length: <= 2 }) => [TermOf(Categorical(syntax))],
                 _ => [TermOf(Bind(syntax))],
             }
@@ -138,6 +145,15 @@ internal sealed class ModelFormula
     {
         Offsets.Add(_scope.Bind(value).RequireNumber());
         return [];
+    }
+
+    private RowExpression Spline(Syntax call)
+    {
+        var (x, spline) = (_scope.Bind(call.Operands[0]).RequireNumber(), NaturalSpline.Of(_scope, call));
+        var variable = x with { Name = call.Source, Key = $"ns {x.Key} {string.Join(',', spline.Knots)}", Type = FieldType.Number, Levels = [] };
+        var columns = Enumerable.Range(1, spline.Width).Select(i => _scope.Bind($"{call.Source[..^1]}, column = {i})") with { Name = $"{call.Source}[{i}]" });
+        Splines[variable.Key] = (spline.Knots, [.. columns]);
+        return variable;
     }
 
     /// <summary>A variable's main effect. A date counts as its days since 1970, as in R.</summary>

@@ -41,7 +41,7 @@ internal static class SurvivalPlot
             }
         }
 
-        if (test is not null)
+        if (groups.Length > 1)
         {
             // Curves that stay high leave the lower left corner free, and those that fall early the upper right one.
             bool fallsEarly = groups.Any(g =>
@@ -54,7 +54,7 @@ internal static class SurvivalPlot
                 canvas.Text(x + 32, top + (RowHeight * index), SvgCanvas.Shortened(label, 2 * MaxLabel), "start");
             }
 
-            canvas.Text(x, top + (RowHeight * groups.Length), $"Log-rank {test.Probability}", "start");
+            canvas.Text(x, top + (RowHeight * groups.Length), test is null ? "" : $"Log-rank {test.Probability}", "start");
         }
 
         return canvas.ToString();

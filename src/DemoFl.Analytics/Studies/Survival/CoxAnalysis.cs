@@ -14,31 +14,53 @@ internal sealed class CoxAnalysis : ModelAnalysis
     private readonly SurvivalOutcome _outcome;
 
     public CoxAnalysis(StudyQuestion question)
-        : base(question) => _outcome = SurvivalOutcome.Of(Scope, Formula.Response);
+        : base(question)
+    {
+        _outcome = SurvivalOutcome.Of(Scope, Formula.Response);
+        if (Formula.Groups.Random is not null)
+        {
+            throw new ExpressionException(question.Formula!, "a Cox model takes no random intercept; use cluster() or strata()");
+        }
+    }
 
-    public override IEnumerable<RowExpression> Variables => [_outcome.Time, _outcome.Event, .. Formula.Variables, .. Multipliers];
-
-    protected override RowExpression Outcome => _outcome.Event;
+    public override IEnumerable<RowExpression> Variables => [.. _outcome.Variables, .. Predictors];
 
     public override RowExpression SortedBy => _outcome.Time;
 
     /// <summary>Risks are compared only within a site's risk sets.</summary>
     public override bool PoolsWeights => false;
 
+    protected override RowExpression Outcome => _outcome.Event;
+
+    protected override SiteStrata Strata => Formula.Groups.Strata ?? new SiteStrata([]);
+
+    protected override bool AdjustsForClusters => false;
+
     public override async Task<TaskResult> RunAsync(Study study)
     {
         var outcome = _outcome.Oriented(study);
         long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
-        var design = await DesignAsync(study, hasBaseline: true);
-        var model = await FitAsync(study, design, intercept: 0, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        var design = await DesignAsync(study);
+        if (Strata.Factors is not [])
+        {
+            await Strata.CountAsync(study, design.Columns.Length, rows => stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0));
+        }
+
+        LikelihoodSums Sums(StudyRows rows, NewtonFit fit, bool ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals);
+        var model = await WithHeterogeneityAsync(await FitAsync(study, design, intercept: 0, HasLikelihoodTests, Sums), Sums);
+        if (Question.PhTest is { } transform)
+        {
+            model = await ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
+        }
+
         return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event) }).ToResult(
             "Cox regression",
             new JsonObject { ["events"] = events },
-            $"{events:N0} events. Stratified by site, with Efron's method for ties."
+            $"{events:N0} events. Stratified by {Strata.Name}, with Efron's method for ties."
         );
     }
 
-    private LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, NewtonFit fit, bool ofResiduals)
+    private LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, NewtonFit fit, bool ofResiduals, Func<double, double>? factorAt = null)
     {
         var ((times, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
         foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
@@ -47,11 +69,32 @@ internal sealed class CoxAnalysis : ModelAnalysis
         }
 
         LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
-        var stratum = new EfronLikelihood(times, events, WeightsOf(rows), predictor, columns);
-        var sums = ofResiduals ? stratum.Residuals() : stratum.Sums();
+        var (sums, weights, starts) = (new LikelihoodSums(columns.Length), WeightsOf(rows), outcome.StartsOf(rows));
+        var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids) : null;
+        foreach (int[]? stratum in Strata.Factors is [] ? [null] : (int[]?[])Strata.Of(rows).Rows)
+        {
+            double[] Part(double[] values) => stratum is null ? values : Array.ConvertAll(stratum, row => values[row]);
+            var likelihood = new EfronLikelihood(Part(times), Part(events), Part(weights), Part(predictor), Array.ConvertAll(columns, Part))
+            {
+                Starts = starts is null ? null : Part(starts),
+            };
+            if (!ofResiduals)
+            {
+                LikelihoodSums.AddTo(sums.Values, 1, likelihood.Sums(factorAt).Values);
+            }
+            else if (clusters is null)
+            {
+                likelihood.Residuals((_, score) => sums.AddOuter(1, score));
+            }
+            else
+            {
+                likelihood.Residuals((row, score) => clusters.Add(stratum?[row] ?? row, 1, score));
+            }
+        }
 
         // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
-        sums.Weights = RowWeights.Of(stratum.Risks) with { Rows = (int)events.Sum() };
+        sums = clusters?.Products(columns.Length) ?? sums;
+        sums.Weights = RowWeights.Of([.. predictor.Select((value, row) => weights[row] * Math.Exp(value))]) with { Rows = (int)events.Sum() };
         return sums;
     }
 }

@@ -14,18 +14,26 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
     private readonly double[] _x = new double[columns.Length];
     private readonly double[] _mean = new double[columns.Length];
 
+    /// <summary>The time of the event that is being visited.</summary>
+    private double _time;
+
     /// <summary>Centring changes no result, and avoids cancellation in the information. A constant column becomes exactly 0.</summary>
     private readonly double[] _centres = Array.ConvertAll(columns, c => c is [] ? 0 : c[0] + c.Average(x => x - c[0]));
 
-    /// <summary>Each row's weight times its relative hazard.</summary>
-    public double[] Risks { get; } = [.. predictor.Select((value, row) => weights[row] * Math.Exp(value))];
+    /// <summary>The times after which rows are at risk; null if all are from the start.</summary>
+    public double[]? Starts { get; init; }
 
-    public LikelihoodSums Sums()
+    /// <summary>Each row's weight times its relative hazard.</summary>
+    private double[] Risks { get; } = [.. predictor.Select((value, row) => weights[row] * Math.Exp(value))];
+
+    /// <summary>The sums, with each event's terms multiplied by a function of its time, if one is given.</summary>
+    public LikelihoodSums Sums(Func<double, double>? factorAt = null)
     {
         var sums = new LikelihoodSums(columns.Length);
         double[] hazards = Cumulate(
             (weight, risk) =>
             {
+                weight *= factorAt?.Invoke(_time) ?? 1;
                 sums.Deviance += 2 * weight * Math.Log(risk);
                 sums.AddOuter(-weight, _mean);
                 return (weight / risk, 0);
@@ -33,7 +41,7 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
         );
         for (int row = 0; row < times.Length; row++)
         {
-            var (observed, expected) = (weights[row] * events[row], Risks[row] * hazards[row]);
+            var (observed, expected) = (events[row] == 0 ? 0 : weights[row] * (factorAt?.Invoke(times[row]) ?? 1), Risks[row] * hazards[row]);
             sums.Deviance -= 2 * observed * predictor[row];
             LikelihoodSums.AddTo(sums.Score, observed - expected, Load(row));
             sums.AddOuter(expected, _x);
@@ -42,10 +50,9 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
         return sums;
     }
 
-    /// <summary>The outer products of the weighted score residuals, for the robust variance of Lin and Wei (1989).</summary>
-    public LikelihoodSums Residuals()
+    /// <summary>Passes each row's weighted score residual, for the robust variance of Lin and Wei (1989).</summary>
+    public void Residuals(Action<int, double[]> take)
     {
-        var sums = new LikelihoodSums(columns.Length);
         double[] hazards = Cumulate((weight, risk) => (weight / risk, 0));
         double[][] weighted = [.. columns.Select((_, i) => Cumulate((weight, risk) => (weight / risk * _mean[i], 0)))];
         double[][] means = [.. columns.Select((_, i) => Cumulate((_, _) => (0, _mean[i])))];
@@ -57,10 +64,8 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
                 x[i] = (weights[row] * events[row] * (x[i] - means[i][row])) - (Risks[row] * ((x[i] * hazards[row]) - weighted[i][row]));
             }
 
-            sums.AddOuter(1, x);
+            take(row, x);
         }
-
-        return sums;
     }
 
     /// <summary>
@@ -72,8 +77,17 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
     {
         var (result, steps) = (new double[times.Length], new double[times.Length]);
         var (risk, moment, tiedMoment) = (0.0, new double[columns.Length], new double[columns.Length]);
+        var leaving = new Queue<int>(Starts is null ? [] : Enumerable.Range(0, times.Length).OrderByDescending(row => Starts[row]));
+        var entries = new List<(int Row, int First)>();
         foreach (var (first, end) in SurvivalOutcome.Ties(times))
         {
+            // Going back in time, a row leaves the risk set at its start.
+            for (_time = times[first]; leaving.TryPeek(out int late) && Starts![late] >= _time; entries.Add((leaving.Dequeue(), first)))
+            {
+                risk -= Risks[late];
+                LikelihoodSums.AddTo(moment, -Risks[late], Load(late));
+            }
+
             var (tied, tiedWeight, tiedRisk, correction) = (0.0, 0.0, 0.0, 0.0);
             Array.Clear(tiedMoment);
             for (int row = first; row < end; row++)
@@ -109,9 +123,10 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
         double earlier = 0;
         for (int row = times.Length - 1; row >= 0; row--)
         {
-            result[row] += earlier += steps[row];
+            result[row] += steps[row] = earlier += steps[row];
         }
 
+        entries.ForEach(entry => result[entry.Row] -= steps[entry.First]);
         return result;
     }
 

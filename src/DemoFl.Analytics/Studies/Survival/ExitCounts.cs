@@ -12,14 +12,22 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
 {
     private readonly int[] _groups = [.. Enumerable.Range(0, by?.Levels.Length ?? 1)];
 
+    private readonly int _cells = grid.HoldsAllTimes ? Exits.Cells / 2 : Exits.Cells;
+
     /// <summary>Curves on the whole grid, for level audited.</summary>
-    public async Task<SurvivalCurve[]> CurvesAsync() =>
-        Array.ConvertAll(await CountAsync(Array.ConvertAll(_groups, _ => grid.Edges)), exits => new SurvivalCurve(
-            grid.Edges,
-            exits,
-            study.MinRows,
-            false
-        ));
+    /// <param name="weight">The rows' weights; null for none.</param>
+    public async Task<SurvivalCurve[]> CurvesAsync(RowExpression? weight)
+    {
+        long[][] counts = await CountAsync(Array.ConvertAll(_groups, _ => grid.Edges));
+        var curves = new List<SurvivalCurve>();
+        foreach (var (group, cells) in counts.Index())
+        {
+            var weights = weight is null ? null : await WeighAsync(group, cells, weight);
+            curves.Add(new SurvivalCurve(grid.Edges, ExitsIn(cells), study.MinRows, isNoisy: false, weights));
+        }
+
+        return [.. curves];
+    }
 
     /// <summary>Curves whose intervals have enough events, for level strict. The few events at an edge are counted only with noise.</summary>
     /// <param name="events">Each group's events; null if they are too few.</param>
@@ -28,7 +36,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     {
         long[][] noisy = await study.ScreenAsync(Array.ConvertAll(_groups, group => outcome.EventsOf(IntervalsOf(group, grid.Edges))));
         double[][] edges = [.. noisy.Zip(events, (counts, total) => total is null ? [] : Merged(counts, total.Value, chosen))];
-        var exits = await CountAsync(edges);
+        var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
         if (!study.IsRelease3)
         {
             var atEdges = _groups.Select(g =>
@@ -77,11 +85,35 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         bool HasEnough(int first, int end) => study.IsEnough(noisy[first..end].Sum(), end - first);
     }
 
-    private async Task<Exits[][]> CountAsync(double[][] edges)
+    private Task<long[][]> CountAsync(double[][] edges) => study.CountAsync(Array.ConvertAll(_groups, group => ExitsOf(group, edges[group], _cells)));
+
+    private Exits[] ExitsIn(long[] counts) => [.. counts.Chunk(_cells).Select(Exits.Of)];
+
+    /// <summary>The weights and their squares in the cells that have rows. The last of these has all rows beyond the curve's end.</summary>
+    private async Task<ExitWeights[]> WeighAsync(int group, long[] counts, RowExpression weight)
     {
-        int cells = grid.HoldsAllTimes ? Exits.Cells / 2 : Exits.Cells;
-        long[][] counts = await study.CountAsync(Array.ConvertAll(_groups, group => ExitsOf(group, edges[group], cells)));
-        return Array.ConvertAll(counts, group => group.Chunk(cells).Select(Exits.Of).ToArray());
+        int[] used = [.. Enumerable.Range(0, counts.Length).Where(cell => counts[cell] > 0)];
+        double[] sums = await study.SumAsync(2 * used.Length, rows =>
+        {
+            var (cellOf, weights, own) = (ExitsOf(group, grid.Edges, _cells).Classify(rows), rows[weight], new double[2 * used.Length]);
+            for (int row = 0; row < rows.Count; row++)
+            {
+                if (cellOf(row) is >= 0 and int cell && Array.BinarySearch(used, Math.Min(cell, used[^1])) is >= 0 and int at)
+                {
+                    (own[2 * at], own[(2 * at) + 1]) = (own[2 * at] + weights[row], own[(2 * at) + 1] + (weights[row] * weights[row]));
+                }
+            }
+
+            return own;
+        });
+        ExitWeights[] all = [.. counts.Chunk(_cells).Select(_ => new ExitWeights(new double[Exits.Cells], new double[Exits.Cells]))];
+        foreach (var (at, cell) in used.Index())
+        {
+            var (interval, exit) = (all[cell / _cells], Exits.Cells - _cells + (cell % _cells));
+            (interval.Sums[exit], interval.Squares[exit]) = (sums[2 * at], sums[(2 * at) + 1]);
+        }
+
+        return all;
     }
 
     /// <summary>The cells of <see cref="Exits"/> for each interval.</summary>

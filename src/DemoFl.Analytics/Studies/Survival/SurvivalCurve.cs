@@ -15,6 +15,16 @@ internal readonly record struct Exits(long CensoredBefore, long EventsBefore, lo
     public static Exits Of(long[] n) => n.Length == Cells ? new(n[0], n[1], n[2], n[3]) : new(0, 0, n[0], n[1]);
 }
 
+/// <summary>The sums of the weights and of their squares, for each cell of <see cref="Exits"/>.</summary>
+internal readonly record struct ExitWeights(double[] Sums, double[] Squares)
+{
+    public static ExitWeights Of(Exits n)
+    {
+        double[] counts = [n.CensoredBefore, n.EventsBefore, n.CensoredAtEnd, n.EventsAtEnd];
+        return new(counts, counts);
+    }
+}
+
 /// <summary>The estimate at the end of an interval.</summary>
 /// <param name="Time">The interval's end.</param>
 /// <param name="AtRisk">The rows whose time is at least that.</param>
@@ -54,20 +64,31 @@ internal sealed class SurvivalCurve
     /// <param name="exits">One per interval, and one more for the rows beyond the last edge.</param>
     /// <param name="minAtRisk">The curve ends before fewer rows than this are at risk.</param>
     /// <param name="isNoisy">Whether the events at an edge come from noisy counts.</param>
-    public SurvivalCurve(double[] edges, Exits[] exits, int minAtRisk, bool isNoisy)
+    /// <param name="weights">The rows' weights by interval; null for none. Errors then come from the infinitesimal jackknife, as in R.</param>
+    public SurvivalCurve(double[] edges, Exits[] exits, int minAtRisk, bool isNoisy, ExitWeights[]? weights = null)
     {
-        var (remaining, survival, least, most, greenwood) = (exits.Sum(n => n.All), 1.0, 1.0, 1.0, 0.0);
-        (_isNoisy, Points) = (isNoisy, edges is [0, ..] ? [] : [new SurvivalPoint(0, remaining, default, 1, 0)]);
-        foreach (var (edge, n) in edges.Zip(exits).Take(ShownIntervals(exits, minAtRisk)))
+        bool isWeighted = weights is not null;
+        weights ??= Array.ConvertAll(exits, ExitWeights.Of);
+        var (rows, remaining, squares) = (exits.Sum(n => n.All), weights.Sum(w => w.Sums.Sum()), weights.Sum(w => w.Squares.Sum()));
+        var (survival, least, most, greenwood, influence) = (1.0, 1.0, 1.0, 0.0, 0.0);
+        (_isNoisy, Points) = (isNoisy, edges is [0, ..] ? [] : [new SurvivalPoint(0, rows, default, 1, 0)]);
+        foreach (var (edge, n, (w, w2)) in edges.Zip(exits, weights).Take(ShownIntervals(exits, minAtRisk)))
         {
-            var (atRisk, exposed) = (remaining - n.Before, remaining - (n.CensoredBefore / 2.0));
-            double atEnd = 1 - ((double)n.EventsAtEnd / atRisk);
-            survival *= (1 - (n.EventsBefore / exposed)) * atEnd;
-            least *= (1 - ((double)n.EventsBefore / (remaining - n.CensoredBefore))) * atEnd;
-            most *= (1 - ((double)n.EventsBefore / remaining)) * atEnd;
-            greenwood += (n.EventsBefore / (exposed * (exposed - n.EventsBefore))) + (n.EventsAtEnd / (atEnd * atRisk * atRisk));
-            remaining -= n.All;
-            Points.Add(new SurvivalPoint(edge, atRisk, n, survival, survival * Math.Sqrt(greenwood)) { Least = least, Most = most });
+            var (exposed, atRisk) = (remaining - (w[0] / 2), remaining - w[0] - w[1]);
+            double atEnd = n.EventsAtEnd == rows - n.Before ? 0 : 1 - (w[3] / atRisk);
+            survival *= (1 - (w[1] / exposed)) * atEnd;
+            least *= (1 - (w[1] / (remaining - w[0]))) * atEnd;
+            most *= (1 - (w[1] / remaining)) * atEnd;
+
+            // A row's influence on the log of the estimate: Greenwood's sum while it is at risk, less a jump at its event.
+            var (inside, last) = (w[1] / (exposed * (exposed - w[1])), w[3] / (atEnd * atRisk * atRisk));
+            influence += (w2[0] * Math.Pow(greenwood + (inside / 2), 2)) + (w2[1] * Math.Pow(greenwood + inside - (1 / (exposed - w[1])), 2));
+            greenwood += inside + last;
+            influence += (w2[2] * greenwood * greenwood) + (w2[3] * Math.Pow(greenwood - (1 / (atEnd * atRisk)), 2));
+            (remaining, squares) = (remaining - w.Sum(), squares - w2.Sum());
+            double variance = isWeighted ? influence + (Math.Max(0, squares) * greenwood * greenwood) : greenwood;
+            Points.Add(new SurvivalPoint(edge, rows - n.Before, n, survival, survival * Math.Sqrt(variance)) { Least = least, Most = most });
+            rows -= n.All;
         }
 
         IsExact = !isNoisy && Points.TrueForAll(point => point.Exits.Before == 0);

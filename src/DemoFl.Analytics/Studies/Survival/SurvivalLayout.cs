@@ -117,7 +117,9 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             yield return $"{test with { Name = "Log-rank test, stratified by site" }}";
         }
 
-        yield return "Greenwood errors and log-log intervals. At risk are the rows whose time is at least the one shown.";
+        yield return study.Analysis.Propensity is null
+            ? "Greenwood errors and log-log intervals. At risk are the rows whose time is at least the one shown."
+            : "Log-log intervals. Counts are of rows, without weights. For a test, fit a Cox model with the same propensity.";
         yield return IsExact
             ? "The estimate is exact: every time lies on the grid."
             : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half there, and a median is a range.";

@@ -6,11 +6,26 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Right-censored times: <c>Surv(time, event)</c> in a formula.</summary>
 internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
 {
+    /// <summary>The time of entry in <c>Surv(start, time, event)</c>; null if every row is at risk from 0.</summary>
+    public RowExpression? Start { get; init; }
+
+    public IEnumerable<RowExpression> Variables => new[] { Time, Event, Start }.OfType<RowExpression>();
+
     /// <exception cref="ExpressionException">The response has another form.</exception>
     public static SurvivalOutcome Of(ExpressionScope scope, Syntax response) =>
-        response.IsCall("Surv") && response.Operands is [var time, var happened]
+        response.IsCall("Surv") && response.Operands is [.. var start, var time, var happened] && start.Length <= 1
             ? new SurvivalOutcome(scope.Bind(time).RequireNumber(), BinaryOutcome.Require(scope.Bind(happened)))
-            : throw response.Error("write the outcome as Surv(time, event)");
+            {
+                Start = start is [var entry] ? scope.Bind(entry).RequireNumber() : null,
+            }
+            : throw response.Error("write the outcome as Surv(time, event), or for delayed entry Surv(start, time, event)");
+
+    /// <summary>A site's times of entry; null without delayed entry.</summary>
+    /// <exception cref="NoAnswerException">A row ends before it begins.</exception>
+    public double[]? StartsOf(StudyRows rows) =>
+        Start is null ? null
+        : rows[Start].Zip(rows[Time]).All(row => row.First < row.Second) ? rows[Start]
+        : throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter");
 
     public Tabulation EventsOf(Tabulation cells) => cells.Where(Event, "event", happened => happened != 0);
 

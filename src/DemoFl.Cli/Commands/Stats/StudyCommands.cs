@@ -75,7 +75,8 @@ internal static class StudyCommands
             "a category's coefficient",
             Text("--formula", "Surv(TIME, EVENT) ~ TERMS, as in R.", isRequired: true),
             Weights(),
-            Robust()
+            Robust(),
+            Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log.")
         );
 
     private static Option<string?> Weights() => Text("--weights", "A column or expression of positive case weights.");
@@ -87,6 +88,12 @@ internal static class StudyCommands
 
     private static Command Create(string task, string description, string minRows, params Option[] own)
     {
+        own =
+        [
+            .. own,
+            Text("--propensity", "Weigh rows by the inverse probability of their treatment, from a logistic model such as 'arm ~ age + sex'."),
+            Text("--max-weight", "Truncate propensity weights at this bound. Default: 100."),
+        ];
         var (command, question) = (new Command(task, description), new TableQueryOptions(task, minRows) { Cohort = new() });
         Array.ForEach(own, command.Options.Add);
         question.AddTo(command);

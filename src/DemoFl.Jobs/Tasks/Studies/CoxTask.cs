@@ -7,7 +7,8 @@ internal sealed class CoxTask : StudyTask
 {
     public override string Name => CoxAnalysis.Name;
 
-    public override IReadOnlyList<JobSetting> Settings { get; } = [];
+    public override IReadOnlyList<JobSetting> Settings { get; } =
+    [QueryKey.Choice("ph-test", "the function of time for a test of proportional hazards", QueryKey.None, "identity", "log")];
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, "formula", "weights", "robust"];
 

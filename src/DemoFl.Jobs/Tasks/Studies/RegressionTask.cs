@@ -24,6 +24,8 @@ internal sealed class RegressionTask : StudyTask
         QueryKey.Text("formula", "OUTCOME ~ TERMS", "the model as in R; for the tasks survival and cox, the outcome is Surv(time, event)"),
         QueryKey.Text("weights", "COLUMN or EXPRESSION", "positive case weights"),
         QueryKey.Choice("robust", "sandwich standard errors", "false", "true"),
+        QueryKey.Text("propensity", "TREATMENT ~ TERMS", "a logistic model whose inverse probabilities weigh the rows"),
+        QueryKey.Text("max-weight", "NUMBER", "the bound at which propensity weights are truncated; none for 100"),
     ];
 
     public override IEnumerable<PartyHandler> Handlers =>
@@ -47,7 +49,7 @@ internal sealed class RegressionTask : StudyTask
     {
         if (
             values.TextOf("robust") == "true"
-            || CohortKeys.Settings.Select(s => s.Key).Concat(["formula", "weights"]).Any(key => values.TextOf(key) is not null)
+            || CohortKeys.Settings.Select(s => s.Key).Concat(["formula", "weights", "propensity", "max-weight"]).Any(key => values.TextOf(key) is not null)
         )
         {
             return base.Create(values);

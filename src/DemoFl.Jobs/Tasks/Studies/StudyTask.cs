@@ -10,7 +10,7 @@ internal abstract class StudyTask : QueryTask
 {
     public override string Guide => "guides/studies.md";
 
-    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key)];
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), "propensity", "max-weight"];
 
     public override IEnumerable<PartyHandler> Handlers =>
         ((bool[])[false, true]).Select(isStrict => new PartyHandler(
@@ -36,11 +36,14 @@ internal abstract class StudyTask : QueryTask
             By = values.TextOf("by"),
             Step = values.TextOf("step"),
             Times = values.TextOf("times"),
+            PhTest = values.TextOf("ph-test"),
+            Propensity = values.TextOf("propensity"),
+            MaxWeight = values.TextOf("max-weight"),
         };
 
     public override Job Create(JobValues values)
     {
-        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)]);
+        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], values.KMin);
         return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name, Attempts);
     }
 

@@ -1,7 +1,9 @@
 # Writes a synthetic trial (trial.csv) and R's answers on its pooled rows (expected.txt). Run it in this folder; it needs the packages
-# survival and sandwich. In expected.txt, a job's settings are followed by lines of table | column | values; without a table, of a JSON field.
+# survival, sandwich and lme4. In expected.txt, a job's settings are followed by lines of table | column | values; without a table, of a JSON field.
 library(survival)
 library(sandwich)
+library(splines)
+library(lme4)
 set.seed(1)
 n <- 450
 d <- data.frame(site = rep(0:2, each = n / 3), id = 1:n, arm = sample(c("a", "b"), n, TRUE), stage = sample(c("I", "II", "III"), n, TRUE),
@@ -17,6 +19,16 @@ d$visits <- rpois(n, d$time * exp(risk) / 4)
 d$score <- round(1e4 + 5 * risk + rnorm(n, sd = d$age / 20), 2)
 d$marker[sample(n, 15)] <- NA
 d$age[7] <- 99
+# Patients with one to eight visits. Their numbers begin anew at each site.
+p <- data.frame(site = rep(0:3, each = 30), patient = paste0("p", 1:30), effect = rnorm(120), arm = sample(c("a", "b"), 120, TRUE))
+v <- p[rep(1:120, sample(8, 120, TRUE)), ]
+v$week <- ave(v$site, v$site, v$patient, FUN = seq_along)
+v$pain <- with(v, round(50 + 4 * effect + 2 * site - week * (arm == "b") + rnorm(nrow(v), sd = 3), 1))
+v$fell <- with(v, rbinom(nrow(v), 1, plogis(1.3 * effect - 0.5 * (arm == "b") + 0.1 * week) * (site < 3)))
+v$calls <- with(v, rpois(nrow(v), exp(0.6 * effect + 0.1 * week) * (site != 1)))
+v$noise <- round(ave(rnorm(nrow(v)), v$site, v$patient, FUN = function(x) x - mean(x)), 3)
+write.csv(v[names(v) != "effect"], "visits.csv", row.names = FALSE, quote = FALSE)
+v$id <- paste(v$site, v$patient)
 write.csv(d[-1], "trial.csv", row.names = FALSE, quote = FALSE, na = "")
 
 sink("expected.txt")
@@ -161,3 +173,99 @@ for (by in c("arm", "stage")) {
   }
   line("tests", "smd", c(sapply(numbers, smd, var), smd(d$died, function(x) mean(x) * (1 - mean(x)))))
 }
+
+# Cox models with further strata, delayed entry, splines and the test of proportional hazards.
+for (transform in c("identity", "log")) {
+  job("cox", "formula=Surv(floor(time / 3), time, died) ~ arm + stage + ns(age, [35, 50, 62, 75]) + strata(factor(w))",
+      paste0("ph-test=", transform))
+  fit <- coxph(Surv(floor(time / 3), time, died) ~ arm + stage + ns(age, knots = c(50, 62), Boundary.knots = c(35, 75)) + strata(site, w),
+               d, eps = 1e-11)
+  estimates(fit)
+  line("proportional-hazards", "chi-squared", cox.zph(fit, transform = transform)$table[, "chisq"])
+}
+
+job("cox", "formula=Surv(time, died) ~ year + I(year^2)", "derive=year = 1000 + age / 7", "ph-test=identity")
+fit <- coxph(Surv(time, died) ~ year + I(year^2) + strata(site), transform(d, year = 1000 + age / 7), eps = 1e-11)
+line("proportional-hazards", "chi-squared", cox.zph(fit, transform = "identity")$table[, "chisq"])
+
+job("cox", "formula=Surv(floor(time / 3), time, died) ~ arm + score + cluster(age)", "weights=w")
+estimates(coxph(Surv(floor(time / 3), time, died) ~ arm + score + strata(site), d, cluster = paste(site, age), weights = w, eps = 1e-11))
+
+job("regression", "formula=died ~ arm * ns(age, knots = 55, Boundary.knots = c(40, 70))")
+estimates(glm(died ~ arm * ns(age, knots = 55, Boundary.knots = c(40, 70)), binomial, d, control = tight))
+
+# Propensity weights, truncated at 2.3.
+propensity <- c("propensity=arm ~ age + stage + log(marker)", "max-weight=2.3")
+weighed <- function(...) do.call(job, as.list(c(..., propensity)))
+chance <- fitted(glm(arm == "b" ~ age + stage + log(marker), binomial, known, control = tight))
+known$ipw <- pmin(2.3, 1 / ifelse(known$arm == "b", chance, 1 - chance))
+weighed("regression", "formula=score ~ arm")
+fit <- lm(score ~ arm, known, weights = ipw)
+estimates(fit, vcovHC(fit, "HC0"))
+line("tests", "chi-squared", rep(coef(fit)[2]^2 / vcovHC(fit, "HC0")[2, 2], 2))
+weighed("cox", "formula=Surv(time, died) ~ arm")
+estimates(coxph(Surv(time, died) ~ arm + strata(site), known, weights = ipw, robust = TRUE, eps = 1e-11))
+weighed("survival", "formula=Surv(time, died) ~ arm", "times=5,12,24")
+at <- summary(survfit(Surv(time, died) ~ arm, known, weights = ipw, robust = TRUE, id = id, conf.type = "log-log"), times = c(5, 12, 24))
+line("times", "survival", at$surv)
+line("times", "std. error", at$std.err)
+weighed("table-one", "by=arm", "columns=age")
+moments <- sapply(split(known, known$arm), function(g) {
+  with(cov.wt(g["age"], g$ipw, method = "ML"), c(center, cov * nrow(g) / (nrow(g) - 1)))
+})
+line("balance", "mean", moments[1, ])
+line("balance", "smd", rep(abs(diff(moments[1, ])) / sqrt(mean(moments[2, ])), 2))
+
+# The visits. One site has no falls and one no calls; R's intercept of such a site diverges, so its rows are left out here.
+sink()
+sink("expected-visits.txt")
+slopes <- function(fit, covariance = vcov(fit)) {
+  kept <- !grepl("Intercept|site", names(coef(fit)))
+  line("coefficients", "coefficient", coef(fit)[kept])
+  line("coefficients", "std. error", sqrt(diag(covariance))[kept])
+}
+job("regression", "formula=pain ~ arm * week + strata(site)")
+fit <- lm(pain ~ arm * week + factor(site), v)
+slopes(fit)
+line("coefficients", "p", coef(summary(fit))[c(2, 3, 7), 4])
+line("", "aic", AIC(fit))
+own <- lapply(split(v, v$site), function(rows) lm(pain ~ arm * week, rows))
+line("heterogeneity", "Q", sapply(2:4, function(j) {
+  b <- sapply(own, function(m) coef(m)[j])
+  w <- sapply(own, function(m) sigma(m)^2 / vcov(m)[j, j]) / sigma(fit)^2
+  sum(w * (b - weighted.mean(b, w))^2)
+}))
+
+job("regression", "formula=fell ~ arm + week + strata(site)")
+fit <- glm(fell ~ arm + week + factor(site), binomial, subset(v, site < 3), control = tight)
+slopes(fit)
+line("tests", "chi-squared", c(deviance(update(fit, . ~ factor(site))) - deviance(fit), drop1(fit, test = "LRT")$LRT[2:3]))
+line("heterogeneity", "df", c(2, 2))
+
+job("regression", "formula=calls ~ week + strata(site, arm) + cluster(patient)", "family=poisson")
+fit <- glm(calls ~ week + factor(paste(site, arm)), poisson, subset(v, site != 1), control = tight)
+slopes(fit, vcovCL(fit, ~id, type = "HC0", cadjust = FALSE) * 120 / 119)
+
+job("regression", "formula=fell ~ arm + week + cluster(patient)")
+fit <- glm(fell ~ arm + week, binomial, v, control = tight)
+estimates(fit, vcovCL(fit, ~id, type = "HC0"))
+
+# lme4's optimisers and numerical Hessian are good to about four digits.
+sink()
+sink("expected-mixed.txt")
+mixed <- function(fit) {
+  line("coefficients", "coefficient", fixef(fit))
+  line("coefficients", "std. error", sqrt(diag(vcov(fit))))
+  line("", "groupSd", attr(VarCorr(fit)[[1]], "stddev"))
+}
+job("regression", "formula=pain ~ arm * week + (1|patient)", "weights=1 + week / 8")
+fit <- lmer(pain ~ arm * week + (1 | id), v, weights = 1 + week / 8)
+mixed(fit)
+line("", "residualSd", sigma(fit))
+line("", "logLikelihood", logLik(fit))
+job("regression", "formula=fell ~ arm + week + (1|patient)")
+fit <- glmer(fell ~ arm + week + (1 | id), v, binomial, glmerControl("bobyqa", tolPwrss = 1e-12), nAGQ = 25)
+mixed(fit)
+line("", "logLikelihood", logLik(fit))
+job("regression", "formula=calls ~ arm + offset(week / 10) + (1|patient)", "family=poisson")
+mixed(glmer(calls ~ arm + offset(week / 10) + (1 | id), v, poisson, glmerControl("bobyqa", tolPwrss = 1e-12), nAGQ = 25))

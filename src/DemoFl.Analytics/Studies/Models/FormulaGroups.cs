@@ -1,0 +1,80 @@
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The parts of a formula that group rows: <c>strata(...)</c>, <c>cluster(x)</c> and <c>(1 | x)</c>.</summary>
+internal sealed class FormulaGroups(ExpressionScope scope)
+{
+    private const string Site = "site";
+
+    /// <summary>The strata; null if the formula names none. Every stratum lies within a site.</summary>
+    public SiteStrata? Strata { get; private set; }
+
+    /// <summary>The groups of a random intercept. They are constant if each site is one group.</summary>
+    public RowExpression? Random { get; private set; }
+
+    /// <summary>The groups whose rows may be correlated.</summary>
+    public RowExpression? Cluster { get; private set; }
+
+    /// <summary>The groups within sites, if any.</summary>
+    public RowExpression? Unit => (Random ?? Cluster) is { Fields.IsEmpty: false } group ? group : null;
+
+    public bool IsEmpty => (Strata, Random, Cluster) is (null, null, null);
+
+    public IEnumerable<RowExpression> Variables => (Strata?.Factors ?? []).Append(Unit).OfType<RowExpression>();
+
+    /// <summary>Takes a part of the formula if it is one of these.</summary>
+    /// <exception cref="ExpressionException">It is malformed, or contradicts another.</exception>
+    public bool TryAdd(Syntax syntax)
+    {
+        switch (syntax)
+        {
+            case { Kind: SyntaxKind.Call, Value: "strata" }:
+                var factors = syntax.Operands.Where(factor => !IsSite(factor) || IsFactor(factor)).Select(f => scope.Bind(f).RequireGroups());
+                Strata = new SiteStrata([.. Strata?.Factors ?? [], .. factors]);
+                break;
+            case { Kind: SyntaxKind.Call, Value: "cluster", Operands: [var group] }:
+                Cluster = GroupOf(syntax, group) is { Fields.IsEmpty: false } within
+                    ? within
+                    : throw syntax.Error("each site's own score would show; use strata(site) to allow for differences between sites");
+                break;
+            case { Kind: SyntaxKind.Operator, Value: "or", Operands: [var effect, var group] } when IsRandom(syntax, effect):
+                Random = effect is { Kind: SyntaxKind.Number, Value: "1" }
+                    ? GroupOf(syntax, group)
+                    : throw syntax.Error("only intercepts can be random, as in (1 | patient)");
+                break;
+            default:
+                return false;
+        }
+
+        return Random is null || Strata is null ? true : throw syntax.Error("a model takes strata or a random intercept, but not both");
+    }
+
+    private static bool IsSite(Syntax syntax) => syntax is { Kind: SyntaxKind.Name, Value: Site };
+
+    /// <summary>A bar between two conditions is their disjunction, as it is everywhere else.</summary>
+    private bool IsRandom(Syntax bar, Syntax left)
+    {
+        try
+        {
+            return bar.Source.Contains('|', StringComparison.Ordinal) && scope.Bind(left).Type != Tables.FieldType.YesNo;
+        }
+        catch (ExpressionException) when (left.Kind == SyntaxKind.Operator && left.Value is "+" or "-")
+        {
+            return true;
+        }
+    }
+
+    /// <summary>A column named site may list several centres of one owner.</summary>
+    private bool IsFactor(Syntax name) => scope.Has(name.Value) && scope.BindGroup(name.Value).HasLevels;
+
+    private RowExpression GroupOf(Syntax term, Syntax group)
+    {
+        if (Random is not null || Cluster is not null || group.Kind != SyntaxKind.Name)
+        {
+            throw term.Error("a model takes one column as its groups; nested and crossed groups are not supported");
+        }
+
+        return IsSite(group) ? RowExpression.One with { Name = Site } : scope.BindGroup(group.Value);
+    }
+}

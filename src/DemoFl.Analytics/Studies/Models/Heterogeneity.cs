@@ -1,0 +1,53 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Cochran's Q for each coefficient. A site's estimate is one Newton step from the pooled fit on its own rows, and stays there: only the sums
+/// of the weights w, of w b and of w b² leave, and only if enough sites can estimate the coefficient.
+/// </summary>
+internal static class Heterogeneity
+{
+    /// <summary>This share of the pooled information makes a site's invertible if it lacks a category.</summary>
+    private const double Ridge = 1e-9;
+
+    /// <summary>A site with a smaller share of a coefficient's information cannot estimate it.</summary>
+    private const double LeastShare = 1e-6;
+
+    public static async Task<FittedModel> AddAsync(FittedModel model, Func<StudyRows, LikelihoodSums> sumsOf)
+    {
+        var (study, fit, width) = (model.Study, model.Fit, model.Fit.Columns.Length);
+        double[][] pooled = new CholeskyFactor(fit.Covariance!).Inverse();
+        double[] sites = await study.SumAsync(width, rows => [.. OwnEstimates(rows).Select(own => (double)Math.Sign(own.Weight))]);
+        int[] tested = [.. Enumerable.Range(0, width).Where(i => sites[i] >= Math.Max(2, study.MinSites))];
+        double[] sums = await study.SumAsync(3 * tested.Length, rows =>
+        {
+            var own = OwnEstimates(rows);
+            return [.. tested.SelectMany(i => Enumerable.Range(0, 3).Select(power => own[i].Weight * Math.Pow(own[i].Shift, power)))];
+        });
+        var tests = tested.Zip(sums.Chunk(3), (i, s) =>
+            TestResult.ChiSquared(fit.Columns[i].Name, Math.Max(0, s[2] - (s[1] * s[1] / s[0])) / model.Dispersion, (int)sites[i] - 1)
+        );
+        var table = new ResultTable(
+            "heterogeneity",
+            "Do effects differ between sites?",
+            ["term", "Q", "df", "I² (%)", "p"],
+            [.. tests.Select(t => new object?[] { t.Name, t.Statistic, t.Freedom, 100 * Math.Max(0, 1 - (t.Freedom / t.Statistic)), t.P })]
+        );
+        string untested = $"An effect that fewer than {Math.Max(2, study.MinSites)} sites can estimate is not tested for differences.";
+        return model with { FurtherTests = [.. model.FurtherTests, table], Remarks = [.. model.Remarks, .. tested.Length < width ? [untested] : (string[])[]] };
+
+        (double Weight, double Shift)[] OwnEstimates(StudyRows rows)
+        {
+            var own = sumsOf(rows);
+            var factor = new CholeskyFactor([.. own.Information.Zip(pooled, (a, b) => a.Zip(b, (x, y) => x + (Ridge * y)).ToArray())]);
+            if (factor.Dependent is not [])
+            {
+                return new (double, double)[width];
+            }
+
+            var (shifts, covariance) = (fit.Basis!.Original(factor.Solve([.. own.Score])), fit.Basis.Original(factor.Inverse()));
+            return [.. shifts.Select((shift, i) => model.Covariance[i][i] / covariance[i][i] > LeastShare ? (1 / covariance[i][i], shift) : (0, 0))];
+        }
+    }
+}

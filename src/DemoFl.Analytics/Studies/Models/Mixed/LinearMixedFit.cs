@@ -1,0 +1,118 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A model with a random intercept.</summary>
+/// <param name="Coefficients">The fixed effects, in the fit's basis.</param>
+/// <param name="Covariance">Their covariance.</param>
+/// <param name="GroupSd">The standard deviation of the intercepts.</param>
+/// <param name="ResidualSd">That of the rows in a linear model; otherwise null.</param>
+/// <param name="Deviance">Minus twice the log-likelihood, restricted in a linear model, up to the family's constant.</param>
+internal sealed record MixedEstimate(double[] Coefficients, double[][] Covariance, double GroupSd, double? ResidualSd, double Deviance);
+
+/// <summary>
+/// A linear model with a random intercept, by restricted maximum likelihood (Patterson and Thompson, Biometrika 58, 1971). For a given ratio
+/// of the two variances, everything is a sum over groups. The ratio is the root of the criterion's derivative.
+/// </summary>
+/// <param name="study">The question.</param>
+/// <param name="start">The least-squares coefficients. Their residuals stand in for the outcome, which avoids cancellation.</param>
+/// <param name="rowsOf">A site's rows and their groups.</param>
+internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows, (GlmRows Model, RowGroups Groups)> rowsOf)
+{
+    private const int MaxSteps = 40;
+
+    /// <summary>Of the ratio's logarithm.</summary>
+    private const double Tolerance = 1e-8;
+
+    /// <exception cref="StudyRefusal">The two variances cannot be told apart.</exception>
+    public async Task<MixedEstimate> RunAsync()
+    {
+        var (slope, estimate) = await AtAsync(ratio: 0);
+        if (slope >= 0)
+        {
+            return estimate;
+        }
+
+        // Powers of ten bracket the root, and the Illinois method narrows it.
+        ((double At, double Slope)? below, (double At, double Slope)? above, double at, int side) = (null, null, 0, 0);
+        for (int step = 0; step < MaxSteps; step++)
+        {
+            (slope, estimate) = await AtAsync(Math.Exp(at));
+            slope *= Math.Exp(at);
+            double kept = Math.Sign(slope) == side ? 0.5 : 1;
+            side = slope < 0 ? -1 : 1;
+            (below, above) = (side < 0 ? (at, slope) : Scaled(below, kept), side > 0 ? (at, slope) : Scaled(above, kept));
+            double next = (below, above) is ({ } a, { } b) ? a.At - (a.Slope * (b.At - a.At) / (b.Slope - a.Slope)) : at - (side * Math.Log(10));
+            if (Math.Abs(next - at) < Tolerance || next < -25)
+            {
+                return estimate;
+            }
+
+            at = next < 25 ? next : throw new StudyRefusal("the outcome does not vary within groups; use one row for each, without a random intercept");
+        }
+
+        throw new StudyRefusal($"the random intercept's variance did not converge in {MaxSteps} rounds");
+
+        static (double, double)? Scaled((double At, double Slope)? end, double factor) => end is { } known ? (known.At, known.Slope * factor) : null;
+    }
+
+    private async Task<(double Slope, MixedEstimate Estimate)> AtAsync(double ratio)
+    {
+        var (width, length) = (start.Length, LikelihoodSums.LengthOf(start.Length));
+        double[] sums = await study.SumAsync((2 * length) + 2, rows => SumsOf(rows, ratio));
+        var (products, change) = (new LikelihoodSums(width, sums[..length]), new LikelihoodSums(width, sums[length..^2]));
+        var factor = new CholeskyFactor(products.Information);
+        if (factor.Dependent is not [])
+        {
+            throw new StudyRefusal("the outcome hardly varies within groups; use one row for each, without a random intercept");
+        }
+
+        var (shift, inverse, freedom) = (factor.Solve([.. products.Score]), factor.Inverse(), study.Rows - width);
+        double squares = products.Deviance - Dot(shift, [.. products.Score]);
+        double[][] changes = change.Information;
+        double squaresSlope = change.Deviance - (2 * Dot(shift, [.. change.Score])) + Dot(shift, Array.ConvertAll(changes, row => Dot(row, shift)));
+        double slope = sums[^1] + inverse.Zip(changes, Dot).Sum() + (freedom * squaresSlope / squares);
+        double variance = squares / freedom;
+        double criterion = sums[^2] + factor.LogDeterminant + (freedom * (1 + Math.Log(2 * Math.PI * variance)));
+        double[][] covariance = Array.ConvertAll(inverse, row => Array.ConvertAll(row, value => variance * value));
+        return (slope, new([.. start.Zip(shift, (a, b) => a + b)], covariance, Math.Sqrt(ratio * variance), Math.Sqrt(variance), criterion));
+    }
+
+    private static double Dot(double[] a, double[] b) => a.Zip(b, (x, y) => x * y).Sum();
+
+    /// <summary>The cross products of residuals and columns under the inverse covariance, their derivatives, and the same of its log-determinant.</summary>
+    private double[] SumsOf(StudyRows rows, double ratio)
+    {
+        var ((model, groups), width) = (rowsOf(rows), start.Length);
+        var (products, change) = (model.SumsAt(start, rows.Cancellation), new LikelihoodSums(width));
+        var (predictor, total, determinant, determinantSlope) = (model.PredictorAt(start), new double[width], 0.0, 0.0);
+        foreach (int[] group in groups.Rows)
+        {
+            var (size, residual) = (0.0, 0.0);
+            Array.Clear(total);
+            foreach (int row in group)
+            {
+                double weight = model.Weights![row];
+                (size, residual) = (size + weight, residual + (weight * (model.Outcome[row] - predictor[row])));
+                for (int i = 0; i < width; i++)
+                {
+                    total[i] += weight * model.Columns[i](row);
+                }
+            }
+
+            double inflation = 1 + (size * ratio);
+            Add(products, -ratio / inflation, residual);
+            Add(change, -1 / (inflation * inflation), residual);
+            (determinant, determinantSlope) = (determinant + Math.Log(inflation), determinantSlope + (size / inflation));
+        }
+
+        return [.. products.Values, .. change.Values, determinant, determinantSlope];
+
+        void Add(LikelihoodSums sums, double factor, double residual)
+        {
+            sums.Deviance += factor * residual * residual;
+            LikelihoodSums.AddTo(sums.Score, factor * residual, total);
+            sums.AddOuter(factor, total);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>A site's rows, divided into groups.</summary>
+/// <param name="IndexOf">Each row's group.</param>
+/// <param name="Rows">Each group's rows, ascending.</param>
+internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
+{
+    public static RowGroups By(double[] keys)
+    {
+        var groups = new OrderedDictionary<double, List<int>>();
+        int[] indices = new int[keys.Length];
+        for (int row = 0; row < keys.Length; row++)
+        {
+            if (!groups.TryGetValue(keys[row], out var rows, out indices[row]))
+            {
+                groups.TryAdd(keys[row], rows = [], out indices[row]);
+            }
+
+            rows.Add(row);
+        }
+
+        return new RowGroups(indices, [.. groups.Values.Select(rows => rows.ToArray())]);
+    }
+
+    /// <summary>A column less its weighted mean in each group. One that is constant in a group becomes exactly 0 there.</summary>
+    public Func<int, double> Centred(Func<int, double> column, double[] weights)
+    {
+        double[] means = Array.ConvertAll(Rows, rows =>
+        {
+            var (first, total) = (column(rows[0]), rows.Sum(row => weights[row]));
+            return first + (total > 0 ? rows.Sum(row => weights[row] * (column(row) - first)) / total : 0);
+        });
+        return row => column(row) - means[IndexOf[row]];
+    }
+}
+
+/// <summary>Adds the scores of each cluster's rows, for errors that allow for their correlation (Liang and Zeger, Biometrika 73, 1986).</summary>
+/// <param name="clusters">Each row's cluster.</param>
+internal sealed class ClusterScores(double[] clusters)
+{
+    /// <summary>The sum of the residuals, then of the scores.</summary>
+    private readonly Dictionary<double, double[]> _sums = [];
+
+    public void Add(int row, double residual, ReadOnlySpan<double> x)
+    {
+        double[] sum = _sums.TryGetValue(clusters[row], out double[]? known) ? known : _sums[clusters[row]] = new double[1 + x.Length];
+        sum[0] += residual;
+        LikelihoodSums.AddTo(sum.AsSpan(1), residual, x);
+    }
+
+    /// <summary>The outer products of the clusters' scores, as the information.</summary>
+    public LikelihoodSums Products(int width)
+    {
+        var products = new LikelihoodSums(width) { Weights = RowWeights.Of([.. _sums.Values.Select(sum => sum[0] * sum[0])]) };
+        foreach (double[] sum in _sums.Values)
+        {
+            products.AddOuter(1, sum.AsSpan(1));
+        }
+
+        return products;
+    }
+}

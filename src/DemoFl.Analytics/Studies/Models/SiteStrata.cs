@@ -1,0 +1,107 @@
+using DemoFl.Learning;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Groups within each site that have an intercept or a baseline hazard of their own, which never leaves the site.</summary>
+/// <param name="Factors">The variables that divide a site further.</param>
+internal sealed record SiteStrata(RowExpression[] Factors)
+{
+    public const string Unadjusted = "Not adjusted for site. If sites differ in outcome and exposure, add strata(site) to a formula.";
+
+    /// <summary>The strata in words, such as "site and sex".</summary>
+    public string Name => string.Join(" and ", Factors.Select(factor => factor.Name).Prepend("site"));
+
+    public RowGroups Of(StudyRows rows)
+    {
+        double[] keys = new double[rows.Count];
+        foreach (var factor in Factors)
+        {
+            // Renumbering after each factor keeps the keys small.
+            keys = [.. RowGroups.By(keys).IndexOf.Zip(rows[factor], (before, level) => ((double)before * factor.Levels.Length) + level)];
+        }
+
+        return RowGroups.By(keys);
+    }
+
+    /// <summary>
+    /// Gives each stratum the intercept that fits best for these slopes, and centres the columns in it. The model's sums are then those of
+    /// the profile likelihood. A stratum whose outcomes are all at a bound has an infinite intercept, and adds nothing.
+    /// </summary>
+    public GlmRows Profile(StudyRows rows, GlmRows model, double[] coefficients)
+    {
+        var (strata, offsets, weights, variances) = (Of(rows), new double[rows.Count], new double[rows.Count], new double[rows.Count]);
+        double[] predictor = model.PredictorAt(coefficients);
+        foreach (int[] stratum in strata.Rows.Where(stratum => IsInformative(model.Family, model.Outcome, stratum)))
+        {
+            double intercept = InterceptOf(model, predictor, stratum);
+            foreach (int row in stratum)
+            {
+                (offsets[row], weights[row]) = (predictor[row] + intercept, model.Weights![row]);
+                variances[row] = weights[row] * RowFit.Of(model.Family, model.Outcome[row], offsets[row]).Weight;
+            }
+        }
+
+        // The offsets are the whole predictor, so the result is evaluated at coefficients of 0.
+        return model with { Columns = Array.ConvertAll(model.Columns, column => strata.Centred(column, variances)), Weights = weights, Offsets = offsets };
+    }
+
+    /// <summary>Counts the strata, once enough sites and rows are known to inform the slopes.</summary>
+    /// <param name="study">The question.</param>
+    /// <param name="width">The number of slopes.</param>
+    /// <param name="isInformative">Prepares the test of a stratum's rows.</param>
+    /// <exception cref="StudyRefusal">Too few sites or rows do.</exception>
+    public async Task<long> CountAsync(Study study, int width, Func<StudyRows, Func<int[], bool>> isInformative)
+    {
+        var round = new StudyRound.Counts(3, IsExact: true, rows =>
+        {
+            int[][] all = Of(rows).Rows;
+            int compared = all.Where(isInformative(rows)).Sum(stratum => stratum.Length - 1);
+            return [all.Length, Math.Sign(compared), compared];
+        })
+        {
+            Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width) ? 1 : 0],
+        };
+        return await study.AskAsync(round) switch
+        {
+            [_, 0, _] => throw new StudyRefusal(
+                $"the outcome varies at fewer than {study.MinSites} sites (k-min), whose own numbers the answer would show; add sites or leave strata out"
+            ),
+            [_, _, 0] => throw new StudyRefusal("too few rows are in strata whose outcome varies; use fewer strata or terms"),
+            var counts => (long)counts[0],
+        };
+    }
+
+    public static bool IsInformative(RegressionFamily family, double[] outcome, int[] stratum) =>
+        family == RegressionFamily.Gaussian
+        || (Array.Exists(stratum, row => outcome[row] > 0) && (family == RegressionFamily.Poisson || Array.Exists(stratum, row => outcome[row] < 1)));
+
+    /// <summary>Newton's method on the stratum's score, which falls with the intercept. A step out of the bracket bisects it instead.</summary>
+    private static double InterceptOf(GlmRows model, double[] predictor, int[] stratum)
+    {
+        var (y, weights) = (model.Outcome, model.Weights!);
+        double link = RowFit.EffectsOf(model.Family, stratum.Sum(row => weights[row] * y[row]) / stratum.Sum(row => weights[row]));
+        var (low, high) = (link - stratum.Max(row => predictor[row]), link - stratum.Min(row => predictor[row]));
+        double intercept = link - stratum.Average(row => predictor[row]);
+        for (int step = 0; step < 100; step++)
+        {
+            var (score, information) = (0.0, 0.0);
+            foreach (int row in stratum)
+            {
+                var fit = RowFit.Of(model.Family, y[row], predictor[row] + intercept);
+                (score, information) = (score + (weights[row] * fit.Residual), information + (weights[row] * fit.Weight));
+            }
+
+            double next = intercept + (score / information);
+            if (model.Family == RegressionFamily.Gaussian || Math.Abs(next - intercept) < 1e-9)
+            {
+                return next;
+            }
+
+            (low, high) = score > 0 ? (intercept, high) : (low, intercept);
+            intercept = next > low && next < high && Math.Abs(next - intercept) < 0.9 ? next : (low + high) / 2;
+        }
+
+        return intercept;
+    }
+}

@@ -1,0 +1,47 @@
+using DemoFl.Learning;
+using MathNet.Numerics.LinearAlgebra;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// The score test of effects that change with a function g of time, as in R's <c>cox.zph</c> (Grambsch and Therneau, Biometrika 81, 1994).
+/// It needs the score and information with each event's terms multiplied by g, and the information with g².
+/// </summary>
+internal static class ProportionalHazards
+{
+    /// <param name="model">The fitted model.</param>
+    /// <param name="transform">identity or log. R's default needs the pooled curve at every event time, which is not revealed.</param>
+    /// <param name="outcome">The times.</param>
+    /// <param name="sumsOf">A site's sums for a function of time.</param>
+    public static async Task<FittedModel> AddAsync(
+        FittedModel model,
+        string transform,
+        SurvivalOutcome outcome,
+        Func<StudyRows, Func<double, double>, LikelihoodSums> sumsOf
+    )
+    {
+        var (fit, width) = (model.Fit, model.Fit.Columns.Length);
+        double G(double time) =>
+            transform != "log" ? time
+            : time > 0 ? Math.Log(time)
+            : throw new NoAnswerException($"'{outcome.Time.Name}' has events at 0, which has no logarithm; set ph-test to identity");
+        int length = LikelihoodSums.LengthOf(width);
+        double[] sums = await model.Study.SumAsync(2 * length, rows => [.. sumsOf(rows, G).Values, .. sumsOf(rows, t => G(t) * G(t)).Values]);
+        var (once, twice) = (new LikelihoodSums(width, sums[..length]), new LikelihoodSums(width, sums[length..]));
+        var mixed = CreateMatrix.DenseOfRowArrays(once.Information);
+        var efficient = CreateMatrix.DenseOfRowArrays(twice.Information) - (mixed * CreateMatrix.DenseOfRowArrays(fit.Covariance!) * mixed);
+        double[][] half = Array.ConvertAll(efficient.ToRowArrays(), fit.Basis!.OriginalScore);
+        double[][] variance = [.. half.Select((_, i) => fit.Basis.OriginalScore(Array.ConvertAll(half, row => row[i])))];
+        double[] score = fit.Basis.OriginalScore([.. once.Score]);
+        var tests = model
+            .Design.Terms.Append((Term: "all terms", Columns: fit.Columns))
+            .Select(term => FittedModel.QuadraticTest(term.Term, score, variance, model.IndicesOf(term.Columns)));
+        var table = new ResultTable(
+            "proportional-hazards",
+            $"Tests of proportional hazards, against {(transform == "log" ? "the logarithm of time" : "time")}",
+            ["term", "chi-squared", "df", "p"],
+            [.. tests.Select(test => test.Cells)]
+        );
+        return model with { FurtherTests = [.. model.FurtherTests, table] };
+    }
+}

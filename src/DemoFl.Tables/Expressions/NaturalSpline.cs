@@ -1,0 +1,102 @@
+namespace DemoFl.Tables.Expressions;
+
+/// <summary>
+/// A basis of the cubic splines that are linear beyond their outer knots, without the constant. It is the one that R's <c>ns</c> uses:
+/// B-splines, rotated by Householder reflections so that the second derivatives at the ends vanish.
+/// </summary>
+internal sealed class NaturalSpline
+{
+    private const int Degree = 3;
+    private const int MaxKnots = 20;
+
+    /// <summary>The knots, with each outer one four times.</summary>
+    private readonly double[] _sequence;
+
+    private readonly List<double[]> _reflections = [];
+
+    private NaturalSpline(double[] knots)
+    {
+        (Knots, _sequence) = (knots, [.. Enumerable.Repeat(knots[0], Degree), .. knots, .. Enumerable.Repeat(knots[^1], Degree)]);
+        foreach (double end in (double[])[knots[0], knots[^1]])
+        {
+            var (v, first) = (Reflected(BSplines(end, Degree, derivative: 2)[1..]), _reflections.Count);
+            Array.Clear(v, 0, first);
+            double norm = Math.Sqrt(v.Sum(x => x * x)) * (v[first] < 0 ? -1 : 1);
+            _reflections.Add([.. v.Select((x, i) => (x / norm) + (i == first ? 1 : 0))]);
+        }
+    }
+
+    /// <summary>All knots, ascending, the outer ones included.</summary>
+    public double[] Knots { get; }
+
+    public int Width => Knots.Length - 1;
+
+    /// <summary>Reads <c>ns(x, [knots])</c>, or R's <c>ns(x, knots = inner, Boundary.knots = outer)</c>.</summary>
+    /// <exception cref="ExpressionException">The knots are missing or not ascending.</exception>
+    public static NaturalSpline Of(ExpressionScope scope, Syntax call)
+    {
+        var (inner, outer) = (Named("knots"), Named("Boundary.knots"));
+        Syntax[] listed = (call.Operands, inner, outer) switch
+        {
+            ([_, _, _], not null, [var low, var high]) => [low, .. inner, high],
+            ([_, var all], null, null) when all.IsCall("c") => all.Items,
+            _ => [],
+        };
+        double[] knots = Array.ConvertAll(listed, scope.Constant);
+        return knots.Length is >= 3 and <= MaxKnots && knots.Zip(knots.Skip(1)).All(pair => pair.First < pair.Second)
+            ? new NaturalSpline(knots)
+            : throw call.Error($"quantiles are not public, so list 3 to {MaxKnots} ascending knots with the outer ones, as in ns(age, [30, 50, 65, 85])");
+
+        Syntax[]? Named(string name) => call.Operands.Select(operand => operand.Argument(name)).FirstOrDefault(value => value is not null)?.Items;
+    }
+
+    /// <summary>One function of the basis, counted from 1.</summary>
+    /// <exception cref="ExpressionException">There is no such function.</exception>
+    public Func<double, double> Column(double number, Syntax call) =>
+        double.IsInteger(number) && number >= 1 && number <= Width ? x => At(x)[(int)number + 1] : throw call.Error($"the spline has {Width} columns");
+
+    private double[] At(double x)
+    {
+        double inside = Math.Clamp(x, Knots[0], Knots[^1]);
+        double[] values = BSplines(inside, Degree, derivative: 0);
+        if (x != inside)
+        {
+            values = [.. values.Zip(BSplines(inside, Degree, derivative: 1), (value, slope) => value + (slope * (x - inside)))];
+        }
+
+        return Reflected(values[1..]);
+    }
+
+    private double[] Reflected(double[] values)
+    {
+        foreach (var (first, v) in _reflections.Index())
+        {
+            double factor = v.Zip(values, (a, b) => a * b).Sum() / v[first];
+            values = [.. values.Zip(v, (value, direction) => value - (factor * direction))];
+        }
+
+        return values;
+    }
+
+    /// <summary>The recursion of Cox and de Boor. The last interval includes its end.</summary>
+    private double[] BSplines(double x, int degree, int derivative)
+    {
+        double[] t = _sequence,
+            values = new double[t.Length - degree - 1];
+        if (degree == 0)
+        {
+            values[Degree + Math.Min(Array.FindLastIndex(Knots, knot => knot <= x), Knots.Length - 2)] = 1;
+            return values;
+        }
+
+        double[] lower = BSplines(x, degree - 1, Math.Max(0, derivative - 1));
+        for (int i = 0; i < values.Length; i++)
+        {
+            double left = lower[i] == 0 ? 0 : lower[i] / (t[i + degree] - t[i]);
+            double right = lower[i + 1] == 0 ? 0 : lower[i + 1] / (t[i + degree + 1] - t[i + 1]);
+            values[i] = derivative > 0 ? degree * (left - right) : ((x - t[i]) * left) + ((t[i + degree + 1] - x) * right);
+        }
+
+        return values;
+    }
+}

@@ -1,0 +1,90 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Jobs.Tests.Levels;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+/// <summary>Strata, random intercepts and propensity weights keep a site's own numbers at the site, and say what they cannot do.</summary>
+public sealed class GroupedModelTests : FolderTests
+{
+    private Hospitals Sites => field ??= Trial.VisitsIn(Folder);
+
+    [Fact]
+    public async Task Strata_AfterASiteShiftsItsOutcomes_StoresTheSameSlopeSums()
+    {
+        const string Question = "regression | formula=pain ~ arm + week + strata(site) | level=audited";
+        double[] before = await StoredAsync(Question);
+
+        // The pooled mean stays, so only the two sites' intercepts change.
+        Shift(0, Sites.Rows[1].Count);
+        Shift(1, -Sites.Rows[0].Count);
+
+        Assert.Equal(before, await StoredAsync(Question), (a, b) => Math.Abs(a - b) <= 1e-6 * Math.Max(1, Math.Abs(a)));
+        Assert.Empty(before.Intersect(Sites.Rows.Select(rows => (double)rows.Count)));
+
+        void Shift(int site, int by) =>
+            Sites.Rows[site] = Sites.Rows[site].ConvertAll(row =>
+            {
+                string[] cells = row.Split(',');
+                cells[4] = $"{decimal.Parse(cells[4], System.Globalization.CultureInfo.InvariantCulture) + by}";
+                return string.Join(',', cells);
+            });
+    }
+
+    [Theory]
+    [InlineData("regression | formula=fell ~ arm + strata(site) | where=centre > 0", "fewer than 3 sites")]
+    [InlineData("regression | formula=pain ~ centre + arm + strata(site)", "'centre' is constant within each site")]
+    [InlineData("regression | formula=pain ~ arm + (1|patient) | where=week == 1", "has one row")]
+    [InlineData("regression | formula=pain ~ arm + cluster(patient) | min-rows=100", "counting each 'patient' once")]
+    [InlineData("regression | formula=pain ~ ns(week, [0, 7.5, 8.5, 9])", "use fewer knots")]
+    [InlineData("cox | formula=Surv(week, pain / 10, fell) ~ arm", "is not always before")]
+    public async Task Ask_WithoutEnoughToCompare_IsRefused(string question, string reason) =>
+        Assert.Contains(reason, await Sites.RefusalAsync($"{question} | level=audited"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("regression | formula=pain ~ arm + (1|site) | level=audited", "ask in a plan")]
+    [InlineData("regression | formula=pain ~ arm + (week|patient)", "only intercepts")]
+    [InlineData("regression | formula=pain ~ arm + (1 + week|patient)", "only intercepts")]
+    [InlineData("regression | formula=pain ~ arm + cluster(site)", "use strata(site)")]
+    [InlineData("regression | formula=pain ~ ns(week, df = 3) | level=audited", "list 3 to 20 ascending knots")]
+    [InlineData("regression | formula=pain ~ ns(week, [1, 4, 8])", "ask in a plan")]
+    [InlineData("regression | formula=pain ~ arm | propensity=arm ~ week", "ask in a plan")]
+    [InlineData("regression | formula=pain ~ arm | max-weight=10", "set propensity")]
+    [InlineData("survival | formula=Surv(0, week, fell) ~ arm", "the task cox takes more")]
+    public async Task Create_AnUnsupportedModel_SaysWhy(string question, string reason) =>
+        Assert.Contains(reason, (await Assert.ThrowsAnyAsync<FormatException>(() => Sites.AskAsync(question))).Message, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("regression | formula=pain ~ arm + week + (1|patient)")]
+    [InlineData("regression | formula=fell ~ arm + week + strata(site)")]
+    public async Task Ask_AtStrict_EqualsAudited(string question) =>
+        Assert.Equal(
+            (await Sites.AskAsync($"{question} | level=audited")).Column("coefficients", "std. error"),
+            (await Sites.AskAsync(question)).Column("coefficients", "std. error")
+        );
+
+    [Theory]
+    [InlineData("formula=noise ~ week + (1|patient)")]
+    [InlineData("formula=I(noise > 0) ~ week + (1|patient)")]
+    public async Task RandomIntercept_GroupsThatDoNotDiffer_WarnsOfAZeroVariance(string model) =>
+        Assert.Contains("estimated as 0", Assert.Single((await Sites.AskAsync($"regression | {model} | level=audited")).Warnings), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("formula=pain ~ arm", true)]
+    [InlineData("formula=pain ~ arm + strata(site)", false)]
+    public async Task Regression_WithoutStrata_SaysSo(string model, bool isUnadjusted) =>
+        Assert.Equal(isUnadjusted, (await Sites.AskAsync($"regression | {model}")).Notes.Contains(SiteStrata.Unadjusted));
+
+    [Fact]
+    public async Task Propensity_WithANodeOfRelease3_IsRefused()
+    {
+        Sites.HasRelease3Node = true;
+
+        Assert.Contains("upgrade it", await Sites.RefusalAsync("regression | formula=pain ~ arm | propensity=arm ~ week | level=audited"), StringComparison.Ordinal);
+    }
+
+    private async Task<double[]> StoredAsync(string question)
+    {
+        await Sites.AskAsync(question);
+        return [.. StudyState.In(Sites.Seen[^1].State.Content).Sums.SelectMany(sums => sums)];
+    }
+}
