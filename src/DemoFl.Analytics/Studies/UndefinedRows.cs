@@ -33,7 +33,7 @@ internal static class UndefinedRows
                         + "a missing cell, which then count as missing. "
                         + (
                             variable.Type == Tables.FieldType.Category
-                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges."
+                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges. factor takes only integers."
                                 : "Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0."
                         )
                 );

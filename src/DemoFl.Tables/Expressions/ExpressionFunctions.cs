@@ -94,7 +94,7 @@ internal static class ExpressionFunctions
             _ => scope.Constant(edge),
         };
 
-    /// <summary>The categories of an integer come from the schema's bounds, because the values that occur are not public.</summary>
+    /// <summary>The categories are the integers within the schema's bounds, because the values that occur are not public.</summary>
     private static RowExpression Factor(Syntax call, RowExpression x)
     {
         if (x.HasLevels)
@@ -103,17 +103,17 @@ internal static class ExpressionFunctions
         }
 
         if (
-            x.Column is not { Type: FieldType.Integer, Minimum: { } minimum, Maximum: { } maximum }
+            x.Column is not { IsNumeric: true, Minimum: { } minimum, Maximum: { } maximum }
             || maximum - minimum is < 1 or >= MaxLevels
         )
         {
             throw call.Error(
-                $"factor needs an integer column whose bounds in the schema allow 2 to {MaxLevels:N0} values; otherwise use cut"
+                $"factor needs a column whose bounds in the schema allow 2 to {MaxLevels:N0} integers; otherwise use cut"
             );
         }
 
         double first = Math.Ceiling(minimum);
-        var level = ExpressionOperators.Map(FieldType.Category, x, v => v >= first && v <= maximum ? Math.Floor(v - first) : double.NaN);
+        var level = ExpressionOperators.Map(FieldType.Category, x, v => v >= first && v <= maximum && double.IsInteger(v) ? v - first : double.NaN);
         return level with { Levels = [.. Enumerable.Range(0, (int)(maximum - first) + 1).Select(i => Text(first + i))] };
     }
 

@@ -12,7 +12,7 @@ internal static class Trial
           {"name": "id", "type": "string"}, {"name": "arm", "type": "string", "categories": ["a", "b"]},
           {"name": "stage", "type": "string", "categories": ["I", "II", "III", "IV"]},
           {"name": "age", "type": "integer"}, {"name": "marker", "type": "number"},
-          {"name": "w", "type": "integer", "constraints": {"minimum": 0, "maximum": 5000}},
+          {"name": "w", "type": "number", "constraints": {"minimum": 0, "maximum": 5000}},
           {"name": "entry", "type": "date"}, {"name": "time", "type": "integer"},
           {"name": "died", "type": "boolean", "falseValues": ["0"], "trueValues": ["1"]},
           {"name": "exit", "type": "date"}, {"name": "visits", "type": "integer"}, {"name": "score", "type": "number"}]}
