@@ -88,10 +88,17 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         string text = job.Filter is null ? "training" : $"training where {job.Filter}";
         new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
         TrainTest? rows = null;
-        TableAdmission.Concealing(() => source, task.Filter, () =>
-            rows = TableAdmission.LoggingRefusal(() => source, run, text, task.Schema.ToJson(), () =>
-                job.Filter is null ? read(job) : ReadFiltered(job, run, level)
-            )
+        TableAdmission.Concealing(
+            () => source,
+            task.Filter,
+            () =>
+                rows = TableAdmission.LoggingRefusal(
+                    () => source,
+                    run,
+                    text,
+                    task.Schema.ToJson(),
+                    () => job.Filter is null ? read(job) : ReadFiltered(job, run, level)
+                )
         );
         return rows!;
     }

@@ -58,13 +58,19 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
     /// <summary>Admits training or trees, which read the schema's inputs and target.</summary>
     /// <inheritdoc cref="Admit" path="/exception"/>
     public void AdmitModel(TableSchema schema, RowFilter? filter, CancellationToken cancellation) =>
-        LoggingRefusal(() => source, run, text, schema.ToJson(), () =>
-        {
-            var fields = schema.Inputs.Add(schema.Target!.Value);
-            using var rows = source.Open(schema, fields);
-            Admit(rows, fields, source.AsksOwner, filter, cancellation);
-            return true;
-        });
+        LoggingRefusal(
+            () => source,
+            run,
+            text,
+            schema.ToJson(),
+            () =>
+            {
+                var fields = schema.Inputs.Add(schema.Target!.Value);
+                using var rows = source.Open(schema, fields);
+                Admit(rows, fields, source.AsksOwner, filter, cancellation);
+                return true;
+            }
+        );
 
     /// <summary>Returns if the job may read these fields. Readings and a filter that need the owner's approval leave requests.</summary>
     /// <param name="rows">The file, opened for the fields. With a filter, its rows may be read.</param>
@@ -87,7 +93,9 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
             throw new NoAnswerException(refusal);
         }
 
-        new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson()) { ChangedReadings = reading?.Details ?? [] }.AppendTo(source.Book);
+        new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson()) { ChangedReadings = reading?.Details ?? [] }.AppendTo(
+            source.Book
+        );
     }
 
     private static OwnerRequest RequestOf(RowFilter filter) =>

@@ -96,7 +96,9 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
 
     /// <summary>A column's categories may have been reordered or merged since it was read.</summary>
     private static string LabelOf(RowExpression factor, int level) =>
-        factor.Column?.Levels.IndexOf(factor.Levels[level]) is >= 0 and int index ? $"\0{factor.Fields.Min}:{index}\0" : factor.Levels[level];
+        factor.Column?.Levels.IndexOf(factor.Levels[level]) is >= 0 and int index
+            ? $"\0{factor.Fields.Min}:{index}\0"
+            : factor.Levels[level];
 
     [GeneratedRegex(@"\x00(?<field>[0-9]+)(:(?<level>[0-9]+))?\x00", RegexOptions.ExplicitCapture)]
     private static partial Regex Placeholder();

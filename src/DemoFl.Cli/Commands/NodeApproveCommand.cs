@@ -68,7 +68,9 @@ internal static class NodeApproveCommand
             );
         }
 
-        found = id is null ? found : Array.ConvertAll(found, request => request.Decide(denies ? RequestState.Denied : RequestState.Approved));
+        found = id is null
+            ? found
+            : Array.ConvertAll(found, request => request.Decide(denies ? RequestState.Denied : RequestState.Approved));
         string hint = found is [] ? "No job waits for approval." : "Add an ID to this command to approve, and --deny to deny.";
         ApproveCommand.Write(parsed, Json, found, _ => id is null, id is null ? hint : null);
         return ExitCode.Success;

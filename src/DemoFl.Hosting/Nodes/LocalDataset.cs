@@ -64,7 +64,9 @@ internal sealed class LocalDataset : NodeDataset
             return new TableTrainer(_parties[party], job => version.PartsFor(job)[party], _turns)
             {
                 Spending = spending,
-                Source = _source.IsTable ? () => (_source with { Limits = _source.Limits with { TrainingShare = 1 } }).TableOf(party) : null,
+                Source = _source.IsTable
+                    ? () => (_source with { Limits = _source.Limits with { TrainingShare = 1 } }).TableOf(party)
+                    : null,
             };
         }
     }

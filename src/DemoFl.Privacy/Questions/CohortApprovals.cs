@@ -23,7 +23,11 @@ internal sealed class CohortApprovals(string disclosureLog)
         from state in Enum.GetValues<RequestState>()
         where file.Extension == ExtensionOf(state)
         orderby file.LastWriteTimeUtc
-        select RequestOf(File.ReadAllText(file.FullName)) with { State = state, Time = file.LastWriteTimeUtc };
+        select RequestOf(File.ReadAllText(file.FullName)) with
+        {
+            State = state,
+            Time = file.LastWriteTimeUtc,
+        };
 
     public static string IdOf(string terms) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(terms)), 0, 16);
 

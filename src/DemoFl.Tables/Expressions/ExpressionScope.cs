@@ -54,7 +54,14 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             { Kind: SyntaxKind.Name } => Named(syntax),
             { Kind: SyntaxKind.Call, Value: "I", Operands: [var inner] } => Bind(inner) with { Name = syntax.Source },
-            _ => Compute(syntax) with { Name = syntax.Source, Source = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
+            _ => Compute(syntax) with
+            {
+                Name = syntax.Source,
+                Source = syntax.Source,
+                Key = KeyOf(syntax),
+                Fields = FieldsOf(syntax),
+                Column = null,
+            },
         };
         if (bound is { HasLevels: true, Column: null, Fields.IsEmpty: false })
         {
@@ -66,7 +73,8 @@ internal sealed class ExpressionScope(TableSchema schema)
 
     /// <summary>Binds a variable whose values only say which rows belong together. It may be the key column or free text.</summary>
     /// <exception cref="ExpressionException">The expression is malformed or ill-typed.</exception>
-    public RowExpression BindGroup(string text) => IndexOf(text) is >= 0 and int index && !schema.Fields[index].IsExcluded ? ColumnAt(index) : Bind(text);
+    public RowExpression BindGroup(string text) =>
+        IndexOf(text) is >= 0 and int index && !schema.Fields[index].IsExcluded ? ColumnAt(index) : Bind(text);
 
     /// <summary>Whether the schema or a definition has a column of this name.</summary>
     public bool Has(string name) => _derived.ContainsKey(name) || IndexOf(name) >= 0;
@@ -103,7 +111,12 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             var known = Columns.Select(column => column.Name);
             return bool.TryParse(name.Value, out bool truth)
-                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Source = name.Value, Key = $"{truth}" }
+                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0)
+                {
+                    Name = name.Value,
+                    Source = name.Value,
+                    Key = $"{truth}",
+                }
                 : throw name.Error($"there is no such column (a category needs quotes); known are {string.Join(", ", known)}");
         }
 
@@ -129,8 +142,7 @@ internal sealed class ExpressionScope(TableSchema schema)
 
     private int IndexOf(string name) => Enumerable.Range(0, schema.Fields.Length).FirstOrDefault(i => schema.Fields[i].Name == name, -1);
 
-    private RowExpression? ColumnOf(Syntax syntax) =>
-        syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
+    private RowExpression? ColumnOf(Syntax syntax) => syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
 
     /// <summary>The length prefix keeps a text from imitating other nodes.</summary>
     private string KeyOf(Syntax syntax) =>

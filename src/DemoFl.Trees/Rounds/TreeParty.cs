@@ -48,7 +48,10 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
             var from = source();
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
             RunId? beginning = progress.Stage == TreeStage.Spread ? order.Run : null;
-            (_read, _grower) = ((PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book), null);
+            (_read, _grower) = (
+                (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book),
+                null
+            );
         }
 
         var (table, own) = _read.Value;

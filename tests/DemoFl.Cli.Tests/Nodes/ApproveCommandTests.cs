@@ -29,7 +29,13 @@ public sealed class ApproveCommandTests : FolderTests
         var listed = await ApproveAsync();
         Assert.Equal(["cohort", "job", "plan"], listed.Select(request => request.Text("kind")).Order());
         Assert.Equal(2, (await ApproveAsync(source.Path)).Length);
-        (string[] Flags, string State)[] steps = [(["--show"], "pending"), ([], "approved"), (["--revoke"], "pending"), (["--deny"], "denied")];
+        (string[] Flags, string State)[] steps =
+        [
+            (["--show"], "pending"),
+            ([], "approved"),
+            (["--revoke"], "pending"),
+            (["--deny"], "denied"),
+        ];
         foreach (var (id, (flags, state)) in listed.SelectMany(_ => steps, (request, step) => (request.Text("id"), step)))
         {
             await ApproveAsync([id, .. flags]);
@@ -48,7 +54,9 @@ public sealed class ApproveCommandTests : FolderTests
         OwnerTableSource[] sources = [SourceOf("a.csv"), SourceOf("b.csv")];
         Array.ForEach(sources, source => source.Requests.Submit(Plan));
 
-        await ApproveCommand.Create().RefusesAsync([Plan.Id, "--state", State], ExitCode.Usage, "is for both", "Choose a dataset with --table");
+        await ApproveCommand
+            .Create()
+            .RefusesAsync([Plan.Id, "--state", State], ExitCode.Usage, "is for both", "Choose a dataset with --table");
         await ApproveAsync(Plan.Id, "--table", sources[1].Path);
         Assert.Equal([RequestState.Pending, RequestState.Approved], sources.Select(source => source.Requests.Submit(Plan)));
     }

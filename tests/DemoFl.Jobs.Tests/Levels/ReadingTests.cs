@@ -190,7 +190,10 @@ public sealed class ReadingTests : FolderTests
 
     private TableSchema Use(params string[] fields) =>
         TableSchema.Read(
-            Folder.Write("schema.json", $$"""{{{(fields.Contains(Load) ? "\"target\": \"load\", " : "")}}"fields": [{{string.Join(',', fields)}}]}""")
+            Folder.Write(
+                "schema.json",
+                $$"""{{{(fields.Contains(Load) ? "\"target\": \"load\", " : "")}}"fields": [{{string.Join(',', fields)}}]}"""
+            )
         );
 
     /// <summary>The small numbers of all rounds, in any order. Flags are random words.</summary>

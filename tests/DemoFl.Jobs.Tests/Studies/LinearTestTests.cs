@@ -115,7 +115,10 @@ public sealed class LinearTestTests : FolderTests
     [Fact]
     public async Task Statistics_ColumnsOneRowApart_WithholdTheirCorrelations()
     {
-        Assert.Contains("correlations", (await Sites.AskAsync("statistics level=audited")).Tables.Where(t => t.Rows.Count > 0).Select(t => t.Name));
+        Assert.Contains(
+            "correlations",
+            (await Sites.AskAsync("statistics level=audited")).Tables.Where(t => t.Rows.Count > 0).Select(t => t.Name)
+        );
         Assert.DoesNotContain("correlations", (await Sites.AskAsync("statistics")).Tables.Where(t => t.Rows.Count > 0).Select(t => t.Name));
     }
 
@@ -124,7 +127,11 @@ public sealed class LinearTestTests : FolderTests
     {
         Sites.Rows[0].AddRange(Enumerable.Repeat("no,no,no,0,0,no,no,no,no,f,", 40));
 
-        Assert.Contains("complete cases", Assert.Single((await Sites.AskAsync("table-one | columns=sex,load")).Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            "complete cases",
+            Assert.Single((await Sites.AskAsync("table-one | columns=sex,load")).Warnings),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -167,8 +174,10 @@ public sealed class LinearTestTests : FolderTests
         for (int i = 0; i < 200; i++)
         {
             var (isOdd, infected, side) = (site == 1 && i == 0, i % 2 == 0, random.Next(3));
-            bool treated = infected && !isOdd, twice = treated && !(site == 1 && i == 2);
-            bool either = (side > 0) ^ (site == 1 && i == 7), rural = site == 1 ? i == 9 : random.Next(2) == 0;
+            bool treated = infected && !isOdd,
+                twice = treated && !(site == 1 && i == 2);
+            bool either = (side > 0) ^ (site == 1 && i == 7),
+                rural = site == 1 ? i == 9 : random.Next(2) == 0;
             yield return $"{Word(infected)},{Word(treated)},{Word(twice)},{(infected ? 1 : 0)},{(treated ? 1 : 0)},{Word(side == 1)},"
                 + $"{Word(side == 2)},{Word(either)},{Word(rural)},{"fm"[random.Next(2)]},{random.Next(100, 900)}";
         }

@@ -38,7 +38,10 @@ internal sealed class TableOne : Analysis
     public override IEnumerable<Products> Weights =>
         from columns in Question.IsStrict ? [_columns] : _columns.Chunk(1)
         from products in (Products[])[new([_by], columns), new([.. columns.Chunk(1)], _by)]
-        select products with { Complete = columns };
+        select products with
+        {
+            Complete = columns,
+        };
 
     public override long MaxValues =>
         (1L + _by.Sum(by => by.Levels.Length)) * (1 + _columns.Sum(c => c.HasLevels ? c.Levels.Length : QuartileSearch.MaxCounts));
@@ -102,9 +105,7 @@ internal sealed class TableOne : Analysis
     /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>
     private static QuartileSearch?[] SearchesOf(Study study, RowExpression number, RowExpression[] by, GroupMoments[] moments)
     {
-        var groups = by.SelectMany(b =>
-            b.Levels.Select((_, level) => (Rows: Tabulation.Of().InGroup(b, level), Moments: moments[level]))
-        );
+        var groups = by.SelectMany(b => b.Levels.Select((_, level) => (Rows: Tabulation.Of().InGroup(b, level), Moments: moments[level])));
         return
         [
             .. groups

@@ -85,7 +85,8 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         bool HasEnough(int first, int end) => study.IsEnough(noisy[first..end].Sum(), end - first);
     }
 
-    private Task<long[][]> CountAsync(double[][] edges) => study.CountAsync(Array.ConvertAll(_groups, group => ExitsOf(group, edges[group], _cells)));
+    private Task<long[][]> CountAsync(double[][] edges) =>
+        study.CountAsync(Array.ConvertAll(_groups, group => ExitsOf(group, edges[group], _cells)));
 
     private Exits[] ExitsIn(long[] counts) => [.. counts.Chunk(_cells).Select(Exits.Of)];
 

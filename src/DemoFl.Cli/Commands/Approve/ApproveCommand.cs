@@ -16,7 +16,10 @@ internal static class ApproveCommand
     };
     private static readonly Option<bool> Show = new("--show") { Description = "Only show the request." };
     private static readonly Option<bool> Deny = new("--deny") { Description = "Deny the request." };
-    private static readonly Option<bool> Revoke = new("--revoke") { Description = "Withdraw the decision, so that the request waits again." };
+    private static readonly Option<bool> Revoke = new("--revoke")
+    {
+        Description = "Withdraw the decision, so that the request waits again.",
+    };
     private static readonly Option<string?> Table = new("--table")
     {
         HelpName = "TABLE",
@@ -57,8 +60,13 @@ internal static class ApproveCommand
     }
 
     /// <summary>Prints requests as JSON, or else in full or by their headings.</summary>
-    public static void Write(ParseResult parsed, Option<bool> json, ListedRequest[] requests, Func<ListedRequest, bool> inFull, string? last) =>
-        Facts.Write(parsed, json, new JsonObject { ["requests"] = new JsonArray([.. requests.Select(r => r.ToJson())]) }, output =>
+    public static void Write(
+        ParseResult parsed,
+        Option<bool> json,
+        ListedRequest[] requests,
+        Func<ListedRequest, bool> inFull,
+        string? last
+    ) => Facts.Write(parsed, json, new JsonObject { ["requests"] = new JsonArray([.. requests.Select(r => r.ToJson())]) }, output =>
         {
             foreach (var request in requests.Where(request => !inFull(request)))
             {
@@ -76,7 +84,9 @@ internal static class ApproveCommand
         Option<bool>[] actions = Array.FindAll([Show, Deny, Revoke], parsed.GetValue);
         if (actions.Length > (id is null ? 0 : 1))
         {
-            throw new CliException("Give the ID of a request, and at most one of --show, --deny and --revoke. Without them, requests are listed.");
+            throw new CliException(
+                "Give the ID of a request, and at most one of --show, --deny and --revoke. Without them, requests are listed."
+            );
         }
 
         ListedRequest[] found = [.. Find(state, table, parsed.GetValue(Name)).Where(request => request.Id == (id ?? request.Id))];
@@ -91,7 +101,9 @@ internal static class ApproveCommand
 
         if (found is [])
         {
-            throw new CliException($"There is no request {id} in {table ?? state}. Pass the node's --state or --keys, or name the --table.");
+            throw new CliException(
+                $"There is no request {id} in {table ?? state}. Pass the node's --state or --keys, or name the --table."
+            );
         }
 
         if (!parsed.GetValue(Show))

@@ -82,7 +82,11 @@ internal sealed record ListedRequest(
             ("settings", string.Join(", ", job.Settings)),
             .. Labelled("reveals", job.Reveals),
         ];
-        return new(job.Id, store.Node, job.Title, rows, facts, state => store.Decide(job, state)) { State = store.StateOf(job), IsJob = true };
+        return new(job.Id, store.Node, job.Title, rows, facts, state => store.Decide(job, state))
+        {
+            State = store.StateOf(job),
+            IsJob = true,
+        };
     }
 
     private static ListedRequest Of(string table, OwnerRequest request, Func<string, RequestState, bool> decide)

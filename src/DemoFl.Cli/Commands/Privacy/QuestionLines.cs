@@ -61,7 +61,9 @@ internal static class QuestionLines
             [
                 $"      {q.Time:u}  {(q.Author.Length > 0 ? q.Author : "(no author)")}",
                 $"      {q.Text}",
-                .. q.Refusal is "" ? q.ChangedReadings.Select(line => $"      FLAGGED: {line}") : [$"      REFUSED: {q.Refusal.ReplaceLineEndings(" ")}"],
+                .. q.Refusal is ""
+                    ? q.ChangedReadings.Select(line => $"      FLAGGED: {line}")
+                    : [$"      REFUSED: {q.Refusal.ReplaceLineEndings(" ")}"],
             ];
             Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));
         }
