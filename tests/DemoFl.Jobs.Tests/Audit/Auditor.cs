@@ -1,0 +1,145 @@
+using DemoFl.Jobs.Tests.Studies;
+using DemoFl.Learning;
+using DemoFl.Reporting;
+using MathNet.Numerics.LinearAlgebra;
+
+namespace DemoFl.Jobs.Tests.Audit;
+
+/// <summary>A question about load at level strict.</summary>
+/// <param name="Kind">table, formula, strata, target or statistics.</param>
+/// <param name="Terms">The grouping column and further columns of a table, or a model's terms.</param>
+/// <param name="Reading">The schema.</param>
+internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Reading.Plain)
+{
+    public string[] Columns => Kind == "statistics" ? [] : [.. Terms.SelectMany(term => term.Split(':')).Distinct()];
+
+    public override string ToString() =>
+        Kind switch
+        {
+            "table" => $"table-one | by={Terms[0]} | columns={string.Join(',', Terms[1..].Prepend("load"))}",
+            "formula" => $"regression | formula=load ~ {string.Join(" + ", Terms)}",
+            "strata" => $"regression | formula=load ~ {string.Join(" + ", Terms)} + strata(site)",
+            "target" => $"regression | columns={string.Join(',', Terms)}",
+            _ => "statistics",
+        };
+}
+
+internal enum Finding
+{
+    Nothing,
+
+    /// <summary>The admitted gap that a column's first reading can be a probe.</summary>
+    FirstReading,
+
+    /// <summary>The admitted gap that the patient is isolated at their site by one question, and in the pool by several.</summary>
+    LocallyAlone,
+
+    /// <summary>A linear combination of the published numbers is the patient's load.</summary>
+    Recovered,
+
+    /// <summary>Whether a question is refused depends on that load.</summary>
+    TellingRefusal,
+}
+
+/// <summary>
+/// An analyst who knows every column but load, asks a sequence of questions twice with only the planted patient's load changed, and tries to
+/// solve for it. It shares no code with the product's linear test.
+/// </summary>
+internal sealed class Auditor(PlantedTable table, bool isProtected = true)
+{
+    public int Answered { get; private set; }
+
+    public async Task<Finding> RunAsync(params Probe[] probes)
+    {
+        Sum[]?[][] runs = [await AskAsync(probes, PlantedTable.Loads[0]), await AskAsync(probes, PlantedTable.Loads[1])];
+        Answered = runs[0].Count(sums => sums is not null);
+        int telling = Array.FindIndex([.. runs[0].Zip(runs[1])], pair => pair.First is null != pair.Second is null);
+        if (telling >= 0 && probes[telling].Reading == Reading.Bounded)
+        {
+            return isProtected && !runs[0][..telling].Any(sums => sums is not null) ? Finding.FirstReading : Finding.TellingRefusal;
+        }
+
+        if (!runs.Zip(PlantedTable.Loads).All(run => Math.Abs(Solve([.. run.First.SelectMany(sums => sums ?? [])]) - run.Second) < 0.01))
+        {
+            return telling >= 0 ? Finding.TellingRefusal : Finding.Nothing;
+        }
+
+        int[] neighbours = [.. Enumerable.Range(0, table.Sites.Length).Where(row => table.Sites[row] == table.Sites[table.Patient])];
+        bool isAloneInOne = runs[0].Any(sums => sums is [_, ..] && CombinationOf(sums, neighbours) is not null);
+        return isProtected && isAloneInOne && !runs[0].Any(sums => sums is [_, ..] && !double.IsNaN(Solve(sums))) ? Finding.LocallyAlone : Finding.Recovered;
+    }
+
+    private double Solve(Sum[] sums) =>
+        sums is not [] && CombinationOf(sums, [.. Enumerable.Range(0, table.Sites.Length)]) is { } factors
+            ? factors.Zip(sums, (factor, sum) => factor * sum.Value).Sum()
+            : double.NaN;
+
+    /// <summary>The factors with which the sums' weights add up to the patient's indicator on these rows; null if there are none.</summary>
+    private Vector<double>? CombinationOf(Sum[] sums, int[] rows)
+    {
+        var weights = CreateMatrix.Dense(rows.Length, sums.Length, (i, j) => sums[j].Weights[rows[i]]);
+        var patient = CreateVector.Dense(rows.Length, i => rows[i] == table.Patient ? 1.0 : 0);
+        var norms = CreateMatrix.DenseOfDiagonalVector(weights.ColumnNorms(2).Map(norm => norm > 0 ? 1 / norm : 0));
+        var products = (weights * norms).TransposeThisAndMultiply(weights * norms).Evd(Symmetricity.Symmetric);
+        var inverse = CreateMatrix.DenseOfDiagonalVector(products.D.Diagonal().Map(value => value > 1e-10 ? 1 / value : 0));
+        var factors = norms * products.EigenVectors * inverse * products.EigenVectors.Transpose() * norms * weights.TransposeThisAndMultiply(patient);
+        return ((weights * factors) - patient).L2Norm() < 1e-5 ? factors : null;
+    }
+
+    /// <summary>Each answer's sums; null for a refusal. One that noisy counts decide has none, since the noise differs between the runs.</summary>
+    private async Task<Sum[]?[]> AskAsync(Probe[] probes, int load)
+    {
+        using var folder = TemporaryFolder.InMemory();
+        var (sites, answers) = (table.In(folder, load), new List<Sum[]?>());
+        sites.KeepsBooks = isProtected;
+        foreach (var probe in probes)
+        {
+            folder.Write("schema.json", PlantedTable.SchemaOf(probe.Reading));
+            try
+            {
+                answers.Add([.. SumsOf(probe, await sites.AskAsync($"{probe}"))]);
+            }
+            catch (Exception e) when (e is NoAnswerException or InvalidDataException or Tables.MisfitException)
+            {
+                answers.Add(e.Message.Contains("noisy count", StringComparison.Ordinal) ? [] : null);
+            }
+        }
+
+        return [.. answers];
+    }
+
+    private IEnumerable<Sum> SumsOf(Probe probe, TaskResult result)
+    {
+        var columns = probe.Columns.ToDictionary(name => name, name => table.Column(name, probe.Reading));
+        var used = CreateVector.Dense(table.Sites.Length, row => columns.Values.All(column => !double.IsNaN(column[row])) ? 1.0 : 0);
+        Vector<double> Product(string term) =>
+            CreateVector.Dense(used.Count, row => used[row] == 0 ? 0 : term.Split(':').Aggregate(1.0, (x, name) => x * columns[name][row]));
+        if (probe.Kind == "statistics")
+        {
+            return [new(used, result.Column("numbers", "mean")[^1] * used.Count)];
+        }
+
+        if (probe.Kind == "table")
+        {
+            // The first lines are those of load: overall, no and yes.
+            var (n, means) = (result.Column("numbers", "n"), result.Column("numbers", "mean"));
+            return [new(used, n[0] * means[0]), new(Product(probe.Terms[0]), n[2] * means[2])];
+        }
+
+        // A coefficient of least squares is a known combination of the outcomes. Rows that a site dropped at random are not known.
+        string[] names = [.. result.Tables[0].Rows.Select(row => ((string)row[0]!).Replace("[T.yes]", "").Replace("=yes", ""))];
+        double[] coefficients = result.Column("coefficients", "coefficient");
+        int[] fitted = [.. Enumerable.Range(0, names.Length).Where(i => !double.IsNaN(coefficients[i]))];
+        var intercepts = Enumerable
+            .Range(0, probe.Kind == "strata" ? 3 : 0)
+            .Select(site => CreateVector.Dense(used.Count, row => table.Sites[row] == site ? used[row] : 0));
+        var design = CreateMatrix.DenseOfColumnVectors(
+            fitted.Select(i => names[i].Contains("intercept", StringComparison.OrdinalIgnoreCase) ? used : Product(names[i])).Concat(intercepts)
+        );
+        var estimators = design.TransposeThisAndMultiply(design).Inverse().TransposeAndMultiply(design);
+        return (long)result.Details["rows"]!.GetValue<long>() == used.Sum() ? fitted.Select((i, at) => new Sum(estimators.Row(at), coefficients[i])) : [];
+    }
+
+    /// <summary>A published number, which is the sum of these weights times the loads.</summary>
+    private sealed record Sum(Vector<double> Weights, double Value);
+}

@@ -1,0 +1,113 @@
+using System.Globalization;
+using DemoFl.Jobs.Tests.Levels;
+
+namespace DemoFl.Jobs.Tests.Audit;
+
+/// <summary>How an analyst's schema reads the planted table.</summary>
+internal enum Reading
+{
+    Plain,
+
+    /// <summary>Age as two classes, with the planted patient among the old.</summary>
+    Regrouped,
+
+    /// <summary>The same with that patient among the young.</summary>
+    RegroupedOtherwise,
+
+    /// <summary>The planted patient's age as a missing value.</summary>
+    AgeMissing,
+
+    /// <summary>A maximum of load that only one of the two planted values exceeds.</summary>
+    Bounded,
+}
+
+/// <summary>Three sites' rows with one planted patient, who is the only one aged 97, and whose load the analyst wants.</summary>
+internal sealed class PlantedTable
+{
+    /// <summary>The patient's load in the two runs. The others' are at most 900.</summary>
+    public static readonly int[] Loads = [777, 913];
+
+    /// <summary>
+    /// Columns of yes and no. But for the planted patient, near equals a, both is a and b, either is left or right, which exclude each
+    /// other, and opposite is not b. Nobody else at that patient's site is rural, and urban is its opposite everywhere else.
+    /// </summary>
+    public static readonly string[] Flags = ["a", "b", "c", "near", "both", "left", "right", "either", "opposite", "rural", "urban"];
+
+    /// <summary>Count is a as a number, but for the planted patient, who is also the only one to lack gap.</summary>
+    public static readonly string[] Numbers = ["age", "count", "gap", "weight"];
+
+    private readonly List<Dictionary<string, double>> _rows = [];
+
+    /// <summary>Each column differs for the planted patient in only some tables, so that most questions are harmless.</summary>
+    public PlantedTable(int seed, double oddShare = 0.4)
+    {
+        var random = new Random(seed);
+        Sites = [.. Enumerable.Range(0, 3).SelectMany(site => Enumerable.Repeat(site, random.Next(110, 170)))];
+        Patient = random.Next(Sites.Length);
+        foreach (var (index, site) in Sites.Index())
+        {
+            var (a, b, side) = (random.Next(2), random.Next(2), random.Next(3));
+            int rural = site != Sites[Patient] ? random.Next(2) : index == Patient ? 1 : 0;
+            int Odd(int value) => index == Patient && random.NextDouble() < oddShare ? 1 - value : value;
+            double[] values =
+            [
+                .. (double[])[a, b, random.Next(2), Odd(a), Odd(a * b), side & 1, side >> 1, Odd(Math.Sign(side)), Odd(1 - b), rural, Odd(1 - rural)],
+                .. (double[])[index == Patient ? 97 : random.Next(30, 90), Odd(a), Odd(0) == 1 ? double.NaN : random.Next(50), random.Next(50, 99)],
+                random.Next(100, 900),
+            ];
+            _rows.Add(Flags.Concat(Numbers).Append("load").Zip(values).ToDictionary());
+        }
+    }
+
+    /// <summary>Each row's site.</summary>
+    public int[] Sites { get; }
+
+    public int Patient { get; }
+
+    public static string SchemaOf(Reading reading)
+    {
+        string Ages(int from, int to, bool withPatient) =>
+            string.Join(", ", Enumerable.Range(from, to - from).Concat(withPatient ? [97] : []).Select(age => $"\"{age}\""));
+        bool isYoung = reading == Reading.RegroupedOtherwise;
+        string age = reading switch
+        {
+            Reading.Regrouped or Reading.RegroupedOtherwise =>
+                $"\"boolean\", \"falseValues\": [\"no\", {Ages(30, 60, isYoung)}], \"trueValues\": [\"yes\", {Ages(60, 90, !isYoung)}]",
+            Reading.AgeMissing => "\"integer\", \"missingValues\": [\"97\"]",
+            _ => "\"integer\"",
+        };
+        var types = Flags
+            .Select(name => (name, "\"boolean\""))
+            .Concat(Numbers.Select(name => (name, name == "age" ? age : "\"integer\"")))
+            .Append(("load", reading == Reading.Bounded ? "\"number\", \"constraints\": {\"maximum\": 905}" : "\"number\""));
+        return $"{{\"target\": \"load\", \"fields\": [{string.Join(", ", types.Select(f => $"{{\"name\": \"{f.Item1}\", \"type\": {f.Item2}}}"))}]}}";
+    }
+
+    /// <summary>A column as a schema reads it, which the auditor knows for every column but load.</summary>
+    public double[] Column(string name, Reading reading) =>
+        [
+            .. _rows.Select(row =>
+                (name, reading, row[name]) switch
+                {
+                    ("age", Reading.AgeMissing, 97) => double.NaN,
+                    ("age", Reading.RegroupedOtherwise, 97) => 0,
+                    ("age", Reading.Regrouped or Reading.RegroupedOtherwise, var age) => age >= 60 ? 1 : 0,
+                    var (_, _, value) => value,
+                }
+            ),
+        ];
+
+    public Hospitals In(TemporaryFolder folder, int load)
+    {
+        _rows[Patient]["load"] = load;
+        var lines = _rows.Select(row => string.Join(',', row.Select(cell => TextOf(cell.Key, cell.Value))));
+        string header = string.Join(',', _rows[0].Keys);
+        string[][] tables = [.. lines.Zip(Sites).GroupBy(row => row.Second, row => row.First, (_, rows) => rows.Prepend(header).ToArray())];
+        return new Hospitals(folder, SchemaOf(Reading.Plain), tables);
+
+        static string TextOf(string column, double value) =>
+            Flags.Contains(column) ? (value == 1 ? "yes" : "no")
+            : double.IsNaN(value) ? ""
+            : value.ToString(CultureInfo.InvariantCulture);
+    }
+}
