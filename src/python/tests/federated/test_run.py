@@ -79,6 +79,23 @@ def test_regression_over_dataframes_equals_the_pooled_fit():
     assert result.model is None and "dose" in repr(result)
 
 
+@pytest.mark.parametrize("keys", [
+    {"task": "statistics"}, {"task": "statistics", "epsilon": 1}, {"task": "regression"}, {"model": "linear", "rounds": 1},
+    {"task": "trees", "rounds": 1, "max_depth": 1}])
+def test_open_question_warns_in_the_draft_and_in_the_result(keys):
+    random = np.random.default_rng(8)
+    rows = pd.DataFrame({"dose": np.where(random.random(450) < 0.3, 0, random.normal(60, 4, 450).round(1)), "y": random.normal(0, 3, 450)})
+    sites, question = [rows[i::3] for i in range(3)], "'dose' has an open question in the schema: Is 0 a value"
+
+    with pytest.warns(UserWarning, match=question):
+        schema = demofl.describe(sites, "y")
+    with pytest.warns(UserWarning, match=question):
+        result = demofl.run(sites, schema=schema, progress=False, **keys)
+
+    assert sum(question in warning for warning in result.warnings) == 1
+    assert "Is 0 a value" in repr(result) or result.model_path
+
+
 def test_wrong_key_leaves_no_folder():
     with pytest.raises(demofl.Error, match="^unknown key 'round'; did you mean 'rounds'") as caught:
         demofl.run([Stepper(i) for i in range(3)], round=3)

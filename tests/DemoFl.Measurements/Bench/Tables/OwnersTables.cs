@@ -14,6 +14,7 @@ internal sealed record OwnersTables(string Name, string Subfolder, string[] File
         new("heart", "heart", ["cleveland.csv", "hungarian.csv", "switzerland.txt", "long-beach.csv"], "disease", null, 0.8919)
         {
             Codes = ("restecg", ["0", "1", "2"]),
+            MissingZeros = ["trestbps", "chol"],
         },
         new(
             "churn",
@@ -50,6 +51,9 @@ internal sealed record OwnersTables(string Name, string Subfolder, string[] File
 
     /// <summary>An integer column that the drafted schema asks about, and that the reference treats as these categories.</summary>
     public (string Column, string[] Categories)? Codes { get; init; }
+
+    /// <summary>The columns in which owners declare 0 missing. If there are any, they also declare -9 missing everywhere.</summary>
+    public string[] MissingZeros { get; init; } = [];
 
     /// <summary>Whether less is better.</summary>
     public bool IsError => Pooled > 1;

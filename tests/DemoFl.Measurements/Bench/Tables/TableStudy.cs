@@ -12,6 +12,9 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     /// <summary>The shared schema's file.</summary>
     public string Schema => Path.Combine(folder, "schema.json");
 
+    /// <summary>The mapping with the missing-value codes that owners know of.</summary>
+    private string Declared => Path.Combine(folder, "declared.json");
+
     /// <summary>Returns the AUC or RMSE on the held-out rows.</summary>
     /// <exception cref="MeasurementException">A command failed.</exception>
     public async Task<double> RunAsync(CancellationToken cancellation)
@@ -44,6 +47,18 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     private static Task CallAsync(CancellationToken cancellation, params string[] arguments) =>
         Demofl.RunAsync(arguments, _ => Task.CompletedTask, cancellation);
 
+    private void DeclareMissing()
+    {
+        var fields = new JsonObject();
+        foreach (var field in tables.MissingZeros is [] ? [] : JsonNode.Parse(File.ReadAllText(Schema))!["fields"]!.AsArray())
+        {
+            string name = (string)field!["name"]!;
+            fields[name] = new JsonObject { ["missing"] = tables.MissingZeros.Contains(name) ? new JsonArray("-9", "0") : new JsonArray("-9") };
+        }
+
+        File.WriteAllText(Declared, new JsonObject { ["fields"] = fields }.ToJsonString());
+    }
+
     private void DeclareCodes()
     {
         if (tables.Codes is var (column, categories))
@@ -63,9 +78,10 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     private async Task AgreeAsync(CancellationToken cancellation)
     {
         await CallAsync(cancellation, "data", "describe", PathOf(tables.Files[0]), "--target", tables.Target, "--out", Schema);
+        DeclareMissing();
         foreach (string file in tables.Files[1..])
         {
-            await CallAsync(cancellation, "data", "describe", PathOf(file), "--with", Schema, "--out", Schema);
+            await CallAsync(cancellation, "data", "describe", PathOf(file), "--with", Schema, "--mapping", Declared, "--out", Schema);
         }
 
         if (tables.LeftOut is not null)
@@ -81,7 +97,7 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     private async Task<string> MapAsync(string file, string mapping, CancellationToken cancellation)
     {
         string path = Path.Combine(folder, mapping);
-        await CallAsync(cancellation, "data", "check", PathOf(file), "--schema", Schema, "--out", path);
+        await CallAsync(cancellation, "data", "check", PathOf(file), "--schema", Schema, "--mapping", Declared, "--out", path);
         return File.Exists(path) ? $"csv:{PathOf(file)},mapping={path}" : $"csv:{PathOf(file)}";
     }
 
