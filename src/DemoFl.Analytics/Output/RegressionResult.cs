@@ -21,6 +21,7 @@ internal static class RegressionResult
         return new TaskResult($"Regression of {regression.Target}, {regression.Rows:N0} rows", [coefficients])
         {
             Warnings = regression.Spared > 0 ? [.. warnings, dropped] : [.. warnings],
+            Shown = [RegressionText.Table(regression)],
             Notes = [.. RegressionText.Notes(regression)],
             Details = RegressionJson.Of(regression),
             Text = output => RegressionText.Write(regression, output),

@@ -48,11 +48,10 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
             Tolerances = (1e-14, 1e-20),
         };
 
-    /// <summary>A site's sums; null if one row dominates them. Columns are not cached: indicators can outgrow the table.</summary>
-    public LikelihoodSums? SumsOf(StudyRows rows, NewtonFit fit) =>
+    /// <summary>A site's sums. Columns are not cached: indicators can outgrow the table.</summary>
+    public LikelihoodSums SumsOf(StudyRows rows, NewtonFit fit) =>
         new GlmRows(plan.Family, rows.ValuesOf(plan.Target.Field), Array.ConvertAll(fit.Columns, rows.ReaderOf)).SumsAt(
             fit.Coefficients,
-            plan.Question.MinRows,
             rows.Cancellation
         );
 
@@ -62,7 +61,7 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
         Func<double[], double> evaluate = term.HasLevels
             ? row => levels.Contains((int)term.ValueOf(row[term.Field])) ? 1 : 0
             : row => (row[term.Field] - center) * factor;
-        return new RowExpression(FieldType.Number, evaluate) { Name = name, Fields = [term.Field] };
+        return new RowExpression(term.HasLevels ? FieldType.YesNo : FieldType.Number, evaluate) { Name = name, Key = $"column {index}", Fields = [term.Field] };
     }
 
     /// <summary>

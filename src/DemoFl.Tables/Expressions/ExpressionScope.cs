@@ -14,6 +14,10 @@ internal sealed class ExpressionScope(TableSchema schema)
     /// <summary>The derived columns, in the order of their definitions.</summary>
     public IEnumerable<RowExpression> Derived => _derived.Values;
 
+    /// <summary>Every column that an expression may use: the schema's, then the derived ones.</summary>
+    public IEnumerable<RowExpression> Columns =>
+        schema.Fields.Where((f, i) => i != schema.Identifier && f.Type != FieldType.Text).Select(f => Bind(f.Name)).Concat(Derived);
+
     /// <summary>Adds derived columns, written <c>name = expression; ...</c>. Each may use those before it.</summary>
     /// <exception cref="ExpressionException">A definition is invalid, or its name is taken.</exception>
     public void Define(string definitions)
@@ -46,7 +50,7 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             { Kind: SyntaxKind.Name } => Named(syntax),
             { Kind: SyntaxKind.Call, Value: "I", Operands: [var inner] } => Bind(inner) with { Name = syntax.Source },
-            _ => Compute(syntax) with { Name = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
+            _ => Compute(syntax) with { Name = syntax.Source, Source = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
         };
         return bound.Key.Length <= MaxExpandedLength ? bound : throw syntax.Error("it is too long once derived columns are written out");
     }
@@ -81,12 +85,9 @@ internal sealed class ExpressionScope(TableSchema schema)
         int index = IndexOf(name.Value);
         if (index < 0)
         {
-            var known = schema
-                .Fields.Where((f, i) => i != schema.Identifier && f.Type != FieldType.Text)
-                .Select(f => f.Name)
-                .Concat(_derived.Keys);
+            var known = Columns.Select(column => column.Name);
             return bool.TryParse(name.Value, out bool truth)
-                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Key = $"{truth}" }
+                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Source = name.Value, Key = $"{truth}" }
                 : throw name.Error($"there is no such column (a category needs quotes); known are {string.Join(", ", known)}");
         }
 
@@ -96,6 +97,7 @@ internal sealed class ExpressionScope(TableSchema schema)
             : new RowExpression(field.Type, row => row[index])
             {
                 Name = field.Name,
+                Source = field.Name,
                 Key = $"#{index}",
                 Fields = [index],
                 Column = field,

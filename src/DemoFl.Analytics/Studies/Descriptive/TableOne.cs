@@ -17,12 +17,7 @@ internal sealed class TableOne : Analysis
         : base(question)
     {
         _by = question.By is { } by ? [Scope.Bind(by).RequireGroups()] : [];
-        var all = question.Complete is { } complete
-            ? ListOf(complete)
-            : Schema
-                .Fields.Where((f, i) => i != Schema.Identifier && f.Type != FieldType.Text)
-                .Select(f => Scope.Bind(f.Name))
-                .Concat(Scope.Derived);
+        var all = question.Complete is { } complete ? ListOf(complete) : Scope.Columns;
         _columns = question.Columns is { } list
             ? [.. ListOf(list).Select(column => column.HasLevels ? column : column.RequireNumber()).DistinctBy(column => column.Key)]
             : [.. all.Where(column => column.Type != FieldType.Date).ExceptBy(_by.Select(group => group.Key), column => column.Key)];
@@ -33,6 +28,12 @@ internal sealed class TableOne : Analysis
     public override IEnumerable<RowExpression> Required => _by;
 
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
+
+    /// <summary>The groups weigh every column, and every column weighs the groups. Unless rows must be complete, each has its own rows.</summary>
+    public override IEnumerable<Products> Weights =>
+        from columns in Question.IsStrict ? [_columns] : _columns.Chunk(1)
+        from products in (Products[])[new([_by], columns), new([.. columns.Chunk(1)], _by)]
+        select products with { Complete = columns };
 
     public override long MaxValues =>
         (1L + _by.Sum(by => by.Levels.Length)) * (1 + _columns.Sum(c => c.HasLevels ? c.Levels.Length : QuartileSearch.MaxCounts));
@@ -49,12 +50,27 @@ internal sealed class TableOne : Analysis
         RowExpression[] factors = [.. shown.OfType<RowExpression>().Where(c => c.HasLevels)];
         RowExpression[] numbers = [.. shown.OfType<RowExpression>().Where(c => !c.HasLevels)];
 
+        if (by is not [])
+        {
+            RowExpression[] indicators = [.. factors.SelectMany(DesignMatrix.IndicatorsOf)];
+            await IsolationTest.RequireAsync(study, indicators, numbers);
+        }
+
+        await study.DeclareWeightsAsync();
+        if (study.IsStrict && study.IsSome(study.Missing.Rows))
+        {
+            study.Warnings.Add(
+                $"The table describes complete cases: {study.Missing} rows lack a value in some column, and are left out of every line. "
+                    + "To describe all rows, ask in a plan or at level audited, or give incomplete columns a table of their own."
+            );
+        }
+
         long[][] cells = await study.CountAsync([groups, .. factors.Select(factor => Tabulation.Of([.. by, factor]))]);
         var moments = await GroupMoments.OfAsync(study, numbers, groups);
         QuartileSearch?[][] quartiles = [.. numbers.Zip(moments, (number, ofGroups) => SearchesOf(study, number, by, ofGroups))];
         await QuartileSearch.RunAsync(study, [.. quartiles.SelectMany(searches => searches).OfType<QuartileSearch>()]);
 
-        var table = new TableOneLayout(by.SingleOrDefault(), cells[0]);
+        var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
         foreach (var (asked, column) in _columns.Zip(shown))
         {
             if (column is null)
@@ -73,7 +89,7 @@ internal sealed class TableOne : Analysis
             }
         }
 
-        return table.ToResult(study);
+        return table.ToResult();
     }
 
     /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>

@@ -11,12 +11,12 @@ internal sealed class DesignMatrix
     /// <summary>The minimum rows per coefficient, so that the sums are too few to reconstruct rows.</summary>
     public const int RowsPerCoefficient = 10;
 
-    private readonly RowExpression[] _variables;
-    private readonly List<(int[] Term, RowExpression Value)> _columns = [];
+    /// <summary>Each column with its term, and the category of each of the term's variables; -1 for a number.</summary>
+    private readonly List<(int[] Term, int[] Levels, RowExpression Value)> _columns = [];
 
-    private DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
+    public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
     {
-        _variables = variables;
+        Variables = variables;
         List<int[]> spanned =
             formula.HasIntercept || hasBaseline
                 ?
@@ -26,13 +26,13 @@ internal sealed class DesignMatrix
                 : [];
         if (formula.HasIntercept && !hasBaseline)
         {
-            _columns.Add(([], Product([]) with { Name = "Intercept" }));
+            _columns.Add(([], [], Product([]) with { Name = "Intercept" }));
         }
 
         foreach (int[] term in formula.Terms)
         {
             // A factor drops its reference category if the model already spans the term without it. Otherwise it spans that, too.
-            IEnumerable<RowExpression[]> products =
+            IEnumerable<(int Level, RowExpression Value)[]> products =
             [
                 [],
             ];
@@ -40,28 +40,66 @@ internal sealed class DesignMatrix
             {
                 int[] margin = [.. term.Where(other => other != variable)];
                 var coded = Code(variables[variable], dropsReference: spanned.Exists(known => known.SequenceEqual(margin)));
-                products = products.SelectMany(_ => coded, (before, next) => (RowExpression[])[.. before, next]);
+                products = products.SelectMany(_ => coded, (before, next) => ((int, RowExpression)[])[.. before, next]);
                 spanned.AddRange(variables[variable].HasLevels ? [margin] : []);
             }
 
             spanned.Add(term);
-            _columns.AddRange(products.Take(MaxColumns + 1).Select(factors => (term, Product(factors))));
+            _columns.AddRange(
+                products
+                    .Take(MaxColumns + 1)
+                    .Select(p => (term, Array.ConvertAll(p, f => f.Level), Product(Array.ConvertAll(p, f => f.Value))))
+            );
         }
 
         Columns = [.. _columns.Select(column => column.Value)];
     }
 
+    /// <summary>The formula's variables, merged and with their references first.</summary>
+    public RowExpression[] Variables { get; }
+
     public RowExpression[] Columns { get; }
 
     public bool HasIntercept => _columns is [{ Term: [] }, ..];
 
-    public IEnumerable<string> References => _variables.Where(v => v.HasLevels).Select(v => $"{v.Name} = {v.Levels[0]}");
+    public IEnumerable<string> References => Variables.Where(v => v.HasLevels).Select(v => $"{v.Name} = {v.Levels[0]}");
 
     /// <summary>Each term that no interaction contains, with the columns that remain without it, as in R's <c>drop1</c>.</summary>
     public IEnumerable<(string Term, int[] Remaining)> Droppable =>
         from term in _columns.Select(column => column.Term).Distinct()
         where term.Length > 0 && !_columns.Exists(other => other.Term.Length > term.Length && !term.Except(other.Term).Any())
         select (NameOf(term), Enumerable.Range(0, _columns.Count).Where(i => _columns[i].Term != term).ToArray());
+
+    /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
+    public bool IsInteraction(RowExpression column) =>
+        _columns.Find(known => known.Value.Key == column.Key) is { Term.Length: > 1 } found && found.Levels.Any(level => level >= 0);
+
+    /// <summary>The lines of a journal's table: a factor's main effect has a heading, its reference, and a line for each category.</summary>
+    public IEnumerable<ModelLine> LinesOf(StudyLabels labels)
+    {
+        foreach (var (index, (term, levels, _)) in _columns.Index())
+        {
+            if (term is not [var one] || levels[0] < 0)
+            {
+                var parts = term.Zip(levels, (v, level) =>
+                    labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
+                );
+                yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts)) { Column = index };
+                continue;
+            }
+
+            if (index == 0 || _columns[index - 1].Term != term)
+            {
+                yield return new ModelLine(labels.Of(Variables[one]));
+                if (levels[0] > 0)
+                {
+                    yield return new ModelLine($"  {labels.Of(Variables[one], 0)}") { IsReference = true };
+                }
+            }
+
+            yield return new ModelLine($"  {labels.Of(Variables[one], levels[0])}") { Column = index };
+        }
+    }
 
     /// <summary>An upper bound on the columns, and on the cells that are screened.</summary>
     public static long CellsOf(ModelFormula formula) =>
@@ -78,7 +116,7 @@ internal sealed class DesignMatrix
     /// <param name="hasBaseline">Whether a baseline hazard takes the intercept's place.</param>
     public static async Task<DesignMatrix> OfAsync(Study study, ModelFormula formula, bool hasBaseline)
     {
-        var variables = await RareCategories.MergeAsync(study, Array.ConvertAll(formula.Variables, formula.Releveled));
+        var variables = await MergeAsync(study, formula);
         var design = new DesignMatrix(formula, variables, hasBaseline);
         long allowed = Math.Min(MaxColumns, study.Rows / RowsPerCoefficient);
         if (design.Columns.Length == 0 || design.Columns.Length > allowed)
@@ -90,9 +128,9 @@ internal sealed class DesignMatrix
         }
 
         int[][] terms = Array.FindAll(formula.Terms, term => term is not [var one] || !variables[one].HasLevels);
-        foreach (var (term, isEnough) in terms.Zip(await study.HaveEnoughAsync(Array.ConvertAll(terms, design.SupportOf))))
+        foreach (var (term, cells) in terms.Zip(await study.TestAsync(Array.ConvertAll(terms, term => design.SupportOf(study, term)))))
         {
-            if (!isEnough)
+            if (cells.Contains(false))
             {
                 throw new StudyRefusal(
                     $"a coefficient of '{design.NameOf(term)}' would rest on too few rows ({study.Minimum}); "
@@ -104,24 +142,69 @@ internal sealed class DesignMatrix
         return design;
     }
 
-    private static RowExpression[] Code(RowExpression variable, bool dropsReference)
+    /// <summary>Standardises the variables that are written <c>scale(x)</c>, by the mean and standard deviation of the rows used.</summary>
+    public static async Task<RowExpression[]> ScaleAsync(Study study, ModelFormula formula, params RowExpression[] variables)
     {
-        var indicators = variable.Levels.Select(
-            (label, level) =>
-                ExpressionOperators.Map(FieldType.Number, variable, x => x == level ? 1 : 0) with
-                {
-                    Name = $"{variable.Name}[{(dropsReference ? "T." : "")}{label}]",
-                    Key = $"{variable.Key}={level}",
-                    Fields = variable.Fields,
-                }
+        var moments = new Queue<GroupMoments[]>(
+            await GroupMoments.OfAsync(study, Array.FindAll(variables, formula.IsScaled), Tabulation.Of())
         );
-        return variable.HasLevels ? [.. indicators.Skip(dropsReference ? 1 : 0)] : [variable];
+        return Array.ConvertAll(variables, x => formula.IsScaled(x) ? Standardise(x, moments.Dequeue()[0]) : x);
+
+        static RowExpression Standardise(RowExpression x, GroupMoments of) =>
+            x with
+            {
+                Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - of.Mean) / of.StandardDeviation).Evaluate,
+                Key = $"{x.Key} applied",
+            };
+    }
+
+    /// <summary>Merges rare categories, and puts each reference first. Neighbours on a scale are found before that.</summary>
+    private static async Task<RowExpression[]> MergeAsync(Study study, ModelFormula formula)
+    {
+        string?[] references = Array.ConvertAll(formula.Variables, formula.ReferenceOf);
+        if (study.IsRelease3)
+        {
+            return await RareCategories.MergeAsync(study, [.. formula.Variables.Zip(references, ModelFormula.Releveled)]);
+        }
+
+        return [.. (await RareCategories.MergeAsync(study, formula.Variables)).Zip(references, WithReference)];
+
+        RowExpression WithReference(RowExpression merged, string? reference)
+        {
+            if (reference is null || merged.Levels.Contains(reference))
+            {
+                return ModelFormula.Releveled(merged, reference);
+            }
+
+            merged = ModelFormula.Releveled(merged, study.Labels.IsOrdered(merged) ? study.Labels.MergedInto(merged, reference) : null);
+            study.Warnings.Add($"The reference of '{merged.Name}' is {merged.Levels[0]}, because {reference} is empty or merged.");
+            return merged;
+        }
+    }
+
+    /// <summary>One column for each category; none for a number.</summary>
+    public static IEnumerable<RowExpression> IndicatorsOf(RowExpression variable) =>
+        variable.Levels.Select((label, level) => Indicator(variable, level, label));
+
+    private static RowExpression Indicator(RowExpression variable, int level, string label) =>
+        ExpressionOperators.Map(FieldType.YesNo, variable, x => x == level ? 1 : 0) with
+        {
+            Name = $"{variable.Name}[{label}]",
+            Key = $"{variable.Key}={level}",
+            Fields = variable.Fields,
+        };
+
+    private static (int Level, RowExpression Value)[] Code(RowExpression variable, bool dropsReference)
+    {
+        var indicators = variable.Levels.Select((label, level) => Indicator(variable, level, dropsReference ? $"T.{label}" : label));
+        return variable.HasLevels ? [.. indicators.Index().Skip(dropsReference ? 1 : 0)] : [(-1, variable)];
     }
 
     private static RowExpression Product(RowExpression[] factors)
     {
-        return new(FieldType.Number, Multiply)
+        return new(Array.TrueForAll(factors, f => f.IsIndicator) ? FieldType.YesNo : FieldType.Number, Multiply)
         {
+            Levels = [],
             Name = string.Join(':', factors.Select(f => f.Name)),
             Key = string.Join(':', factors.Select(f => f.Key)),
             Fields = [.. factors.SelectMany(f => f.Fields)],
@@ -139,12 +222,25 @@ internal sealed class DesignMatrix
         }
     }
 
-    private string NameOf(int[] term) => string.Join(':', term.Select(variable => _variables[variable].Name));
+    private string NameOf(int[] term) => string.Join(':', term.Select(variable => Variables[variable].Name));
 
-    private Tabulation SupportOf(int[] term)
+    /// <summary>The cells that a term's coefficients rest on. One that is known to be empty has no coefficient, and reveals no row.</summary>
+    private (Tabulation, Func<long, bool>) SupportOf(Study study, int[] term)
     {
-        var kinds = term.Select(variable => _variables[variable]).ToLookup(variable => variable.HasLevels);
+        var kinds = term.Select(variable => Variables[variable]).ToLookup(variable => variable.HasLevels);
         var cells = Tabulation.Of([.. kinds[true]]);
-        return kinds[false].Any() ? cells.Varying(Product([.. kinds[false]])) : cells;
+        return kinds[false].Any()
+            ? (cells.Varying(Product([.. kinds[false]])), rows => study.IsEnough(rows))
+            : (cells, rows => study.IsRelease3 ? study.IsEnough(rows) : study.IsEnoughOrNone(rows));
     }
+}
+
+/// <summary>A line of a model's table or forest plot: a coefficient, a reference category, or else a heading.</summary>
+/// <param name="Label">Indented by two spaces below a heading.</param>
+internal sealed record ModelLine(string Label)
+{
+    /// <summary>The index of the design's column, if the line has a coefficient.</summary>
+    public int? Column { get; init; }
+
+    public bool IsReference { get; init; }
 }
