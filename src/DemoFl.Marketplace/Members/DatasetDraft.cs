@@ -20,7 +20,7 @@ internal sealed class DatasetDraft
     public DatasetDraft(string path, TableSchema? schema, TableMapping? mapping, IReadOnlyCollection<string>? columns)
     {
         (_path, _schema) = (path, schema ?? TableDescription.Of(path, options: mapping?.Complete(null)));
-        Check = TableCheck.WithRareAsMissing(path, _schema, mapping);
+        Check = schema is null ? TableCheck.Of(path, _schema, mapping) : TableCheck.WithRareAsMissing(path, _schema, mapping);
         using var rows = SchemaRows.Open(path, _schema, Check.Mapping);
         Usable = [.. _schema.Fields.Where((_, i) => rows.ColumnOf(i) != "").ExceptBy(Check.NotLearned.Select(n => n.Column), f => f.Name)];
         Chosen = [.. Usable.Where(f => columns?.Contains(f.Name) != false)];

@@ -32,7 +32,8 @@ public sealed class OwnTableTests : FolderTests
 
         Assert.Equal(ExitCode.Failed, (await ConsoleRun.InvokeAsync("data", "check", second, "--schema", SchemaPath)).ExitCode);
         (_, output, _) = await ConsoleRun.InvokeAsync("data", "describe", second, "--with", SchemaPath, "--out", SchemaPath);
-        Assert.Contains("Added to the schema:\n  'ward' can also be 'EAST'\n", output, StringComparison.Ordinal);
+        Assert.Contains("schema:\n  'chol' can also be less than 50, to 0\n  'ward' can also be 'EAST'\n", output, StringComparison.Ordinal);
+        Assert.Contains("chol  Is 0 a value", output, StringComparison.Ordinal);
 
         (exitCode, output, error) = await ConsoleRun.InvokeAsync("data", "check", second, "--schema", SchemaPath, "--out", MappingPath);
         Assert.Equal((0, ""), (exitCode, error));
@@ -42,7 +43,7 @@ public sealed class OwnTableTests : FolderTests
             output,
             StringComparison.Ordinal
         );
-        Assert.Equal(["0"], TableMapping.Read(MappingPath).Of("chol").Missing.AsEnumerable());
+        Assert.Empty(TableMapping.Read(MappingPath).Of("chol").Missing);
 
         (exitCode, output, _) = await ConsoleRun.InvokeAsync("data", "check", third, "--schema", SchemaPath);
         Assert.Equal(0, exitCode);
@@ -60,12 +61,15 @@ public sealed class OwnTableTests : FolderTests
     }
 
     [Fact]
-    public async Task Check_RareCategory_FitsOnlyIfTheOwnerDropsIt()
+    public async Task Check_RareCategory_FitsAndIsDroppedOnlyOnRequest()
     {
         string table = Table("a.csv", "ward,sick", i => $"{(i == 0 ? "East" : "North")},{i % 2}");
         await ConsoleRun.InvokeAsync("data", "describe", table, "--out", SchemaPath);
-        Assert.Equal(ExitCode.Failed, (await ConsoleRun.InvokeAsync("data", "check", table, "--schema", SchemaPath)).ExitCode);
-        Assert.Equal(0, (await ConsoleRun.InvokeAsync("data", "check", table, "--schema", SchemaPath, "--rare-as-missing")).ExitCode);
+        var (exitCode, output, _) = await ConsoleRun.InvokeAsync("data", "check", table, "--schema", SchemaPath);
+        Assert.Equal(0, exitCode);
+        Assert.Contains("'East' in line 2, which the schema's \"rareAs\" reads as '(other)'", output, StringComparison.Ordinal);
+        await ConsoleRun.InvokeAsync("data", "check", table, "--schema", SchemaPath, "--rare-as-missing", "--out", MappingPath);
+        Assert.Equal(["East"], TableMapping.Read(MappingPath).Of("ward").Missing.AsEnumerable());
     }
 
     /// <summary>Standard output contains only the schema.</summary>
