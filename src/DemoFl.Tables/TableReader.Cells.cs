@@ -35,7 +35,9 @@ public sealed partial class TableReader
         }
 
         // Text of a typed file was no formula, and must not become one.
-        return _source.Delimiter is not null || IsMissing(column) || NumberParser.Read(text) is not null ? text : FormulaGuard.Guarded(text);
+        return _source.Delimiter is not null || IsMissing(column) || NumberParser.Read(text) is not null
+            ? text
+            : FormulaGuard.Guarded(text);
     }
 
     /// <summary>A column's cells in the rows that were read ahead for format detection.</summary>

@@ -11,7 +11,10 @@ public sealed class SharedTablesTests
         var schema = Agree("heart", "disease", "cleveland.csv", "hungarian.csv", "switzerland.txt", "long-beach.csv");
         Assert.Equal("sex cp fbs exang slope thal", Categories(schema));
         Assert.Equal(["trestbps", "chol"], Asked(schema, "Is 0 a value"));
-        Assert.Equal(["trestbps", "chol", "fbs", "thalach", "exang", "oldpeak", "slope", "ca", "thal"], Asked(schema, "-9").Except(["restecg"]));
+        Assert.Equal(
+            ["trestbps", "chol", "fbs", "thalach", "exang", "oldpeak", "slope", "ca", "thal"],
+            Asked(schema, "-9").Except(["restecg"])
+        );
     }
 
     [DataFact("tables")]

@@ -39,7 +39,10 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
     public static bool IsMissingCode(SchemaField field, string cell) =>
         CodeProposals.ValueOf(cell) is not -1 and var value
         && MissingCodes.IsCode(value)
-        && field.Levels.Select(CodeProposals.ValueOf).Where(double.IsFinite).All(l => value < 0 ? l >= 0 || MissingCodes.IsCode(l) : value > 2 * l);
+        && field
+            .Levels.Select(CodeProposals.ValueOf)
+            .Where(double.IsFinite)
+            .All(l => value < 0 ? l >= 0 || MissingCodes.IsCode(l) : value > 2 * l);
 
     private static bool IsNumber(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 

@@ -27,9 +27,7 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
                 .ToArray();
             double[] others = [.. outside.Select(o => o.Value).Where(v => v != 0 && !IsCode(v))];
             foreach (
-                var (value, count) in outside.Where(o =>
-                    IsCode(o.Value) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind))
-                )
+                var (value, count) in outside.Where(o => IsCode(o.Value) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind)))
             )
             {
                 string bound = ColumnFindings.Beyond(field, kind);

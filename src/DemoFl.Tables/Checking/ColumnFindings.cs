@@ -57,7 +57,8 @@ internal static class ColumnFindings
                 $"{has}, against the schema's decimalChar and groupChar: correct it, or say in MAPPING \"decimal\": "
                     + "\"point\" or \"comma\".",
             MisfitKind.NoNumber
-                when ColumnProposals.UnitOf(field) is null && DurationCell.SecondsIn(QuantityText.Read(misfits[0].Cell)?.Symbol) is not null =>
+                when ColumnProposals.UnitOf(field) is null
+                    && DurationCell.SecondsIn(QuantityText.Read(misfits[0].Cell)?.Symbol) is not null =>
                 $"{has}, but its unit is not stated, so other owners' durations count in seconds: add its \"unit\" to the schema.",
             MisfitKind.NoNumber when QuantityText.Read(misfits[0].Cell) is { Symbol.Length: > 0 } =>
                 $"{has}, but its unit is {ColumnProposals.UnitOf(field) ?? "not stated"}: "

@@ -125,7 +125,9 @@ public sealed record TableCheck(
             var words = misfits[field.Name].Where(m => m.Kind == MisfitKind.NoDate).Select(m => m.Cell).Where(MissingCodes.IsWord);
 
             // Other placeholders fit the schema and may be real dates, so they get a note.
-            var codes = survey.DateCodesOf(index).Where(c => DateCodes.IsUnreadable(c) || (DateCodes.IsRemote(c) && field.Question is null));
+            var codes = survey
+                .DateCodesOf(index)
+                .Where(c => DateCodes.IsUnreadable(c) || (DateCodes.IsRemote(c) && field.Question is null));
             foreach (string code in codes.Concat(words).Except([.. field.Missing, .. draft.Mapping.Of(field.Name).Missing]))
             {
                 draft.ProposeMissing(field, code, "a placeholder for an unknown or open date");

@@ -45,9 +45,7 @@ internal sealed class CategoryDraft
         _categories = [.. cells[false].GroupBy(c => NameKey.Of(c.Text)).SelectMany(Merged)];
         _errors = [.. cells[true].Select(c => c.Text).Where(MissingCodes.IsError).Order(StringComparer.Ordinal)];
         string[] words =
-            [
-                .. cells[true].Where(c => !_errors.Contains(c.Text)).GroupBy(c => NameKey.Of(c.Text), (_, g) => g.MaxBy(c => c.Count).Text),
-            ],
+            [.. cells[true].Where(c => !_errors.Contains(c.Text)).GroupBy(c => NameKey.Of(c.Text), (_, g) => g.MaxBy(c => c.Count).Text)],
             names = [.. _categories.Select(c => c.Text), .. words];
 
         // These are common words, which identify nobody however rare they are.
@@ -74,7 +72,9 @@ internal sealed class CategoryDraft
         string[] frequent = [.. spellings.Where(s => s.Count >= FieldDraft.LeastRows).Select(s => s.Text)];
         if (frequent.Length > 1 && Synonyms.OfAnswer(name) is not ("yes" or "no"))
         {
-            _questions.Add($"{FieldDraft.Quoted(frequent)} are separate categories: keep only one in \"categories\" if they mean the same.");
+            _questions.Add(
+                $"{FieldDraft.Quoted(frequent)} are separate categories: keep only one in \"categories\" if they mean the same."
+            );
             return spellings;
         }
 

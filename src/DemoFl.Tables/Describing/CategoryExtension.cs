@@ -56,8 +56,7 @@ internal static class CategoryExtension
             ? wider.Asking("It has more than two values. If it is binary, set its \"type\" back to \"boolean\", and map the others.")
             : wider;
 
-        bool IsMarker(string cell) =>
-            MissingValue.Is(cell) || MissingCodes.IsWord(cell) || CategoryProposals.IsMissingCode(field, cell);
+        bool IsMarker(string cell) => MissingValue.Is(cell) || MissingCodes.IsWord(cell) || CategoryProposals.IsMissingCode(field, cell);
     }
 
     /// <summary>A column of 0 and 1 at one owner may be a count at another.</summary>

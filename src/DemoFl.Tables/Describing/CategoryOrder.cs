@@ -41,7 +41,9 @@ internal static partial class CategoryOrder
         return field with
         {
             Levels = [.. kept.Union(field.Levels)],
-            Question = losesOrder ? FieldDraft.Asked([field.Question, "Its new categories are listed last: put them in order."]) : field.Question,
+            Question = losesOrder
+                ? FieldDraft.Asked([field.Question, "Its new categories are listed last: put them in order."])
+                : field.Question,
         };
     }
 

@@ -81,6 +81,8 @@ internal static class DoubtfulValues
     /// <summary>Asks about placeholders that are valid dates.</summary>
     public static SchemaField WithDates(SchemaField field, IEnumerable<string> placeholders) =>
         placeholders.Aggregate(field, (asked, date) =>
-            asked.Asking($"Is {date} a date, or a placeholder? It counts as a date. For a placeholder, add \"{date}\" to \"missingValues\".")
+            asked.Asking(
+                $"Is {date} a date, or a placeholder? It counts as a date. For a placeholder, add \"{date}\" to \"missingValues\"."
+            )
         );
 }

@@ -22,7 +22,8 @@ internal static class FeatureDraft
         }
 
         double seconds = DurationCell.SecondsIn(field.Unit) ?? 1;
-        double ValueOf(TalliedCell cell) => column.HasTypedDurations || cell.Quantity?.IsDuration == true ? cell.Number / seconds : cell.Number;
+        double ValueOf(TalliedCell cell) =>
+            column.HasTypedDurations || cell.Quantity?.IsDuration == true ? cell.Number / seconds : cell.Number;
         var numbers = new NumberSpread(cells.Where(c => !double.IsNaN(c.Number)).Select(c => (ValueOf(c), (long)c.Count)));
         if (numbers.Distinct < 2)
         {

@@ -21,7 +21,8 @@ internal static class FieldDraft
     }
 
     /// <summary>Joins questions; null if there is none.</summary>
-    public static string? Asked(IEnumerable<string?> questions) => string.Join(' ', questions.Where(q => !string.IsNullOrEmpty(q))) is [_, ..] all ? all : null;
+    public static string? Asked(IEnumerable<string?> questions) =>
+        string.Join(' ', questions.Where(q => !string.IsNullOrEmpty(q))) is [_, ..] all ? all : null;
 
     public static string Quoted(IEnumerable<string> cells) => string.Join(", ", cells.Select(c => $"'{c}'"));
 

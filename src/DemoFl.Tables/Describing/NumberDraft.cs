@@ -96,7 +96,10 @@ internal sealed class NumberDraft
         }
 
         var field = Kind();
-        field = field.HasLevels ? WithOtherCategories(field) : field.IsNumeric ? WithOtherValues(field) : field;
+        field =
+            field.HasLevels ? WithOtherCategories(field)
+            : field.IsNumeric ? WithOtherValues(field)
+            : field;
         return field with { Question = FieldDraft.Asked([.. Questions(), .. QuantityQuestions(), field.Question]) };
     }
 
@@ -125,7 +128,8 @@ internal sealed class NumberDraft
             : _isTarget ? CategoryDraft.AskingForEvent(field)
             : field;
 
-        int CategoryOf(TalliedCell cell) => field.Levels.IndexOf(double.IsNaN(cell.Number) ? cell.Text : MissingCodes.Text(cell.Number + 0.0));
+        int CategoryOf(TalliedCell cell) =>
+            field.Levels.IndexOf(double.IsNaN(cell.Number) ? cell.Text : MissingCodes.Text(cell.Number + 0.0));
     }
 
     private SchemaField Kind()

@@ -187,7 +187,13 @@ public sealed class SchemaRows : IDisposable
         : mapped is null ? NameKey.FindColumn(table.Columns, field)
         : throw table.Malformed($"the mapping takes '{field}' from the column '{mapped}', and there is none");
 
-    private static SchemaRows OpenTable(string path, TableSchema schema, TableMapping mapping, TableOptions? options, ImmutableArray<int>? fields)
+    private static SchemaRows OpenTable(
+        string path,
+        TableSchema schema,
+        TableMapping mapping,
+        TableOptions? options,
+        ImmutableArray<int>? fields
+    )
     {
         if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
         {

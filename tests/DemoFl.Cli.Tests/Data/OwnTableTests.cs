@@ -32,7 +32,11 @@ public sealed class OwnTableTests : FolderTests
 
         Assert.Equal(ExitCode.Failed, (await ConsoleRun.InvokeAsync("data", "check", second, "--schema", SchemaPath)).ExitCode);
         (_, output, _) = await ConsoleRun.InvokeAsync("data", "describe", second, "--with", SchemaPath, "--out", SchemaPath);
-        Assert.Contains("schema:\n  'chol' can also be less than 50, to 0\n  'ward' can also be 'EAST'\n", output, StringComparison.Ordinal);
+        Assert.Contains(
+            "schema:\n  'chol' can also be less than 50, to 0\n  'ward' can also be 'EAST'\n",
+            output,
+            StringComparison.Ordinal
+        );
         Assert.Contains("chol  Is 0 a value", output, StringComparison.Ordinal);
 
         (exitCode, output, error) = await ConsoleRun.InvokeAsync("data", "check", second, "--schema", SchemaPath, "--out", MappingPath);

@@ -171,7 +171,11 @@ public sealed class TableCheckTests : FolderTests
         var schema = new TableSchema([new SchemaField("dose", FieldType.Number) { Minimum = 10 }]);
         var check = TableCheck.Of(Folder.Write("table.csv", Rows.Of("dose,b", 60, i => $"{(i % 3 == 0 ? 0 : 50 + i)},1")), schema);
         Assert.Empty(check.Proposals);
-        Assert.Contains("'0' in 20 rows, below the minimum of 10: a value, or", Assert.Single(check.Findings).Text, StringComparison.Ordinal);
+        Assert.Contains(
+            "'0' in 20 rows, below the minimum of 10: a value, or",
+            Assert.Single(check.Findings).Text,
+            StringComparison.Ordinal
+        );
     }
 
     /// <summary>-1 between -1.5 and -0.9 is a value; the outlier -9 is a missing-value code.</summary>

@@ -78,7 +78,8 @@ public sealed class DraftPropertyTests : FolderTests
         string[] paths =
         [
             .. tables.Select(
-                (table, i) => Folder.Write($"{i}.csv", Rows.Of(heading, table[0].Length, row => $"{string.Join(',', table.Select(c => c[row]))}"))
+                (table, i) =>
+                    Folder.Write($"{i}.csv", Rows.Of(heading, table[0].Length, row => $"{string.Join(',', table.Select(c => c[row]))}"))
             ),
         ];
         var schema = TableDescription.Of(paths[0], "died");

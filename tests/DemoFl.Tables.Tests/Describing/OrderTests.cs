@@ -78,7 +78,10 @@ public sealed class OrderTests : ValueTests
     public void Describe_Target_HasTheEventSecondOrAsks(string cells, string expected, bool asks)
     {
         var field = TableDescription.Of(Column(cells, 12), "x").Fields[0];
-        Assert.Equal((expected, asks), (string.Join('|', field.Levels), field.Question?.Contains("the event?", StringComparison.Ordinal) == true));
+        Assert.Equal(
+            (expected, asks),
+            (string.Join('|', field.Levels), field.Question?.Contains("the event?", StringComparison.Ordinal) == true)
+        );
     }
 
     [Theory]
@@ -97,7 +100,10 @@ public sealed class OrderTests : ValueTests
     {
         var schema = Describe(Parquet(isOrdered: true, 0, 2));
         Assert.Equal(("seed|tree", true), (string.Join('|', schema.Fields[0].Levels), schema.Fields[0].IsOrdered));
-        Assert.Equal(["seed", "bush", "tree"], SchemaExtension.Of(Parquet(isOrdered: true, 1), schema).Schema.Fields[0].Levels.AsEnumerable());
+        Assert.Equal(
+            ["seed", "bush", "tree"],
+            SchemaExtension.Of(Parquet(isOrdered: true, 1), schema).Schema.Fields[0].Levels.AsEnumerable()
+        );
 
         // Arrow alone lists an unordered dictionary in the order of the rows.
         Assert.Equal(["bush", "seed"], Describe(Parquet(isOrdered: false, 0, 1)).Fields[0].Levels.AsEnumerable());
@@ -110,7 +116,10 @@ public sealed class OrderTests : ValueTests
             "'title': 'Status', 'categoriesOrdered': false, 'categories': [{'value': 1, 'label': 'dead'}, {'value': 2, 'label': 'alive'}]"
         );
         var field = Schemas.SchemaTests.Parse(schema.ToFileJson()).Fields[0];
-        Assert.Equal(("Status", "dead|alive", 0, false), (field.Title, string.Join('|', field.CategoryLabels), field.EventByWords, field.IsOrdered));
+        Assert.Equal(
+            ("Status", "dead|alive", 0, false),
+            (field.Title, string.Join('|', field.CategoryLabels), field.EventByWords, field.IsOrdered)
+        );
         Assert.Equal(Schema("'categories': ['1', '2']").ToJson(), schema.ToJson());
     }
 

@@ -53,7 +53,10 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
         foreach (var field in tables.MissingZeros is [] ? [] : JsonNode.Parse(File.ReadAllText(Schema))!["fields"]!.AsArray())
         {
             string name = (string)field!["name"]!;
-            fields[name] = new JsonObject { ["missing"] = tables.MissingZeros.Contains(name) ? new JsonArray("-9", "0") : new JsonArray("-9") };
+            fields[name] = new JsonObject
+            {
+                ["missing"] = tables.MissingZeros.Contains(name) ? new JsonArray("-9", "0") : new JsonArray("-9"),
+            };
         }
 
         File.WriteAllText(Declared, new JsonObject { ["fields"] = fields }.ToJsonString());
