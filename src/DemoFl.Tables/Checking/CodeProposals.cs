@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Tables;
 
-/// <summary>Detects missing-value codes among a numeric field's invalid and out-of-range cells. Zero is never one: it may be a dose.</summary>
+/// <summary>Detects missing-value codes among a numeric field's invalid and out-of-range cells. Zero is never one.</summary>
 internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
 {
     /// <summary>Minimum gap between a code and the other out-of-range values, relative to the code's magnitude.</summary>

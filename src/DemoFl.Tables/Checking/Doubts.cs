@@ -23,14 +23,16 @@ internal static class Doubts
 
         foreach (var rare in survey.Misfits.Rare.GroupBy(m => m.Field.Name))
         {
-            yield return $"'{rare.Key}' has {ColumnFindings.Cells([.. rare])}, which the schema's \"rareAs\" reads as '{rare.First().Field.RareAs}'.";
+            yield return $"'{rare.Key}' has {ColumnFindings.Cells([.. rare])}, "
+                + $"which the schema's \"rareAs\" reads as '{rare.First().Field.RareAs}'.";
         }
 
         foreach (var (index, field) in schema.Fields.Index())
         {
             foreach (string code in survey.DateCodesOf(index).Where(c => !DateCodes.IsUnreadable(c)))
             {
-                yield return $"'{field.Name}' has {code}, which is read as a date. If it is a placeholder, put it into the mapping as \"missing\".";
+                yield return $"'{field.Name}' has {code}, which is read as a date. "
+                    + "If it is a placeholder, put it into the mapping as \"missing\".";
             }
 
             if (SchemaFile.Ignored(field) is [_, ..] ignored)

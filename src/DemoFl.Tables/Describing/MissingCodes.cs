@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Tables;
 
-/// <summary>Possible missing-value codes, about which a draft asks: sentinels such as -9 and 999, and 0 for a strictly positive quantity.</summary>
+/// <summary>Possible missing-value codes: sentinels such as -9 and 999, and 0 for a strictly positive quantity.</summary>
 internal static class MissingCodes
 {
     private static readonly double[] Codes =

@@ -21,7 +21,7 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
 
     private readonly string? _symbol = ExpectedSymbol(field, mapping);
 
-    /// <summary>The seconds in the field's unit, to which durations are converted; null if a mapping converts them or no unit is stated.</summary>
+    /// <summary>The seconds in the field's unit, to which durations are converted; null without one, or if a mapping converts.</summary>
     private readonly double? _seconds = mapping.Converts ? null : DurationCell.SecondsIn(field.Unit ?? UnitName.Of(field.Name).Unit);
 
     /// <summary>Whether a quantity's symbol is the unit that the mapping or else the field expects.</summary>
