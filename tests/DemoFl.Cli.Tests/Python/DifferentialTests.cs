@@ -13,8 +13,9 @@ public sealed class DifferentialTests
     [PythonFact("xgboost", "sklearn", "pandas")]
     public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() => PassInHostAsync("table_models.py", "--first", "12", "--draws", "2");
 
+    /// <summary>Seed 3 has times in years, a workbook, a year and its square, nested terms, weights and robust errors.</summary>
     [RFact]
-    public Task Studies_SeededDraws_EqualR() => PassInHostAsync("studies.py", "--first", "0", "--draws", "1");
+    public Task Studies_SeededDraws_EqualR() => PassInHostAsync("studies.py", "--first", "3", "--draws", "1");
 
     private static async Task PassInHostAsync(string name, params string[] options)
     {

@@ -81,6 +81,7 @@ def _check_question(outcome, sites, reference, question):
         outcome.refusal = str(refusal)
     else:
         outcome.faults, outcome.numbers = reference.compare(question, result)
+        outcome.faults += [f"no warning names the open question of '{name}'" for name in sites.unwarned(question, result)]
         return
     for reason, words in REASONS.items():
         if found := re.search(words, outcome.refusal):

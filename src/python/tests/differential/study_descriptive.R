@@ -55,8 +55,9 @@ check_summary <- function(result) {
   for (path in grep("^summary:(.* \\(n = \\d+\\)|SMD|p)$", names(result), value = TRUE)) {
     group <- sub("^summary:(.*) \\(n = .*", "\\1", path)
     known <- if (group == path) c(0.001, unlist(of_table("tests"))) else c(of_group("numbers", group), of_group("categories", group))
-    for (text in unlist(regmatches(result[[path]], gregexpr("-?[0-9.]+(E[-+]?[0-9]+|e[-+]?[0-9]+)?", result[[path]])))) {
-      unit <- as.numeric(sub("0(e|$)", "1\\1", paste0(gsub("[0-9]", "0", sub("^-?([0-9.]+).*", "\\1", text)), sub("^[-0-9.]+", "", tolower(text)))))
+    for (text in unlist(regmatches(result[[path]], gregexpr("-?[0-9.]+([eE][-+]?[0-9]+)?", result[[path]])))) {
+      digits <- nchar(sub("^[^.]*\\.?([0-9]*).*", "\\1", text))
+      unit <- as.numeric(sub("^[-0-9.]+", "1", text)) / 10^digits
       check(any(abs(known - as.numeric(text)) <= 0.5001 * unit, na.rm = TRUE), path, " prints ", text, ", which is none of its numbers")
     }
   }
@@ -93,8 +94,8 @@ expect_statistics <- function(question, result, merged) {
   }
   counted <- function(path, flags, counts, is_protected = FALSE) {
     is_exact <- take(flags, length(counts))
-    check(if (any(is_small(counts[is_protected]))) !is_exact[is_small(counts) & is_protected] else is_exact, flags, " is ", toString(is_exact),
-          " for the counts ", toString(counts))
+    is_hidden <- is_small(counts) & is_protected
+    check(if (any(is_hidden)) !is_exact[is_hidden] else is_exact, flags, " is ", toString(is_exact), " for the counts ", toString(counts))
     expect(path, counts - 12 * result$noise * !is_exact, counts + 12 * result$noise * !is_exact)
   }
   in_json <- function(path, ...) counted(paste0(path, "/count"), paste0(path, "/exact"), ...)
@@ -112,11 +113,12 @@ expect_statistics <- function(question, result, merged) {
       counted("categories:rows", "categories:exact", c(table(x), nrow(rows) - length(x)), c(rep(TRUE, nlevels(x)), FALSE))
       next
     }
-    expect_rows("numbers", NULL, column = name, values = length(x), missing = nrow(rows) - length(x), mean = between(mean(x), scale = sd(x)),
-                sd = sd(x))
+    expect_rows("numbers", NULL, column = name, values = length(x), missing = nrow(rows) - length(x),
+                mean = between(mean(x), scale = sd(x)), sd = sd(x))
     expect("columns/mean", mean(x), scale = sd(x))
     expect("columns/deviation", sd(x))
-    ends <- take("columns/cells/to", which(is.na(tail(result$`columns/cells/to`, length(result$`columns/cells/to`) - sum(taken$`columns/cells/to`))))[1])
+    open_ends <- c(0, which(is.na(result$`columns/cells/to`)))
+    ends <- take("columns/cells/to", diff(open_ends)[match(name, numbers)])
     edges <- c(-Inf, head(ends, -1), Inf)
     expect("columns/cells/from", head(edges, -1))
     expect("columns/cells/to", edges[-1])

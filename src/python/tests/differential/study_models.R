@@ -61,22 +61,24 @@ log_likelihood <- function(fit) {
 }
 
 # States the coefficients and likelihood-ratio tests. Returns the model, and those without all terms and, as in drop1, without one.
-expect_model <- function(question, cohort, ratio) {
+expect_model <- function(question, cohort, result, ratio) {
   design <- design_of(question, cohort, has_baseline = is.null(question$family))
   full <- fit_columns(design$x, cohort$rows, question)
   check(full$converged, "R finds no finite maximum of the likelihood")
   freedom <- if (is.null(ratio)) df.residual(full$fit) else Inf
-  b <- full$coefficients
-  error <- full$errors
+  # The columns of one term may come in any order.
+  shown <- order(design$term, match(colnames(design$x), result$`coefficients:term`))
+  b <- full$coefficients[shown]
+  error <- full$errors[shown]
   low <- b - qt(0.975, freedom) * error
   high <- b + qt(0.975, freedom) * error
-  expect_rows("coefficients", cohort, term = colnames(design$x), coefficient = between(b, scale = error), "std. error" = error,
+  expect_rows("coefficients", cohort, term = colnames(design$x)[shown], coefficient = between(b, scale = error), "std. error" = error,
               statistic = between(b / error, scale = 1), p = 2 * pt(-abs(b / error), freedom),
               low = between(low, scale = error), high = between(high, scale = error))
   if (!is.null(ratio)) {
     # An error in a logarithm is a relative error in the ratio, and grows with the logarithm.
-    Map(function(column, value) expect(paste0("coefficients:", column), exp(value), scale = exp(value) * pmax(1, abs(value), error) + 1e-290),
-        c(ratio, "ratio low", "ratio high"), list(b, low, high))
+    expect_ratio <- function(column, x) expect(paste0("coefficients:", column), exp(x), scale = exp(x) * pmax(1, abs(x), error) + 1e-290)
+    Map(expect_ratio, c(ratio, "ratio low", "ratio high"), list(b, low, high))
   }
   without <- c(list("all terms" = design$term > 0), if (ncol(design$x) <= 20) lapply(design$droppable, `==`, design$term))
   reduced <- lapply(without, function(dropped) fit_columns(design$x[, !dropped, drop = FALSE], cohort$rows, question))
@@ -91,7 +93,7 @@ expect_model <- function(question, cohort, ratio) {
 
 expect_regression <- function(question, result, merged) {
   cohort <- answered_cohort(question, result, merged)
-  model <- expect_model(question, cohort, switch(question$family, binomial = "odds ratio", poisson = "rate ratio"))
+  model <- expect_model(question, cohort, result, switch(question$family, binomial = "odds ratio", poisson = "rate ratio"))
   fit <- model$fit
   expect("family", question$family)
   expect("deviance", deviance(fit))
@@ -113,5 +115,5 @@ expect_regression <- function(question, result, merged) {
 
 expect_cox <- function(question, result, merged) {
   cohort <- answered_cohort(question, result, merged)
-  expect("events", expect_model(question, cohort, "hazard ratio")$fit$nevent)
+  expect("events", expect_model(question, cohort, result, "hazard ratio")$fit$nevent)
 }

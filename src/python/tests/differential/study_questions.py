@@ -183,7 +183,7 @@ class Draw:
             if len(labels) == 2:
                 return f"not missing({name})", f"!is.na({name})"
             listed = ", ".join(f'"{other}"' for other in labels if other != label)
-            return self.one_of((f'{name} != "{label}"',) * 2, (f"{name} in [{listed}]", f"ifelse(is.na({name}), NA, {name} %in% c({listed}))"))
+            return self.one_of(f'{name} != "{label}"', f"{name} in [{listed}]"), f'{name} != "{label}"'
         sign = self.one_of(">", ">=", "<", "<=")
         value = self._value(name, *((0.05, 0.4) if ">" in sign else (0.6, 0.95)))
         if values.dtype.kind == "M":
@@ -234,7 +234,7 @@ def cox(draw):
 def survival(draw):
     outcome, variables = draw.survival()
     if draw.chance(0.85):
-        variables["by"] = draw.factor(in_model=False)
+        variables["by"] = draw.factor(in_model=True)
     draw.keys["formula"] = f"{outcome} ~ {variables['by'].text if 'by' in variables else 1}"
     end = draw.table.rows.time.max() / (365.25 if "/" in variables["time"].text else 1)
     if draw.chance(0.25):

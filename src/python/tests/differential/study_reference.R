@@ -42,7 +42,9 @@ expect_rows <- function(table, cohort, ...) {
 is_small <- function(counts) counts > 0 & counts < MIN_ROWS
 
 # The rows that differ from their site's most frequent value.
-varying <- function(x, site) sum(unlist(tapply(x, site, function(own) sum(!is.na(own)) - max(0, tabulate(match(own, na.omit(own)))))), na.rm = TRUE)
+varying <- function(x, site) {
+  sum(sapply(split(x, site), function(own) sum(!is.na(own)) - max(tabulate(match(own, na.omit(own))))))
+}
 
 # The question's variables in the rows that pass its filter and are complete. Categories without rows vanish.
 cohort_of <- function(question) {
@@ -79,7 +81,7 @@ merged_as <- function(x, variable, merged, groups = rep(1, length(x))) {
     check(sum(apply(before[members, , drop = FALSE] >= MIN_ROWS, 1, all)) <= 1, what, "two of them are frequent")
     if (label == "other") {
       check(!isTRUE(variable$is_ordered), what, "its categories are ordered")
-    } else {
+    } else if (length(members) < nlevels(x)) {
       check(!isFALSE(variable$is_ordered), what, "its categories have no order")
       check(diff(members) == 1, what, "they are not neighbours")
     }

@@ -82,7 +82,7 @@ def _differences(path, values, ranges):
         return [f"{path} has {len(values)} values, and R {len(ranges)}: {values[:12]} and {[low for low, *_ in ranges[:12]]}"]
     wrong = [i for i, (value, expected) in enumerate(zip(values, ranges)) if not _agrees(value, *expected)]
     return [
-        f"{path}[{i}] is {values[i]!r}, and in R {' to '.join(map(repr, dict.fromkeys(ranges[i][:2])))} ({len(wrong)} of {len(values)} differ)"
+        f"{path}[{i}] is {values[i]!r}, and in R {' to '.join(map(repr, dict.fromkeys(ranges[i][:2])))} ({len(wrong)} differ)"
         for i in wrong[:1]]
 
 

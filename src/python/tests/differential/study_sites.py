@@ -1,13 +1,15 @@
 """Takes a drawn table through `describe` and `check` as its owners would, and asks its sites questions."""
 
 import json
+import re
 
 import numpy as np
 import pandas as pd
 
 from table_formats import FORMATS
 
-SECONDS = {"s": 1, "seconds": 1, "d": 86400, "days": 86400}
+SECONDS = {"s": 1, "days": 86400}
+UNLISTED = "(other)"
 
 
 class Refusal(Exception):
@@ -15,7 +17,10 @@ class Refusal(Exception):
 
 
 class StudySites:
-    """The owners add the categories that a draft may not publish, and answer no other question. `faults` are those of the draft."""
+    """`faults` are those of the draft.
+
+    The owners add the categories that it may not publish, and say that NA is missing where it asks. They answer no other question.
+    """
 
     def __init__(self, host, table, seed, folder):
         folder.mkdir(parents=True)
@@ -25,6 +30,11 @@ class StudySites:
         path = folder / "schema.json"
         for i, file in enumerate(files):
             self._command("data", "describe", file, f"--out={path}", f"--with={path}" if i else "--target=outcome")
+        for file in files:
+            try:
+                self._command("data", "check", file, f"--schema={path}")
+            except Refusal as refusal:
+                self.faults.append(f"the draft does not accept a table that it was made from: {refusal}")
         self.schema = json.loads(path.read_text())
         self.fields = {field["name"]: field for field in self.schema["fields"]}
         for name in table.rows:
@@ -39,7 +49,7 @@ class StudySites:
         field = self.fields[name]
         if field["type"] == "boolean":
             return [field.get("falseValues", ["false"])[0], field.get("trueValues", ["true"])[0]]
-        return [str(entry["value"] if isinstance(entry, dict) else entry) for entry in field.get("categories", [])]
+        return field.get("categories", [])
 
     def pooled(self):
         """The generator's values. The schema supplies only the unit of durations, and which numbers are codes."""
@@ -68,22 +78,26 @@ class StudySites:
             raise Refusal(" ".join(dict.fromkeys(reasons or said)))
         return json.loads((self.folder / name / "result.json").read_text())
 
+    def unwarned(self, question, result):
+        """The columns that a question uses without a warning, although their draft has an open question."""
+        used = set(re.findall(r"\w+", " ".join(map(str, [*question.keys.values(), *question.only]))))
+        doubted = [name for name, field in self.fields.items() if name in used and "question" in field]
+        return [name for name in doubted if not any(f"'{name}' has an open question" in warning for warning in result["warnings"])]
+
     def _command(self, *arguments):
         done = self.host.run(*arguments)
         if done.code:
             raise Refusal(f"{' '.join(map(str, arguments[:3]))} ended with {done.code}: {' '.join([*done.events, *done.errors])}")
 
     def _complete(self, field, values):
-        name, drafted = field["name"], self.categories(field["name"])
+        name, drafted = field["name"], [label for label in self.categories(field["name"]) if label not in (UNLISTED, "NA")]
+        if "NA" in self.categories(name):
+            field["missingValues"] = [*field.get("missingValues", []), "NA"]
         if values.dtype == "category" and values.cat.ordered:
             if drafted != [label for label in values.cat.categories if label in drafted]:
                 self.faults.append(f"the draft orders the categories of '{name}' as {drafted}")
             field.update(type="string", categories=list(values.cat.categories))
         elif field["type"] != "boolean" and (drafted or values.dtype == "category"):
             labels = {value if isinstance(value, str) else f"{value:g}" for value in values}
-            field["categories"] = field.get("categories", []) + sorted(labels - set(drafted))
-        elif values.dtype == float:
-            bounds = field.get("constraints", {})
-            if not values.between(bounds.get("minimum", -np.inf), bounds.get("maximum", np.inf)).all():
-                self.faults.append(f"the draft bounds '{name}' by {bounds}, and its values run from {values.min()} to {values.max()}")
-                del field["constraints"]
+            field["categories"] = drafted + sorted(labels - set(drafted))
+        field.pop("rareAs", None)

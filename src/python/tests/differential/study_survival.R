@@ -37,7 +37,8 @@ at_risk <- function(time, times) length(time) - findInterval(times, sort(time), 
 
 medians_of <- function(own, grid, result, stated, shown) {
   true <- unlist(quantile(curve_of(own$time, own$event), 0.5), use.names = FALSE)
-  if (isTRUE(result$exact)) {
+  # A curve that ends at exactly one half gives only a lower bound.
+  if (isTRUE(result$exact) && abs(tail(shown("survival"), 1) - 0.5) > 1e-9) {
     true[true > max(grid) * (1 + 1e-12)] <- NA
     return(list(median = true[1], "median from" = true[1], "median to" = true[1], "median low" = true[2], "median high" = true[3]))
   }
@@ -53,9 +54,6 @@ medians_of <- function(own, grid, result, stated, shown) {
        "median low" = around(reached(shown("low"))), "median high" = around(reached(shown("high"))))
 }
 
-# A small count of events is suppressed.
-published <- function(events) ifelse(is_small(events), NA, events)
-
 expect_curve <- function(question, cohort, result, group, own) {
   column_of <- function(table) function(column) result[[paste0(table, ":", column)]][result[[paste0(table, ":group")]] == group]
   grid <- column_of("survival")("time")
@@ -69,7 +67,7 @@ expect_curve <- function(question, cohort, result, group, own) {
     list("survival", cohort, group = group, time = grid, "at risk" = at_risk(own$time, grid), events = exits(1), censored = exits(0)),
     estimates_on(own, grid, grid, result, column_of("survival"))))
   do.call(expect_rows, c(
-    list("groups", cohort, group = group, n = nrow(own), events = published(sum(own$event))),
+    list("groups", cohort, group = group, n = nrow(own), events = sum(own$event)),
     medians_of(own, grid, result, column_of("groups"), column_of("survival"))))
 
   times <- if (is.null(question$times)) column_of("times")("time") else question$times
@@ -87,7 +85,7 @@ expect_survival <- function(question, result, merged) {
   if (question$must_be_exact) expect("exact", TRUE)
   expect("step", if (is.null(question$step)) result$step else question$step)
   groups <- if (is.null(rows$by)) list(all = rows) else split(rows, rows$by)
-  expect("events", sum(published(sapply(groups, function(own) sum(own$event)))))
+  expect("events", sum(rows$event))
   for (group in names(groups)) expect_curve(question, cohort, result, group, groups[[group]])
   if (!is.null(rows$by)) {
     test <- survdiff(Surv(time, event) ~ by + strata(site), rows)
