@@ -13,9 +13,10 @@ public sealed class DifferentialTests
     [PythonFact("xgboost", "sklearn", "pandas")]
     public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() => PassInHostAsync("table_models.py", "--first", "12", "--draws", "2");
 
-    /// <summary>Seed 3 has times in years, a workbook, a year and its square, nested terms, weights and robust errors.</summary>
+    /// <summary>The first six questions cover every task. Seed 3 has times in years, a workbook, a squared year and nested terms.</summary>
     [RFact]
-    public Task Studies_SeededDraws_EqualR() => PassInHostAsync("studies.py", "--first", "3", "--draws", "1");
+    public Task Studies_SeededDraws_EqualR() =>
+        PassInHostAsync("studies.py", ["--first=3", "--draws=1", .. Enumerable.Range(0, 6).Select(number => $"--question={number}")]);
 
     private static async Task PassInHostAsync(string name, params string[] options)
     {

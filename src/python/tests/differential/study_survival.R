@@ -86,6 +86,8 @@ expect_survival <- function(question, result, merged) {
   expect("step", if (is.null(question$step)) result$step else question$step)
   groups <- if (is.null(rows$by)) list(all = rows) else split(rows, rows$by)
   expect("events", sum(rows$event))
+  # Curves have no reference category, so naming one need not change their order.
+  if (is.character(question$variables$by$reference)) groups <- groups[order(match(names(groups), result$`groups:group`))]
   for (group in names(groups)) expect_curve(question, cohort, result, group, groups[[group]])
   if (!is.null(rows$by)) {
     test <- survdiff(Surv(time, event) ~ by + strata(site), rows)
