@@ -8,6 +8,7 @@ namespace DemoFl.Tables;
 public sealed partial class TableReader
 {
     private readonly ColumnNumbers _typedNumbers = new(DecimalMark.Point);
+    private readonly bool[] _haveCodes;
 
     /// <summary>Whether an unnamed first column with values is omitted from <see cref="Columns"/>.</summary>
     internal bool HasRowIndex { get; }
@@ -28,6 +29,12 @@ public sealed partial class TableReader
     internal string CopyOf(int column)
     {
         string text = CellText.Of(CellOf(column));
+        if (IsDuration(column) && decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal seconds))
+        {
+            // A bare number would be read in the unit of the schema.
+            return DurationCell.Text(Math.Round(seconds, 9));
+        }
+
         if (_row.TryGetNumber(_columns.Positions[column], out _) || _row.IsDecimal(_columns.Positions[column]))
         {
             // A typed number follows the notation of the text in its column.
@@ -57,8 +64,9 @@ public sealed partial class TableReader
     /// <summary>The number of rows read so far.</summary>
     internal int RowsRead => _rows;
 
-    /// <inheritdoc cref="IRowSource.CategoriesOf"/>
-    internal DeclaredCategories? DeclaredOf(int column) => _source.CategoriesOf(Columns[column]);
+    /// <summary>The categories that a file declares. A typed file's text such as "007" declares categories too, without listing them.</summary>
+    internal DeclaredCategories? DeclaredOf(int column) =>
+        _source.CategoriesOf(Columns[column]) ?? (_haveCodes[column] ? new DeclaredCategories([], IsOrdered: false) : null);
 
     /// <summary>Whether a cell of the current row is a typed duration, whose number is its seconds.</summary>
     internal bool IsDuration(int column) => _row.IsDuration(_columns.Positions[column]);
@@ -100,6 +108,10 @@ public sealed partial class TableReader
         value = double.Parse(number, CultureInfo.InvariantCulture);
         return NumberParseResult.Number;
     }
+
+    /// <summary>Whether a typed file has digits with a leading zero in a column, which therefore are stored as text.</summary>
+    private bool HasCodes(int column) =>
+        _source.Delimiter is null && Preview(column).Any(cell => cell is ['0', _, ..] && cell.All(char.IsAsciiDigit));
 
     private void LearnMarksFromQuantities()
     {

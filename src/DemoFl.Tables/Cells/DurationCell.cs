@@ -43,6 +43,15 @@ internal static partial class DurationCell
     /// <summary>Whether a duration is written as 1:30, which may also mean minutes and seconds.</summary>
     public static bool IsAmbiguous(string text) => text is [_, ':', _, _] or [_, _, ':', _, _];
 
+    /// <summary>Writes seconds as pandas does, but without "0 days", so that a time of day looks like one.</summary>
+    public static string Text(decimal seconds)
+    {
+        decimal days = Math.Floor(seconds / SecondsPerDay),
+            rest = seconds - (days * SecondsPerDay);
+        string clock = string.Create(CultureInfo.InvariantCulture, $"{(int)rest / 3_600:00}:{(int)rest / 60 % 60:00}:{rest % 60:00.#########}");
+        return days == 0 ? clock : string.Create(CultureInfo.InvariantCulture, $"{days:0} days {(days < 0 ? "+" : "")}{clock}");
+    }
+
     private static decimal Part(Match match, string name) =>
         match.Groups[name] is { Success: true } part ? decimal.Parse(part.Value.Replace(',', '.'), CultureInfo.InvariantCulture) : 0;
 

@@ -86,6 +86,9 @@ public sealed class SchemaRows : IDisposable
         set => _table.KeepsBlankRows = value;
     }
 
+    /// <summary>With <see cref="KeepsBlankRows"/>, the number of rows so far without a value of any input, and the first one's line.</summary>
+    internal (int Count, int Line) EmptyRows { get; private set; }
+
     /// <summary>The current row's 1-based line or sheet row.</summary>
     public int Line => _table.Line;
 
@@ -241,6 +244,11 @@ public sealed class SchemaRows : IDisposable
                 double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
                 _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
             }
+        }
+
+        if (_table.KeepsBlankRows && Schema.Inputs.All(input => double.IsNaN(_values[input])))
+        {
+            EmptyRows = (EmptyRows.Count + 1, EmptyRows.Count == 0 ? Line : EmptyRows.Line);
         }
 
         if (Filter is not null && Schema.Target is { } target && !double.IsNaN(_values[target]))

@@ -160,7 +160,10 @@ internal static class TablePredictions
     /// <summary>The reader prints its own notes, so they are added only to the JSON output.</summary>
     private static JsonArray WarningsOf(ParseResult parsed, SchemaRows rows)
     {
-        var warnings = Warn(parsed, rows.Misfits.PredictionWarnings);
+        var (empty, line) = rows.EmptyRows;
+        string rowsAre = empty == 1 ? $"Line {line} has" : $"{empty} rows, first line {line}, have";
+        string[] gaps = empty == 0 ? [] : [$"{rowsAre} no value that the model uses. Such rows get a prediction too."];
+        var warnings = Warn(parsed, rows.Misfits.PredictionWarnings.Concat(gaps));
         foreach (string note in rows.AssumedPoints.Concat(rows.RowNotes()))
         {
             warnings.Add((JsonNode)TextTable.Printable(note));

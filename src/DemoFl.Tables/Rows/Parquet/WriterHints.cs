@@ -84,6 +84,16 @@ internal sealed class WriterHints
         }
     }
 
+    private static long? TicksPerSecond(string? numpyType) =>
+        numpyType switch
+        {
+            "timedelta64[s]" => 1,
+            "timedelta64[ms]" => LogicalTypes.Millis,
+            "timedelta64[us]" => LogicalTypes.Micros,
+            "timedelta64[ns]" => LogicalTypes.Nanos,
+            _ => null,
+        };
+
     private void ReadPandas(string json)
     {
         foreach (var column in JsonNode.Parse(json)?["columns"]?.AsArray() ?? [])
@@ -91,6 +101,11 @@ internal sealed class WriterHints
             if (column?["name"] is { } name && column["metadata"]?["timezone"] is { } zone)
             {
                 Zones[name.ToString()] = zone.ToString();
+            }
+
+            if (column?["name"] is { } duration && TicksPerSecond(column["numpy_type"]?.ToString()) is { } ticks)
+            {
+                Durations[duration.ToString()] = ticks;
             }
 
             if (column?["name"] is { } categorical && column["metadata"]?["ordered"] is { } ordered)

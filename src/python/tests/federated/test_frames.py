@@ -55,6 +55,31 @@ def test_pandas_cells_arrive_unchanged(tmp_path):
         "month": ["2026-01", "2026-02", "2026-03"]}
 
 
+@pytest.mark.filterwarnings("ignore:Column")
+@pytest.mark.parametrize("library", ["pandas", "polars"])
+def test_drafts_and_nodes_see_orders_durations_and_codes(library, tmp_path):
+    stays = [datetime.timedelta(days=20 + 7 * i) for i in range(60)]
+    columns = {"ward": ["east", "west", "south"] * 20, "stay": stays, "code": ["007", "120"] * 30, "died": [0, 1] * 30}
+    order = ["west", "east", "south"]
+    if library == "pandas":
+        frame = pd.DataFrame(columns).astype({"ward": pd.CategoricalDtype(order, ordered=True)})
+    else:
+        polars = pytest.importorskip("polars")
+        frame = polars.LazyFrame(columns).cast({"ward": polars.Enum(order)})
+    schema = demofl.describe(frame, target="died")
+    ward, stay, code, _ = schema["fields"]
+    assert (ward["categories"], code["categories"]) == (order, ["007", "120"])
+
+    stay.update(unit="days", constraints={"minimum": 0, "maximum": 1000})
+    result = demofl.run([frame] * 3, task="table-one", level="audited", columns="stay", schema=schema, folder=tmp_path / "run", progress=False)
+    assert result["numbers"]["mean"][0] == pytest.approx(226.5)
+
+
+def test_copied_durations_keep_their_unit(tmp_path):
+    frame = pd.DataFrame({"stay": pd.to_timedelta(["20 days", "-1 hour", None, "08:30:01.000000001"]), "row": range(4)})
+    assert as_read(frame, tmp_path) == {"stay": ["20 days 00:00:00", "-1 days +23:00:00", "", "08:30:01.000000001"]}
+
+
 def test_pyarrow_reads_the_file_of_a_pandas_frame(tmp_path):
     parquet = pytest.importorskip("pyarrow.parquet")
     frame = pd.concat([typed_frame()] * 99)
