@@ -1,0 +1,23 @@
+namespace DemoFl.Cli.Tests.Model;
+
+/// <summary><c>model predict</c> reads a cell or warns of it. The model's prediction is the dose.</summary>
+public sealed class PredictedCellsTests : FolderTests
+{
+    [Theory]
+    [InlineData("１２;1", 12, null)]
+    [InlineData("1.304;0,5", 1304, null)]
+    [InlineData("1.304;1", 1.304, "'dose' has '1.304', read with a decimal point.")]
+    [InlineData(";\n5;1", null, "Line 2 has no value that the model uses.")]
+    public async Task Predict_UnusualCell_IsReadOrWarnedOf(string rows, double? dose, string? warning)
+    {
+        string table = Folder.Write("t.csv", $"dose;outcome\n{rows}\n");
+        var (output, _) = await ModelCommand.Create().RunAsync(["predict", DoseModel.Regressor(Folder), "--data", table, "--index", "0", "--json"]);
+        var facts = JsonNode.Parse(output)!;
+        if (dose is { } expected)
+        {
+            Assert.Equal((float)expected, (float)facts["predicted"]!);
+        }
+
+        Assert.Equal(warning, ((string?)facts["warnings"]!.AsArray().SingleOrDefault())?[..(warning?.Length ?? 0)]);
+    }
+}
