@@ -42,7 +42,9 @@ public sealed partial class TableReader
         }
 
         // Text of a typed file was no formula, and must not become one.
-        return _source.Delimiter is not null || IsMissing(column) || NumberParser.Read(text) is not null ? text : FormulaGuard.Guarded(text);
+        return _source.Delimiter is not null || IsMissing(column) || NumberParser.Read(text) is not null
+            ? text
+            : FormulaGuard.Guarded(text);
     }
 
     /// <summary>A column's cells in the rows that were read ahead for format detection.</summary>
@@ -64,7 +66,7 @@ public sealed partial class TableReader
     /// <summary>The number of rows read so far.</summary>
     internal int RowsRead => _rows;
 
-    /// <summary>The categories that a file declares. A typed file's text such as "007" declares categories too, without listing them.</summary>
+    /// <summary>The categories that a file declares. A typed file's text such as "007" declares unlisted categories.</summary>
     internal DeclaredCategories? DeclaredOf(int column) =>
         _source.CategoriesOf(Columns[column]) ?? (_haveCodes[column] ? new DeclaredCategories([], IsOrdered: false) : null);
 

@@ -170,7 +170,7 @@ public sealed partial class TableReader : IDisposable
             NumberParseResult.None => false,
             NumberParseResult.Ambiguous => throw Malformed(
                 column,
-                $"whose {(Digits.ToAscii(TextOf(column)).Contains(',', StringComparison.Ordinal) ? "comma" : "point")} could be a decimal or thousands separator; say decimal=comma or decimal=point"
+                $"whose {MarkIn(column)} could be a decimal or thousands separator; say decimal=comma or decimal=point"
             ),
             _ => throw Malformed(
                 column,
@@ -197,6 +197,8 @@ public sealed partial class TableReader : IDisposable
 
     /// <summary>Why reading a cell of the current row would throw, such as a formula without a result; otherwise null.</summary>
     internal string? ProblemOf(int column) => _row.ProblemOf(_columns.Positions[column]);
+
+    private string MarkIn(int column) => Digits.ToAscii(TextOf(column)).Contains(',', StringComparison.Ordinal) ? "comma" : "point";
 
     private static string Shown(ReadOnlySpan<byte> cell)
     {

@@ -51,9 +51,10 @@ internal sealed class CsvSet
     public (string Path, TableOptions Options) Table => (_path, _options);
 
     /// <summary>Loads the train/test split within the owner's limits. Scaling is fitted on permitted training data only.</summary>
-    public TrainTest Load(DatasetLimits limits) => Deal(TableExamples.Read(_path, _label, _classes, limits.Columns, MappedOptions()), limits);
+    public TrainTest Load(DatasetLimits limits) =>
+        Deal(TableExamples.Read(_path, _label, _classes, limits.Columns, MappedOptions()), limits);
 
-    /// <summary>Reads the rows for copying, with the same split of their labels. Null if the specification asks for scaled values.</summary>
+    /// <summary>Reads the rows for copying, with the same split of their labels. Null if scaled values are asked for.</summary>
     public (TableCopy Rows, TrainTest Labels)? Copy(bool keepsOrder)
     {
         if (_scale == "standard")
@@ -61,7 +62,15 @@ internal sealed class CsvSet
         var mapping = _mapping.Length == 0 ? TableMapping.None : TableMapping.Read(_mapping);
         var options = mapping.Complete(_options);
         using var table = TableExamples.Open(_path, _label, options);
-        using var rows = new DataRows(table, options with { HasNames = table.HasNames ? true : options.HasNames }, mapping.KeepsTotals, mapping.KeepsFirstRow);
+        using var rows = new DataRows(
+            table,
+            options with
+            {
+                HasNames = table.HasNames ? true : options.HasNames,
+            },
+            mapping.KeepsTotals,
+            mapping.KeepsFirstRow
+        );
         var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder);
         foreach (string note in rows.RowNotes())
             TableRead.Warn(_path, note);

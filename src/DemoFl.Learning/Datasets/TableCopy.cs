@@ -33,7 +33,9 @@ internal sealed class TableCopy
         {
             labels.Add(TableExamples.LabelOf(table, labelColumn), table.Line);
             string[] cells = [.. order.Select(column => column == labelColumn ? LabelCell(table, column) : table.CopyOf(column))];
-            needsMark = needsMark || Array.Exists(cells, cell => cell.Contains(',', StringComparison.Ordinal) && NumberParser.Read(cell) is not null);
+            needsMark =
+                needsMark
+                || Array.Exists(cells, cell => cell.Contains(',', StringComparison.Ordinal) && NumberParser.Read(cell) is not null);
             _lines.Add(Line(cells));
         }
 

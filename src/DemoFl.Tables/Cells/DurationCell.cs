@@ -48,7 +48,10 @@ internal static partial class DurationCell
     {
         decimal days = Math.Floor(seconds / SecondsPerDay),
             rest = seconds - (days * SecondsPerDay);
-        string clock = string.Create(CultureInfo.InvariantCulture, $"{(int)rest / 3_600:00}:{(int)rest / 60 % 60:00}:{rest % 60:00.#########}");
+        string clock = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{(int)rest / 3_600:00}:{(int)rest / 60 % 60:00}:{rest % 60:00.#########}"
+        );
         return days == 0 ? clock : string.Create(CultureInfo.InvariantCulture, $"{days:0} days {(days < 0 ? "+" : "")}{clock}");
     }
 

@@ -21,7 +21,10 @@ internal sealed class DateCells(SchemaField field, FieldMapping mapping, MisfitL
         }
 
         // Beside a format, only unambiguous notations are read, such as the ISO dates of typed files.
-        if ((_format?.Read(text) ?? _format?.Read(Digits.ToAscii(text)) ?? Detect(text)) is not { } date || (_format is not null && !date.IsDayFirst))
+        if (
+            (_format?.Read(text) ?? _format?.Read(Digits.ToAscii(text)) ?? Detect(text)) is not { } date
+            || (_format is not null && !date.IsDayFirst)
+        )
         {
             return Misfits(MisfitKind.NoDate, table, column);
         }

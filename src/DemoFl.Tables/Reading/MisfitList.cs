@@ -100,7 +100,10 @@ public sealed class MisfitList
         )
         {
             // The choice does not depend on the order of the rows.
-            First = all.OrderBy(m => m.Kind != MisfitKind.NoColumn).ThenBy(m => m.Field.Name, StringComparer.Ordinal).ThenBy(m => m.Kind).First(),
+            First = all.OrderBy(m => m.Kind != MisfitKind.NoColumn)
+                .ThenBy(m => m.Field.Name, StringComparer.Ordinal)
+                .ThenBy(m => m.Kind)
+                .First(),
         };
     }
 

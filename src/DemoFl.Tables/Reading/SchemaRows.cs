@@ -86,7 +86,7 @@ public sealed class SchemaRows : IDisposable
         set => _table.KeepsBlankRows = value;
     }
 
-    /// <summary>With <see cref="KeepsBlankRows"/>, the number of rows so far without a value of any input, and the first one's line.</summary>
+    /// <summary>With <see cref="KeepsBlankRows"/>, the number of rows so far without any input, and the first one's line.</summary>
     internal (int Count, int Line) EmptyRows { get; private set; }
 
     /// <summary>The current row's 1-based line or sheet row.</summary>
@@ -190,7 +190,13 @@ public sealed class SchemaRows : IDisposable
         : mapped is null ? NameKey.FindColumn(table.Columns, field)
         : throw table.Malformed($"the mapping takes '{field}' from the column '{mapped}', and there is none");
 
-    private static SchemaRows OpenTable(string path, TableSchema schema, TableMapping mapping, TableOptions? options, ImmutableArray<int>? fields)
+    private static SchemaRows OpenTable(
+        string path,
+        TableSchema schema,
+        TableMapping mapping,
+        TableOptions? options,
+        ImmutableArray<int>? fields
+    )
     {
         if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
         {

@@ -29,7 +29,8 @@ def run(
     """Runs a job with a server and a node process per party, and the same protocol as across machines. Raises :class:`Error`.
 
     parties
-        A list, or a dict by name, of trainers, pandas or Polars frames, or paths of tables. With a number or None, the job's ``data`` is split.
+        A list, or a dict by name, of trainers, pandas or Polars frames, or paths of tables. With a number or None, the job's
+        ``data`` is split.
     job
         A job file, or a dict of job keys.
     folder

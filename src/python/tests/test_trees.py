@@ -32,7 +32,8 @@ def test_truth_values_in_a_numeric_column_are_numbers():
 
 @pytest.mark.filterwarnings("error")
 def test_full_width_digits_are_read():
-    np.testing.assert_array_equal(trees.encode(BOOSTER, {**TABLE, "dose [mg]": ["１．５", "－９"], "stage": ["１", None], "group": ["Ａ", "a-"]}), EXPECTED)
+    table = {**TABLE, "dose [mg]": ["１．５", "－９"], "stage": ["１", None], "group": ["Ａ", "a-"]}
+    np.testing.assert_array_equal(trees.encode(BOOSTER, table), EXPECTED)
 
 
 def test_pandas_types_do_not_change_the_codes():

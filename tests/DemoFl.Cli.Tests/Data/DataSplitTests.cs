@@ -82,7 +82,7 @@ public sealed class DataSplitTests : FolderTests
     }
 
     [Theory]
-    [InlineData("case,code,dose,seen,outcome\n20261218001,007,0.1234567890123,2026-01-31,no\n20261218002,\"a, b\",1.50,NA,yes\n-3,-,,,no", "")]
+    [InlineData("id,code,x,seen,y\n20261218001,007,0.1234567890123,2026-01-31,no\n20261218002,\"a, b\",1.50,NA,yes\n-3,-,,,no", "")]
     [InlineData("cost;dose;outcome\n1.304;-1,5;no\n980;2,25;yes\n１２;0,125;no", ",decimal=comma")]
     [InlineData("cost,outcome\n\"1,304\",0.0\n980.5,1.0\n7,1.0", ",decimal=point")]
     public async Task Split_TextFile_CopiesEveryCell(string table, string option)

@@ -55,7 +55,8 @@ internal static class Bad
 
     /// <summary>Scaling makes the command read every cell as a number.</summary>
     public static string[] Csv(TemporaryFolder f, string table, string options = "") =>
-        Split(f, $"csv:{f.Write("table.csv", table)}{options}{(options.Contains("scale=", StringComparison.Ordinal) ? "" : ",scale=standard")}");
+        Split(f, $"csv:{f.Write("table.csv", table)}{options}"
+            + (options.Contains("scale=", StringComparison.Ordinal) ? "" : ",scale=standard"));
 
     public static string Damaged(TemporaryFolder f)
     {

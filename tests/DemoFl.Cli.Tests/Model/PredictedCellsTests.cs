@@ -11,7 +11,9 @@ public sealed class PredictedCellsTests : FolderTests
     public async Task Predict_UnusualCell_IsReadOrWarnedOf(string rows, double? dose, string? warning)
     {
         string table = Folder.Write("t.csv", $"dose;outcome\n{rows}\n");
-        var (output, _) = await ModelCommand.Create().RunAsync(["predict", DoseModel.Regressor(Folder), "--data", table, "--index", "0", "--json"]);
+        var (output, _) = await ModelCommand
+            .Create()
+            .RunAsync(["predict", DoseModel.Regressor(Folder), "--data", table, "--index", "0", "--json"]);
         var facts = JsonNode.Parse(output)!;
         if (dose is { } expected)
         {

@@ -31,12 +31,16 @@ public sealed class TableFailureTests : FolderTests
     public void ReasonOf_MalformedOrAbsentFile_SaysOnlyThat(string? table)
     {
         var failure = FailureOf(table is null ? Folder["absent.csv"] : Folder.Write("table.csv", table));
-        Assert.Equal($"its table is malformed, or it or its mapping cannot be read{Advice}", TableFailure.ReasonOf(failure, isPrivate: false));
+        Assert.Equal(
+            $"its table is malformed, or it or its mapping cannot be read{Advice}",
+            TableFailure.ReasonOf(failure, isPrivate: false)
+        );
         Assert.Null(TableFailure.ReasonOf(failure, isPrivate: true));
     }
 
     [Fact]
-    public void ReasonOf_FailureOfSomethingElse_IsNull() => Assert.Null(TableFailure.ReasonOf(new InvalidDataException(), isPrivate: false));
+    public void ReasonOf_FailureOfSomethingElse_IsNull() =>
+        Assert.Null(TableFailure.ReasonOf(new InvalidDataException(), isPrivate: false));
 
     private static Exception FailureOf(string path) =>
         Assert.ThrowsAny<Exception>(() =>

@@ -64,7 +64,10 @@ public sealed class NotationTests : FolderTests
         while (rows.Read()) { }
 
         Assert.Empty(rows.Misfits.All);
-        Assert.Equal(["'x' has 'None' in 2 rows, which is not among its categories. Such cells count as missing."], rows.Misfits.PredictionWarnings);
+        Assert.Equal(
+            ["'x' has 'None' in 2 rows, which is not among its categories. Such cells count as missing."],
+            rows.Misfits.PredictionWarnings
+        );
     }
 
     private string Refusal(SchemaField field, string table) => Assert.Throws<InvalidDataException>(() => Read(field, table)).Message;

@@ -25,7 +25,7 @@ internal sealed class SetOptions
         foreach (var option in (Option[])[Out, Format, Gzip, KeepColumnOrder, Json]) command.Add(option);
     }
 
-    /// <summary>Loads a dataset, with the format that the options choose for it. A table that stays a table is copied cell by cell.</summary>
+    /// <summary>Loads a dataset, with the format that the options choose for it. A table is copied cell by cell to CSV.</summary>
     public (TrainTest Set, SetFormat Format) Load(ParseResult parsed, string spec)
     {
         var (name, gzip, keepsOrder) = (parsed.GetValue(Format), parsed.GetValue(Gzip), parsed.GetValue(KeepColumnOrder));

@@ -71,7 +71,8 @@ def test_drafts_and_nodes_see_orders_durations_and_codes(library, tmp_path):
     assert (ward["categories"], code["categories"]) == (order, ["007", "120"])
 
     stay.update(unit="days", constraints={"minimum": 0, "maximum": 1000})
-    result = demofl.run([frame] * 3, task="table-one", level="audited", columns="stay", schema=schema, folder=tmp_path / "run", progress=False)
+    result = demofl.run(
+        [frame] * 3, task="table-one", level="audited", columns="stay", schema=schema, folder=tmp_path / "run", progress=False)
     assert result["numbers"]["mean"][0] == pytest.approx(226.5)
 
 
