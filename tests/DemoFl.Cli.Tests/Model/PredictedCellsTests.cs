@@ -4,8 +4,8 @@ namespace DemoFl.Cli.Tests.Model;
 public sealed class PredictedCellsTests : FolderTests
 {
     [Theory]
-    [InlineData("１２;1", 12, null)]
-    [InlineData("1.304;0,5", 1304, null)]
+    [InlineData("１２;1", 12.0, null)]
+    [InlineData("1.304;0,5", 1304.0, null)]
     [InlineData("1.304;1", 1.304, "'dose' has '1.304', read with a decimal point.")]
     [InlineData(";\n5;1", null, "Line 2 has no value that the model uses.")]
     public async Task Predict_UnusualCell_IsReadOrWarnedOf(string rows, double? dose, string? warning)
