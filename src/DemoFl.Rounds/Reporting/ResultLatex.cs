@@ -35,12 +35,14 @@ internal static partial class ResultLatex
                     @"\begin{table}[htbp]",
                     @"\centering\small",
                     caption,
-                    @"\smallskip",
-                    $@"\begin{{tabular}}{{{columns}}}",
+                    @"\smallskip\setlength{\tabcolsep}{4pt}",
+
+                    // The box centres a table that is wider than the text.
+                    $@"\makebox[\linewidth]{{\begin{{tabular}}{{{columns}}}",
                     .. head,
                     .. rows,
                     @"\bottomrule",
-                    @"\end{tabular}",
+                    @"\end{tabular}}",
                     .. notes,
                     @"\end{table}",
                 ]

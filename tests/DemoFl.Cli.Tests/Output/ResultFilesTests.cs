@@ -73,8 +73,8 @@ public sealed partial class ResultFilesTests
             \begin{table}[htbp]
             \centering\small
             \caption{Terms (Model)}
-            \smallskip
-            \begin{tabular}{llr}
+            \smallskip\setlength{\tabcolsep}{4pt}
+            \makebox[\linewidth]{\begin{tabular}{llr}
             \toprule
             term & kind & ratio \\
             \midrule
@@ -83,7 +83,7 @@ public sealed partial class ResultFilesTests
             \quad II & late & $-$12.5\phantom{00} \\
             age & \textendash{} & \textless{}0.001 \\
             \bottomrule
-            \end{tabular}
+            \end{tabular}}
             \par\smallskip\footnotesize\raggedright
             \textbf{Warning:} \textless{}b\textgreater{}5\%\textless{}/b\textgreater{} are missing.\par
             Three sites.\par
