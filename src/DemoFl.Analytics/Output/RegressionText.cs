@@ -36,7 +36,8 @@ internal static class RegressionText
             from c in regression.Coefficients
             let p = c.Probability < SmallestShown ? "<0.0001" : $"{c.Probability:0.0000}"
             select new object?[] { c.Name, Text(c.Value), Text(c.Error), $"{c.Statistic:0.00}", p, Text(c.Low), Text(c.High) };
-        string[] columns = ["", "coefficient", "std. error", regression.Family == RegressionFamily.Gaussian ? "t" : "z", "p", "95 % from", "to"];
+        string statistic = regression.Family == RegressionFamily.Gaussian ? "t" : "z";
+        string[] columns = ["", "coefficient", "std. error", statistic, "p", "95 % from", "to"];
         return new ResultTable("coefficients", "Coefficients", columns, [.. rows]);
     }
 

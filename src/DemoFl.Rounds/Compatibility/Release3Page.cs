@@ -7,7 +7,7 @@ namespace DemoFl.Reporting;
 /// <summary>Reads release 3's result.html, the only file in which it stored a figure and the tables that people see.</summary>
 internal static partial class Release3Page
 {
-    /// <summary>The result, with text in every cell. Null for any other page, such as that of statistics, which has its own layout.</summary>
+    /// <summary>The result, with text in every cell. Null for any other page, such as that of statistics.</summary>
     public static TaskResult? Read(string page)
     {
         if (PageHead.BodyOf(page) is not { } body || Body().Match(body.ReplaceLineEndings("\n")) is not { Success: true } match)

@@ -48,7 +48,10 @@ public sealed partial class ResultFilesTests
     {
         var files = FilesOf(Result);
 
-        Assert.Equal(["result-ratios.csv", "result-summary.tex", "result-figure.svg", "result.txt", "result.html", "result.json"], files.Keys);
+        Assert.Equal(
+            ["result-ratios.csv", "result-summary.tex", "result-figure.svg", "result.txt", "result.html", "result.json"],
+            files.Keys
+        );
         Assert.All(files.Keys, name => Assert.True(JobFolder.IsValidName(name)));
     }
 
@@ -166,7 +169,8 @@ public sealed partial class ResultFilesTests
         string[] downloads = DownloadsOf(report);
         Assert.Equal(DownloadsOf(Result.ToPage()), downloads[(isIntact ? 2 : 0)..]);
         Assert.Equal(!isIntact, report.Contains(body, StringComparison.Ordinal));
-        Assert.Equal(isIntact, Regex.IsMatch(downloads[1], @"(?s)Means \(A \\& B\).*\\quad \\textless\{\}60 & 61\.2.*Few rows.*Three sites"));
+        const string Latex = @"(?s)Means \(A \\& B\).*\\quad \\textless\{\}60 & 61\.2.*Few rows.*Three sites";
+        Assert.Equal(isIntact, Regex.IsMatch(downloads[1], Latex));
     }
 
     private static Dictionary<string, string> FilesOf(TaskResult result) => RunResults.FilesOf("cox", result).ToDictionary();
