@@ -36,7 +36,6 @@ internal static partial class ResultLatex
                     @"\centering\small",
                     caption,
                     @"\smallskip\setlength{\tabcolsep}{4pt}",
-
                     // The box centres a table that is wider than the text.
                     $@"\makebox[\linewidth]{{\begin{{tabular}}{{{columns}}}",
                     .. head,
