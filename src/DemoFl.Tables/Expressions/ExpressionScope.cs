@@ -10,6 +10,10 @@ internal sealed class ExpressionScope(TableSchema schema)
     private const int MaxExpandedLength = 4 * ExpressionParser.MaxLength;
 
     private readonly OrderedDictionary<string, RowExpression> _derived = [];
+    private readonly OrderedDictionary<string, RowExpression> _conditions = [];
+
+    /// <summary>Every computed condition or category that has been bound, also inside another expression. Each can select rows.</summary>
+    public RowExpression[] Conditions => [.. _conditions.Values];
 
     /// <summary>The derived columns, in the order of their definitions.</summary>
     public IEnumerable<RowExpression> Derived => _derived.Values;
@@ -50,14 +54,27 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             { Kind: SyntaxKind.Name } => Named(syntax),
             { Kind: SyntaxKind.Call, Value: "I", Operands: [var inner] } => Bind(inner) with { Name = syntax.Source },
-            _ => Compute(syntax) with { Name = syntax.Source, Source = syntax.Source, Key = KeyOf(syntax), Fields = FieldsOf(syntax), Column = null },
+            _ => Compute(syntax) with
+            {
+                Name = syntax.Source,
+                Source = syntax.Source,
+                Key = KeyOf(syntax),
+                Fields = FieldsOf(syntax),
+                Column = null,
+            },
         };
+        if (bound is { HasLevels: true, Column: null, Fields.IsEmpty: false })
+        {
+            _conditions.TryAdd(bound.Key, bound);
+        }
+
         return bound.Key.Length <= MaxExpandedLength ? bound : throw syntax.Error("it is too long once derived columns are written out");
     }
 
     /// <summary>Binds a variable whose values only say which rows belong together. It may be the key column or free text.</summary>
     /// <exception cref="ExpressionException">The expression is malformed or ill-typed.</exception>
-    public RowExpression BindGroup(string text) => IndexOf(text) is >= 0 and int index && !schema.Fields[index].IsExcluded ? ColumnAt(index) : Bind(text);
+    public RowExpression BindGroup(string text) =>
+        IndexOf(text) is >= 0 and int index && !schema.Fields[index].IsExcluded ? ColumnAt(index) : Bind(text);
 
     /// <summary>Whether the schema or a definition has a column of this name.</summary>
     public bool Has(string name) => _derived.ContainsKey(name) || IndexOf(name) >= 0;
@@ -94,7 +111,12 @@ internal sealed class ExpressionScope(TableSchema schema)
         {
             var known = Columns.Select(column => column.Name);
             return bool.TryParse(name.Value, out bool truth)
-                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0) { Name = name.Value, Source = name.Value, Key = $"{truth}" }
+                ? new RowExpression(FieldType.YesNo, _ => truth ? 1 : 0)
+                {
+                    Name = name.Value,
+                    Source = name.Value,
+                    Key = $"{truth}",
+                }
                 : throw name.Error($"there is no such column (a category needs quotes); known are {string.Join(", ", known)}");
         }
 
@@ -120,8 +142,7 @@ internal sealed class ExpressionScope(TableSchema schema)
 
     private int IndexOf(string name) => Enumerable.Range(0, schema.Fields.Length).FirstOrDefault(i => schema.Fields[i].Name == name, -1);
 
-    private RowExpression? ColumnOf(Syntax syntax) =>
-        syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
+    private RowExpression? ColumnOf(Syntax syntax) => syntax.Kind == SyntaxKind.Name && Has(syntax.Value) ? Named(syntax) : null;
 
     /// <summary>The length prefix keeps a text from imitating other nodes.</summary>
     private string KeyOf(Syntax syntax) =>
