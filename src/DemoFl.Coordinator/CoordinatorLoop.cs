@@ -125,6 +125,7 @@ public sealed class CoordinatorLoop(
                 KMin = (uint)job.Rules.KMin,
                 Subject = job.Subject?.Name ?? "",
                 Table = job.Table?.Text ?? "",
+                Plan = job.Plan,
                 Noise = SubjectOrders.ToWire(job.Rules.Noise),
                 HybridOnly = job.Rules.HybridKeys,
                 AveragingKeys = { job.AveragingKeys },

@@ -54,6 +54,9 @@ public sealed record Job(
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     internal IReadOnlyList<string> Sites { get; init; } = [];
 
+    /// <summary>The study plan that is announced for the owners' approval; empty if the job has none.</summary>
+    internal string Plan { get; init; } = "";
+
     /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
     internal TimeSpan GatherDeadline { get; init; }
 

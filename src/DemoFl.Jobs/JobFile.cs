@@ -148,7 +148,7 @@ public static class JobFile
     }
 
     /// <summary>The items of a JSON array of strings; null for any other text, such as a column named [mg].</summary>
-    private static string[]? ListIn(string text)
+    internal static string[]? ListIn(string text)
     {
         try
         {

@@ -30,6 +30,9 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The job key <c>where</c> of training and trees, or null.</summary>
     internal string? Filter => Table?.FilterText;
 
+    /// <summary>The study plan as the server wrote it; empty if the job has none.</summary>
+    internal string Plan { get; init; } = "";
+
     /// <summary>What makes training differentially private; null where it is not.</summary>
     public NoiseTerms? Noise { get; init; }
 

@@ -97,7 +97,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
             }
             catch (UnreadTableException unread)
             {
-                await ReadAsync(unread);
+                await ReadAsync(unread, cancellation);
                 (looks, _lastSeen, _attempt) = (false, _clock.GetTimestamp(), 0);
             }
             catch (RecordException e) when (HasPatience && _home is not null)
@@ -155,8 +155,15 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         }
     }
 
-    private async Task ReadAsync(UnreadTableException unread)
+    private async Task ReadAsync(UnreadTableException unread, CancellationToken cancellation)
     {
+        if (unread.Work is { } work)
+        {
+            options.Jobs?.BeginLoading();
+            await Task.Factory.StartNew(() => work(cancellation), cancellation, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            options.Jobs?.EndLoading();
+        }
+
         if (unread.Trainer is null)
         {
             return;

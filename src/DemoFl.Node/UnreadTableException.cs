@@ -8,4 +8,7 @@ internal sealed class UnreadTableException(TableTrainer? trainer, JobTerms job) 
     public JobTerms Job => job;
 
     public RunId Run { get; init; }
+
+    /// <summary>Slow work on the dataset that precedes the next attempt; null for none.</summary>
+    public Action<CancellationToken>? Work { get; init; }
 }

@@ -14,6 +14,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
 
     private Snapshot? _snapshot;
 
+    /// <summary>Whether the caller has checked that its questions are those of an approved plan.</summary>
+    public bool IsForPlan { get; init; }
+
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
 
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation) =>
@@ -53,6 +56,11 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         {
             // The gate has checked only the request.
             throw new NoAnswerException($"the round request for {order.Terms.Subject} contradicts its question");
+        }
+
+        if (question.IsApproved && (question.IsStrict || !IsForPlan))
+        {
+            throw new NoAnswerException("the question claims to be approved, and is not part of a plan");
         }
 
         ExactGroup.Require(order, isFirst ? QueryLevels.PartiesOf(order) : study.State.Parties, question.MinRows, minRows);

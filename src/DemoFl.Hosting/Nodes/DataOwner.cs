@@ -30,6 +30,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>The tasks that the policy allows besides training.</summary>
     public IReadOnlyList<string> Subjects => policy?.Subjects ?? [];
 
+    /// <inheritdoc cref="OwnerPolicy.LevelOf"/>
+    public ProtectionLevel? LevelOf(string? dataset) => policy?.LevelOf(dataset);
+
     public string ModelsOf(string node) => Path.Combine(State, "models", node);
 
     /// <summary>The disclosure log of a trainer's data. No node name contains '+'.</summary>

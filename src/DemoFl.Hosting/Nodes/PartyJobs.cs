@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Plans;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Standby;
@@ -12,6 +13,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     private readonly string _name = host.NameOf(party);
     private readonly ApprovalStore _approvals = new(host.Owner.State, host.NameOf(party));
     private bool _hasWarned;
+
+    private PlanApprovals Plans => field ??= new(host, _name, Tell);
 
     public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
 
@@ -41,7 +44,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
                     )
             );
         var written = dataset.LastWrite();
-        var view = dataset.ViewFor(party, host.MinRows, host.KeepsBook) with { Author = offer.Brief.Author, Filter = offer.Terms.Filter };
+        var view = ViewOf(dataset, offer);
         var trainer = dataset.TrainerFor(party, offer.Run);
         (trainer as Node.TableTrainer)?.MinRows = host.MinRows;
         if (trainer is Node.TableTrainer table && host.KeepsBook)
@@ -52,7 +55,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         SpendingRule? spending = null;
         return new JobData(
             trainer,
-            TaskRegistry.HandlersFor(host.Owner.Subjects.Union(host.Allowed), view),
+            TaskRegistry.HandlersFor([.. host.Owner.Subjects, .. host.Allowed, .. view.Plan is null ? [] : (string[])[StudyPlan.Name]], view),
             () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? host.Owner.Budget : null),
             () => dataset.LastWrite() != written
         );
@@ -60,7 +63,9 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void RequireApproval(JobOffer offer)
     {
-        if (!ApprovesJobs)
+        // The approval of a plan is also that of its job.
+        var dataset = datasets.Find(offer.Dataset)!;
+        if ((ViewOf(dataset, offer) is { Plan: not null } view && Plans.Require(offer, view, dataset.LastWrite)) || !ApprovesJobs)
         {
             return;
         }
@@ -107,6 +112,14 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     }
 
     public void Tell(string message) => host.Messages.WriteLine(string.Join('\n', message.Split('\n').Select(TextTable.Printable)));
+
+    private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
+        dataset.ViewFor(party, host.MinRows, host.KeepsBook) with
+        {
+            Author = offer.Brief.Author,
+            Filter = offer.Terms.Filter,
+            Plan = Plans.OfferIn(offer),
+        };
 
     private static string? FailureOf(Action work)
     {

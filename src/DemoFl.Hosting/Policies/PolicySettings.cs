@@ -40,6 +40,12 @@ internal static class PolicySettings
             IsList: true,
             WithLevels
         ),
+        PolicySetting.Truth("plans", "accept study plans, each of which then needs the owner's approval. Default: true", (p, b) =>
+            p with
+            {
+                Plans = b,
+            }
+        ),
         PolicySetting.Choices(
             "layouts",
             "allowed aggregation modes; listing plain lets the server see this node's updates",

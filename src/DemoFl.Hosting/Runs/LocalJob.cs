@@ -18,19 +18,23 @@ internal static class LocalJob
     /// <inheritdoc cref="JobFile.Read"/>
     public static JobValues Read(string? path, IReadOnlyList<string> overrides) => Read(path, overrides, Environment.ProcessorCount);
 
-    internal static JobValues Read(string? path, IReadOnlyList<string> overrides, int cores)
+    /// <summary>The same for parties with names of their own, which a job may address as its sites.</summary>
+    public static JobValues Read(string? path, IReadOnlyList<string> overrides, IEnumerable<LocalParty> parties) =>
+        Read(path, overrides, Environment.ProcessorCount, [.. parties.Select(party => party.Name)]);
+
+    internal static JobValues Read(string? path, IReadOnlyList<string> overrides, int cores, params string[] names)
     {
         var job = JobFile.Read(path, overrides);
-        if (job.TextOf(QueueKeys.Sites) is not null)
+        if (job.TextOf(QueueKeys.Sites) is not null && !(job.Task.AddressesSites && job.Task.SitesOf(job).All(names.Contains)))
         {
             // Local nodes stand in for the sites.
-            return Read(path, [.. overrides, $"{QueueKeys.Sites}={QueryKey.None}", $"parties={job.Parties}"], cores);
+            return Read(path, [.. overrides, $"{QueueKeys.Sites}={QueryKey.None}", $"parties={job.Parties}"], cores, names);
         }
 
         if (job.TextOf(QueueKeys.Dataset) is not null)
         {
             // The job's data stands in for their dataset.
-            return Read(path, [.. overrides, $"{QueueKeys.Dataset}={QueryKey.None}"], cores);
+            return Read(path, [.. overrides, $"{QueueKeys.Dataset}={QueryKey.None}"], cores, names);
         }
 
         double share = Math.Clamp((double)job.Parties / (NodesOfACore * cores), 1, Longest);

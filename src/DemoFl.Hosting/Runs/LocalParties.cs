@@ -52,11 +52,11 @@ internal static class LocalParties
         }
 
         set = [.. set, .. defaults.Where(d => !given.ContainsKey(d.Key)).Select(d => $"{d.Key}={d.Value}")];
-        var job = LocalJob.Read(path, set);
+        var job = LocalJob.Read(path, set, parties);
         parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(Parse)] : parties;
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
-            : (LocalJob.Read(path, [.. set, $"processes={parties.Length}"]), parties);
+            : (LocalJob.Read(path, [.. set, $"processes={parties.Length}"], parties), parties);
     }
 
     /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>

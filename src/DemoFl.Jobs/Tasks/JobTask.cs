@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Plans;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -48,11 +49,24 @@ internal abstract class JobTask
     /// <summary>Whether later rounds build on sums over the same parties. If so, <c>k-min</c> defaults to <c>parties</c>.</summary>
     public virtual bool NeedsEveryParty => false;
 
+    /// <summary>Whether the job refers to its sites by name, so that a local run keeps the names.</summary>
+    public virtual bool AddressesSites => false;
+
     /// <summary>The tasks whose keys this one refuses without an explanation of their own.</summary>
     protected virtual IEnumerable<JobTask> Strangers => TaskRegistry.Queries;
 
     /// <summary>Whether it runs a job that has its name. The last such task in the registry does.</summary>
     public virtual bool Runs(JobValues values) => true;
+
+    /// <summary>The names of the nodes that may join; empty for any.</summary>
+    public virtual string[] SitesOf(JobValues values) => QueueKeys.SitesIn(values.TextOf(QueueKeys.Sites));
+
+    /// <summary>The fewest parties whose rows are in a sum, if the task <see cref="NeedsEveryParty"/>.</summary>
+    public virtual int FewestParties(JobValues values) => values.Parties;
+
+    /// <summary>The study plan that owners approve; null if the job has none.</summary>
+    /// <exception cref="FormatException">The settings do not fit the files that they name.</exception>
+    public virtual StudyPlan? PlanOf(JobValues values) => null;
 
     /// <summary>Whether only the parties' own trainers know the model.</summary>
     public virtual bool NeedsTrainers(JobValues values) => false;

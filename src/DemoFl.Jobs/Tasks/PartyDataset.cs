@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Plans;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs;
@@ -17,6 +18,17 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
     public string? Filter { get; init; }
+
+    /// <summary>The study plan that the job announced; null for none.</summary>
+    public PlanOffer? Plan { get; init; }
+
+    /// <summary>The same dataset for a job that its owner has started, and whose plan therefore needs no further approval.</summary>
+    public PartyDataset ForOwnJob(JobValues job, string site, Action<string> tell) =>
+        this with
+        {
+            Filter = job.TextOf(CohortKeys.Where),
+            Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false, Tell = tell } : null,
+        };
 
     /// <summary>The table for trees, whose rounds must use the announced filter.</summary>
     public OwnerTableSource FilteredSource() => Source() with { AdmitsFilter = filter => filter == Filter };

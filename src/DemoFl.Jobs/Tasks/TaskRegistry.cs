@@ -17,6 +17,7 @@ internal static class TaskRegistry
         new TableOneTask(),
         new SurvivalTask(),
         new CoxTask(),
+        new PlanTask(),
         new LedgerTask(),
     ];
 

@@ -58,6 +58,7 @@ internal static class AnnouncedJob
                 Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly,
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
+                Plan = job.Plan,
                 ReadsExtendedFigures = job.ExtendedFigures,
                 LeastUploadTime = job.LeastUploadMs == 0 ? null : Field.Milliseconds(job.LeastUploadMs, "job.least_upload_ms"),
             }

@@ -69,6 +69,9 @@ public sealed record OwnerPolicy
     /// <summary>Whether rounds have to be counted.</summary>
     public bool CountsRounds => MaxRounds is not null || MaxRoundsADay is not null;
 
+    /// <summary>Whether study plans may be brought before the owner.</summary>
+    internal bool Plans { get; init; } = true;
+
     /// <summary>The weakest accepted level by dataset name; the empty name stands for all other datasets.</summary>
     internal IReadOnlyDictionary<string, ProtectionLevel>? Levels { get; init; }
 
@@ -85,7 +88,13 @@ public sealed record OwnerPolicy
     /// <summary>The refusals by all settings but the level and the privacy budget.</summary>
     internal IEnumerable<PolicyRefusal> RefusesTerms(JobFacts job)
     {
-        if (job.Subject is { } subject && Subjects is not null && !Subjects.Contains(subject))
+        if (job.Protection == Protection.Approved && !Plans)
+        {
+            yield return new PolicyRefusal("plans", "the job is a study plan, and the policy accepts none");
+        }
+
+        // The tasks of a plan's questions are compared with the subjects when the node reads the plan.
+        if (job is { Subject: { } subject, Protection: not Protection.Approved } && Subjects is not null && !Subjects.Contains(subject))
         {
             yield return new PolicyRefusal("subjects", $"the task is {subject}, accepted are {string.Join(", ", Subjects)}");
         }

@@ -20,6 +20,7 @@ internal interface IJobOwner
     JobData Open(JobOffer offer);
 
     /// <exception cref="NodeRefusedException">The job needs an approval and has none.</exception>
+    /// <exception cref="UnreadTableException">The owner's request depends on the dataset, which must be read first.</exception>
     void RequireApproval(JobOffer offer);
 
     /// <summary>Withdraws the requests and approvals of the jobs that have ended, given by run id and job number.</summary>

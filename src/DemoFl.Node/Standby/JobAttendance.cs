@@ -99,7 +99,7 @@ internal sealed class JobAttendance : IAsyncDisposable
     }
 
     /// <summary>Whether to see a run's job before joining, so that the run does not count on a node that then refuses.</summary>
-    public bool Previews(RunId run) => (HasPresence || Owner.HasNamedDatasets) && run != _previewed;
+    public bool Previews(RunId run) => (HasPresence || Owner.HasNamedDatasets || _holds.Has(run)) && run != _previewed;
 
     /// <inheritdoc cref="OpenJobs.Equip"/>
     public NodeOptions Equip(NodeOptions node, JobOffer offer) => _jobs.Equip(node, Offer = offer);
@@ -109,7 +109,9 @@ internal sealed class JobAttendance : IAsyncDisposable
     public void RequireConsent(NodeOptions node)
     {
         // A queue can wait for other parties. A single job fails in its first round instead, with the reason.
-        if (Offer!.Brief.Number > 0 && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
+        // An owner is never asked to approve a plan that the policy refuses.
+        bool refusesNow = Offer!.Brief.Number > 0 || Offer.Declaration.Protection == Learning.Protection.Approved;
+        if (refusesNow && DisclosureGate.Of(node).AsParty(Offer.Terms) is { } refusal)
         {
             throw new Holdup(refusal.Told).ToException(node.Name, refusal.Reason);
         }

@@ -25,6 +25,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         var data =
             _jobs.TryGetValue(offer.Run, out var known)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
+            && known.Offer.Terms.Plan == offer.Terms.Plan
                 ? known.Data
                 : owner.Open(offer);
 

@@ -23,6 +23,12 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>The version of the data that an approval covers; empty for any. Another version makes the request pending again.</summary>
     public string Version { get; init; } = "";
 
+    /// <summary>A sketch of the rows of that version, from which the differences to a later one are counted; or empty.</summary>
+    public string Sketch { get; init; } = "";
+
+    /// <summary>The <see cref="Sketch"/> of another version for which the owner has approved the same terms; or empty.</summary>
+    public string ApprovedSketch { get; init; } = "";
+
     /// <summary>The job's author as the server names it; empty if unknown.</summary>
     public string Author { get; init; } = "";
 

@@ -36,6 +36,7 @@ internal static class DisclosureText
             Protection.Training => "training",
             Protection.ByName => "by name",
             Protection.Release2 => "release 2",
+            Protection.Approved => "approved",
             _ => d.Level!.Value.Name(),
         };
 

@@ -20,4 +20,7 @@ internal enum Protection
 
     /// <summary>Differential privacy, charged to the owner's privacy budget. See <see cref="GaussianRounds"/>.</summary>
     Dp,
+
+    /// <summary>Exact answers to the questions of a plan. The party's handler checks its owner's approval.</summary>
+    Approved,
 }

@@ -1,6 +1,6 @@
 namespace DemoFl.Learning;
 
-/// <summary>The declarations of questions about a cohort, each at levels audited and strict.</summary>
+/// <summary>The declarations of questions about a cohort, each at levels audited and strict, and of plans that join several.</summary>
 internal static class StudyDeclarations
 {
     private const string Forgery = "A server that forges coefficients can learn about single rows.";
@@ -39,6 +39,16 @@ internal static class StudyDeclarations
             "coefficients, standard errors and tests",
             Forgery
         ),
+        new("study", "study", Protection.Approved)
+        {
+            Title = "Study plan",
+            Server = "for each question of the plan, as much as at level audited; and which site failed to answer one",
+            Parties = "the same without the cell sizes, also for questions that leave their site out",
+            Result = "each question's result, as at level audited",
+            Caveat =
+                "Questions that differ by a few rows or by one site reveal those rows or that site's figures. "
+                + $"Each owner is shown such differences before approving. {Forgery}",
+        },
     ];
 
     private static Declaration[] Both(string subject, string task, string title, string sums, string result, string strictCaveat) =>

@@ -20,6 +20,9 @@ internal sealed partial class JoinHandshake
     /// <summary>Whether the model applies a center and scale of its schema.</summary>
     public bool HasFixedScales { get; init; }
 
+    /// <summary>Whether the job announces a study plan.</summary>
+    public bool HasPlan { get; init; }
+
     /// <inheritdoc cref="Job.Dataset"/>
     public string Dataset { get; init; } = "";
 
@@ -41,7 +44,8 @@ internal sealed partial class JoinHandshake
     {
         string name = session.Credentials.Name;
         var (needs, cause) =
-            Needs is not null && !request.Subjects ? (Needs, "SUBJECT_UNKNOWN")
+            HasPlan && ReleaseOf(request) < NodeRelease.Current ? ("is a study plan", "PLANS_UNKNOWN")
+            : Needs is not null && !request.Subjects ? (Needs, "SUBJECT_UNKNOWN")
             : HybridKeys == true && !request.Hybrid ? ("shares keys by ML-KEM", "SUITE_UNKNOWN")
             : NeedsDetails && !request.RoundDetails ? ("uses config, metrics or evaluate-every", "DETAILS_UNKNOWN")
             : HasFixedScales && !request.AdaptiveTables ? ("applies the optional \"center\" and \"scale\" of its schema", "SCALES_UNKNOWN")

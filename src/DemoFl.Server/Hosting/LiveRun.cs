@@ -80,6 +80,7 @@ internal sealed class LiveRun : IDisposable
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
                 Dataset = job.Dataset,
+                HasPlan = job.Plan.Length > 0,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,
                 OfEarlierRelease = loop.Report,

@@ -27,6 +27,7 @@ Table = Any
 class Result:
     """A run's folder: a model and its metrics, or a query's tables. ``result[name]`` is short for ``result.tables[name]``.
 
+    After a study plan, ``result[question]`` is a dict of that question's tables, as in ``result["adjusted"]["coefficients"]``.
     It prints as text, and a notebook displays it as HTML.
     """
 
@@ -99,6 +100,13 @@ class Result:
         return tables
 
     @property
+    def questions(self) -> Dict[str, Dict[str, Table]]:
+        """A study plan's answered questions by name, each with its tables by name. :attr:`warnings` says why any other one failed."""
+        return {
+            name: {table["name"]: _table(table["columns"], table["rows"]) for table in answer["tables"]}
+            for name, answer in self.json.get("questions", {}).items() if not answer["failure"]}
+
+    @property
     def warnings(self) -> List[str]:
         """The run's warnings about its data, a line for each dropped party with its rounds and the reason, and a query's warnings."""
         return [*self.report.get("warnings", []), *self.json.get("warnings", [])]
@@ -125,9 +133,11 @@ class Result:
         return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
 
     def __getitem__(self, name: str) -> Table:
-        tables = self.tables
+        if failure := self.json.get("questions", {}).get(name, {}).get("failure"):
+            raise KeyError(f"the question {name!r} failed: {failure}")
+        tables = {**self.tables, **self.questions}
         if name not in tables:
-            raise KeyError(f"there is no table {name!r}; this result has {', '.join(tables) or 'none'}")
+            raise KeyError(f"there is no table {name!r}; this result has {', '.join(self.questions or tables) or 'none'}")
         return tables[name]
 
     def __repr__(self) -> str:

@@ -27,7 +27,8 @@ public sealed class PolicyMatrixTests : FolderTests
         ["servers"] = _ => "another",
         ["runs"] = _ => new string('0', 32),
         ["models"] = d => d.IsTraining ? "cnn" : null,
-        ["subjects"] = d => d.IsTraining ? null : "another",
+        ["subjects"] = d => d.IsTraining || d.Protection == Protection.Approved ? null : "another",
+        ["plans"] = d => d.Protection == Protection.Approved ? "false" : null,
         ["level"] = d =>
             d.Protection is Protection.Dp ? null
             : d.Protection is Protection.Audited or Protection.Release2 ? "strict"

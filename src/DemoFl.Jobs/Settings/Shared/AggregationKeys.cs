@@ -43,7 +43,7 @@ internal static class AggregationKeys
 
     public static readonly KeyGroup Group = new("Secure aggregation", "concepts/threat-model.md", [Mode, KMin, Leaders, HybridKeys])
     {
-        Derive = v => v is { Task.NeedsEveryParty: true, Parties: > 0 } ? [(KMin.Key, $"{v.Parties}")] : [],
+        Derive = v => v is { Task.NeedsEveryParty: true, Parties: > 0 } ? [(KMin.Key, $"{v.Task.FewestParties(v)}")] : [],
         Rules =
         [
             new(

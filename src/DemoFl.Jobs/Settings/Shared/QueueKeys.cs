@@ -53,7 +53,7 @@ internal static class QueueKeys
 
     public static readonly KeyGroup Group = new("Sites and queue", "operate/job-queue.md", Settings)
     {
-        Derive = v => SitesIn(v.TextOf(Sites)).Length is > 0 and var count ? [("parties", $"{count}")] : [],
+        Derive = v => v.Task.SitesOf(v).Length is > 0 and var count ? [("parties", $"{count}")] : [],
         Rules = [new([Sites, "parties"], "parties is at most the number of sites", Objection)],
     };
 
@@ -65,14 +65,14 @@ internal static class QueueKeys
             : [];
 
     private static string? Objection(JobValues values) =>
-        SitesIn(values.TextOf(Sites)).Length is > 0 and var count && count < values.Parties
+        values.Task.SitesOf(values).Length is > 0 and var count && count < values.Parties
             ? $"parties is {values.Parties}, and sites names only {count}. Name more sites, or leave parties out."
             : null;
 
     public static Job Apply(Job job, JobValues values) =>
         job with
         {
-            Sites = SitesIn(values.TextOf(Sites)),
+            Sites = values.Task.SitesOf(values),
             Dataset = values.TextOf(Dataset) ?? "",
             Purpose = values.TextOf(Purpose) ?? "",
             GatherDeadline = values.Get(GatherDeadline),

@@ -1,0 +1,45 @@
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>The reasons for which a site withholds its answer to one question.</summary>
+internal enum SiteFault
+{
+    Unfit,
+    Refused,
+    Unapproved,
+}
+
+/// <summary>
+/// The first words of every answer to a plan's round: one per site, or one for all if the plan names no sites. In the roll call a site
+/// writes its position among the round's parties there. Later it writes zero, or else its fault.
+/// </summary>
+internal static class AnswerHeader
+{
+    /// <summary>Each fault has a counter of its own, since parties without names share a word.</summary>
+    private const int CounterBits = 20;
+
+    public static int LengthOf(StudyPlan plan) => Math.Max(1, plan.Sites.Length);
+
+    public static long WordOf(SiteFault fault) => 1L << (CounterBits * (int)fault);
+
+    /// <summary>The faults in a summed header, as a clause; null if there are none.</summary>
+    public static string? FailureIn(StudyPlan plan, long[] sum)
+    {
+        string[] clauses =
+        [
+            .. from fault in Enum.GetValues<SiteFault>()
+            from site in Enumerable.Range(0, LengthOf(plan))
+            where (sum[site] / WordOf(fault)) % (1 << CounterBits) != 0
+            group plan.Sites.ElementAtOrDefault(site) ?? "a site" by fault into sites
+            select $"at {string.Join(", ", sites)}, {TextOf(sites.Key)}",
+        ];
+        return clauses is [] ? null : string.Join("; ", clauses);
+    }
+
+    private static string TextOf(SiteFault fault) =>
+        fault switch
+        {
+            SiteFault.Unfit => "the table cannot be read or does not fit the schema (the node's output has the details)",
+            SiteFault.Refused => "the node refused the question (its output has the reason)",
+            _ => "the table has changed or the approval was revoked (submit the plan again)",
+        };
+}

@@ -1,0 +1,44 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>The plan that a job has announced, as one site sees it.</summary>
+/// <param name="Plan">The plan.</param>
+/// <param name="Site">The node's own name.</param>
+internal sealed record PlanOffer(StudyPlan Plan, string Site)
+{
+    /// <summary>The <see cref="OwnerRequest.Kind"/> of plans.</summary>
+    public const string Kind = "plan";
+
+    /// <summary>False if the owner has consented to the plan's questions in another way.</summary>
+    public bool NeedsApproval { get; init; } = true;
+
+    /// <summary>Whether the owner's roster lists this name with this id. Without a roster, each party vouches for its own name.</summary>
+    public Func<string, NodeId, bool> IsListed { get; init; } = (_, _) => true;
+
+    /// <summary>Tells the owner why the site has withheld an answer.</summary>
+    public Action<string> Tell { get; init; } = _ => { };
+
+    /// <summary>The owner's request, without the version and details.</summary>
+    public OwnerRequest Request => new(Kind, Plan.Text, PlanWords.Title(Plan));
+
+    /// <summary>The questions that cover this site's rows.</summary>
+    public IEnumerable<PlannedQuestion> Own => Plan.Questions.Where(question => Plan.Asks(question, Site));
+
+    /// <summary>Why the site would neither ask its owner nor answer, whatever its table holds; or null.</summary>
+    /// <param name="fewestSites">The job's k-min, which the node has compared with its floors.</param>
+    /// <param name="minRows">The owner's minimum row count.</param>
+    public string? Objection(int fewestSites, int minRows) =>
+        Plan.MinRows < minRows ? $"the plan's min-rows is {Plan.MinRows}, and this owner's minimum is {minRows}; set min-rows: {minRows}"
+        : Plan.Sites is [] ? (NeedsApproval ? "an owner approves a plan only for named sites; set sites in the plan" : null)
+        : !Plan.Sites.Contains(Site) ? "it is not among the plan's sites"
+        : Own.FirstOrDefault(question => question.Sites.Length < fewestSites) is { } small
+            ? $"the plan's question '{small.Name}' has fewer sites than the job's k-min of {fewestSites}"
+        : null;
+
+    /// <summary>The version of the table for which the owner has approved the plan; null without an approval.</summary>
+    public string? ApprovedVersion(OwnerTableSource source) =>
+        source.Requests.Find(Request) is { State: RequestState.Approved } approved && approved.Terms == Plan.Text ? approved.Version : null;
+}

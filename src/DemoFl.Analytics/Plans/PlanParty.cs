@@ -1,0 +1,156 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>
+/// The party's side of <see cref="PlanRun"/>. It answers only the plan that the job announced, with that plan's sites, and only while
+/// the owner's approval covers the table.
+/// </summary>
+/// <param name="offer">The announced plan; null if the job has none.</param>
+/// <param name="source">The party's dataset.</param>
+/// <param name="minRows">The owner's minimum row count.</param>
+internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source, int minRows) : IPartySubject
+{
+    private OpenQuestion? _question;
+
+    private PlanOffer Offer => offer ?? throw new NoAnswerException("the job has announced no plan");
+
+    public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
+
+    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
+    {
+        var (plan, self) = (Offer.Plan, ((INodeContent)content).Node.Id);
+        var state = PlanState.In(await content.BytesAsync(cancellation));
+        if (state.Plan.Text != plan.Text || state.Current is not { } planned || order.Length < AnswerHeader.LengthOf(plan))
+        {
+            throw new NoAnswerException("the round does not belong to the plan that the job announced");
+        }
+
+        RequireSites(order, state, self);
+        if (state.Parties is [])
+        {
+            return RollCall(order, self);
+        }
+
+        try
+        {
+            return plan.Asks(planned, Offer.Site) ? await AnswerAsync((SubjectOrder)order, state, cancellation) : new BlankAnswer();
+        }
+        catch (Exception e) when (e is UnapprovedException or NoAnswerException || TableVersion.IsUnreadable(e))
+        {
+            _question = null;
+            Offer.Tell($"{Offer.Site} does not answer the question '{planned.Name}': {e.Message}");
+            return Withheld(order, e switch
+            {
+                UnapprovedException => SiteFault.Unapproved,
+                NoAnswerException => SiteFault.Refused,
+                _ => SiteFault.Unfit,
+            });
+        }
+    }
+
+    public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
+
+    /// <summary>
+    /// Each party checks that the state gives its name to its own id. All of them must answer, so no round has a sum unless every name is
+    /// that of the party which claims it.
+    /// </summary>
+    private void RequireSites(RoundOrder order, PlanState state, NodeId self)
+    {
+        var (sites, ids) = (Offer.Plan.Sites, order.Participants.ToDictionary(party => party.Value.ToString()));
+        var expected = state.Parties is [] ? QueryLevels.PartiesOf(order) : [.. state.Parties.Order(StringComparer.Ordinal)];
+        ExactGroup.Require(order, expected, Offer.Plan.MinRows, minRows);
+        bool areTheSites =
+            sites.Length == ids.Count
+            && sites.Contains(Offer.Site)
+            && sites.Zip(state.Parties, (name, id) => name == Offer.Site ? ids[id] == self : Offer.IsListed(name, ids[id])).All(isIt => isIt);
+        if (sites is not [] && !areTheSites)
+        {
+            throw new NoAnswerException($"the round's parties are not the plan's sites, {string.Join(", ", sites)}");
+        }
+    }
+
+    private PartyAnswer RollCall(RoundOrder order, NodeId self)
+    {
+        if (Offer.NeedsApproval && Offer.ApprovedVersion(source()) is null)
+        {
+            throw new NoAnswerException("its owner has not approved the plan");
+        }
+
+        if (Offer.Plan.Sites is [])
+        {
+            return new BlankAnswer();
+        }
+
+        long[] words = new long[order.Length];
+        words[Array.IndexOf(Offer.Plan.Sites, Offer.Site)] = order.Participants.IndexOf(self) + 1;
+        return new ExactAnswer(words);
+    }
+
+    /// <summary>Answers as if the question's sites were the round's only parties, behind a header of zeros.</summary>
+    private async Task<PartyAnswer> AnswerAsync(SubjectOrder order, PlanState state, CancellationToken cancellation)
+    {
+        var (planned, header) = (state.Current!, AnswerHeader.LengthOf(state.Plan));
+        var own = state.StateOf(planned, state.Sums);
+        var inner = order with
+        {
+            Terms = order.Terms with { Subject = own.Question.Subject, Length = order.Length - header },
+            Participants = [.. order.Participants.Where(party => own.Parties.Contains(party.Value.ToString()))],
+            KMin = own.Parties.Length,
+        };
+        var question = _question = _question?.Name == planned.Name ? _question : Open(planned);
+        var answer = await question.Party.AnswerAsync(inner, own, cancellation);
+        if (question.UncheckedVersion is { } approved)
+        {
+            var version = await HeavyWork.OnThreadOfItsOwn(() => TableVersion.Of(Offer, source(), cancellation));
+            _question =
+                version.Digest == approved
+                    ? question with { UncheckedVersion = null }
+                    : throw new UnapprovedException("the table has changed since its owner approved the plan");
+        }
+
+        if (answer is BlankAnswer)
+        {
+            return answer;
+        }
+
+        var vector = new RingVector(RingWidth.Bits64, inner.Length);
+        answer.Write(vector, new RingVector(RingWidth.Bits64, order.LaneCount));
+        long[] words = [.. new long[header], .. Enumerable.Range(0, vector.Length).Select(vector.SignedAt)];
+        return new ExactAnswer(words) { Book = answer.Book };
+    }
+
+    private OpenQuestion Open(PlannedQuestion planned)
+    {
+        var question = new OpenQuestion(planned.Name, new StudyParty(source, minRows) { IsForPlan = true }, UncheckedVersion: null);
+        if (!Offer.NeedsApproval)
+        {
+            return question;
+        }
+
+        string approved = Offer.ApprovedVersion(source()) ?? throw new UnapprovedException("its owner has not approved the plan");
+        ColumnReadings.Accept(source(), Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema, Offer.Plan.FieldsOf(planned));
+        return question with { UncheckedVersion = approved };
+    }
+
+    /// <summary>Random words follow the header. Zeros would reveal the other sites' sum.</summary>
+    private ExactAnswer Withheld(RoundOrder order, SiteFault fault)
+    {
+        long[] words = new long[order.Length];
+        RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(words.AsSpan(AnswerHeader.LengthOf(Offer.Plan))));
+        words[Math.Max(0, Array.IndexOf(Offer.Plan.Sites, Offer.Site))] = AnswerHeader.WordOf(fault);
+        return new ExactAnswer(words);
+    }
+
+    /// <param name="Name">The question's name.</param>
+    /// <param name="Party">Keeps one snapshot of the table for all of its rounds.</param>
+    /// <param name="UncheckedVersion">The approved version of the table, until it has been compared after taking that snapshot.</param>
+    private sealed record OpenQuestion(string Name, StudyParty Party, string? UncheckedVersion);
+
+    private sealed class UnapprovedException(string message) : Exception(message);
+}

@@ -1,0 +1,63 @@
+using System.Text.Json.Nodes;
+using DemoFl.Analytics.Studies;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>Joins the results of a plan's questions in one.</summary>
+internal static class PlanReport
+{
+    /// <exception cref="InvalidDataException">The state is not that of a finished plan.</exception>
+    public static TaskResult Of(PlanState state)
+    {
+        var parts = state.Plan.Questions.Zip(state.Finished, (planned, finished) => PartOf(state, planned, finished)).ToArray();
+        string title = state.Plan.Purpose is "" ? "Study report" : state.Plan.Purpose;
+        string summary = $"{parts.Count(part => part.Failure is null)} of {PlanWords.Count(parts.Length, "question")} answered";
+        string[] failed = [.. parts.Where(part => part.Failure is not null).Select(part => part.Planned.Name)];
+        summary += failed is [] ? "." : $"; failed: {string.Join(", ", failed)}.";
+        return new TaskResult(title, [.. TablesOf(parts)])
+        {
+            Warnings = [.. parts.SelectMany(part => part.Result.Warnings.Select(warning => $"{part.Planned.Name}: {warning}"))],
+            Notes = [summary],
+            Details = new JsonObject
+            {
+                ["level"] = state.Plan.QuestionOf(state.Plan.Questions[0]).Level,
+                ["questions"] = new JsonObject(parts.Select(part => KeyValuePair.Create(part.Planned.Name, (JsonNode?)part.ToJson()))),
+            },
+            Text = output =>
+            {
+                output.WriteLine(TextTable.Printable(title));
+                Array.ForEach(parts, part => output.Write(output.NewLine + part.Named.ToText()));
+                output.WriteLine(output.NewLine + summary);
+            },
+            Page = PageHead.Join(title, parts.Select(part => part.Named.ToHtml()).Prepend($"<p>{summary}</p>")),
+        };
+    }
+
+    private static Part PartOf(PlanState state, PlannedQuestion planned, FinishedQuestion finished) =>
+        new(
+            planned,
+            finished.Failure is { } failure
+                ? new TaskResult("no answer", []) { Warnings = [$"The question failed: {failure}."] }
+                : new Study(state.StateOf(planned, finished.Sums)).Result ?? throw StudyState.Invalid(),
+            finished.Failure
+        );
+
+    /// <summary>Each table under the name QUESTION-TABLE. Hyphens can make two such names equal, so a repeated one is numbered.</summary>
+    private static IEnumerable<ResultTable> TablesOf(Part[] parts) =>
+        parts
+            .SelectMany(part => part.Result.Tables.Select(table => table with { Name = $"{part.Planned.Name}-{table.Name}" }))
+            .GroupBy(table => table.Name)
+            .SelectMany(same => same.Select((table, index) => index == 0 ? table : table with { Name = $"{table.Name}-{index + 1}" }));
+
+    private sealed record Part(PlannedQuestion Planned, TaskResult Result, string? Failure)
+    {
+        public TaskResult Named => Result with { Title = $"{Planned.Name}: {Result.Title}" };
+
+        public JsonObject ToJson()
+        {
+            var json = Result.ToJson(Planned.Declaration.Task);
+            json["failure"] = Failure;
+            return json;
+        }
+    }
+}

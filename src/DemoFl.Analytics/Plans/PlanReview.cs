@@ -1,0 +1,134 @@
+using System.Text;
+using System.Text.Json;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>Evaluates a plan on an owner's table, and writes the request that the owner decides on. Nothing of it leaves the site.</summary>
+internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
+{
+    private readonly StudyPlan _plan = offer.Plan;
+
+    /// <summary>The request for the table as it is now. If the owner has approved a similar plan, it has only what is new.</summary>
+    public OwnerRequest ToRequest()
+    {
+        var version = TableVersion.Of(offer, source, cancellation);
+        var known = source.Requests.Find(offer.Request);
+        if (known?.Version == version.Digest)
+        {
+            return known;
+        }
+
+        var earlier = SketchOfApproval(known) is "" ? source.Requests.All.LastOrDefault(IsAmended) : known;
+        string[] lines =
+        [
+            .. earlier is null ? Whole() : Changes(earlier),
+            .. Section("Your table does not fit, so the questions that use these columns will fail:", version.Problems),
+        ];
+        return offer.Request with
+        {
+            Version = version.Digest,
+            Author = source.Author,
+            Details = Array.ConvertAll(lines, TextTable.Printable),
+            Sketch = version.Sketch,
+            ApprovedSketch = SketchOfApproval(known),
+        };
+    }
+
+    /// <summary>The sketch of the table for which a request was last approved; empty if it never was, or is denied.</summary>
+    private static string SketchOfApproval(OwnerRequest? request) =>
+        request?.State switch
+        {
+            RequestState.Approved => request.Sketch,
+            RequestState.Pending => request.ApprovedSketch,
+            _ => null,
+        } ?? "";
+
+    private static string[] Section(string heading, IEnumerable<string> lines) =>
+        lines.Select(line => $"  {line}").ToArray() is { Length: > 0 } indented ? [heading, .. indented] : [];
+
+    private static TableSchema SchemaOf(StudyPlan plan) => TableSchema.Parse(Encoding.UTF8.GetBytes(plan.Schema));
+
+    private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, PlanJson.Default.ColumnNotesArray);
+
+    /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
+    private bool IsAmended(OwnerRequest request) =>
+        request.Kind == PlanOffer.Kind
+        && SketchOfApproval(request) is not ""
+        && StudyPlan.Find(request.Terms) is { } other
+        && (
+            (other.Purpose is not "" && other.Purpose == _plan.Purpose)
+            || other.Questions.Select(PlanWords.Of).Intersect(_plan.Questions.Select(PlanWords.Of)).Any()
+        );
+
+    private string[] Whole() =>
+        [
+            .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
+            .. Section("The schema reads your columns like this:", Readings(offer)),
+            .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
+            .. Section("Together, and with your earlier answers:", Disclosures(offer).DefaultIfEmpty("No single row was found to stand out.")),
+        ];
+
+    private string[] Changes(OwnerRequest earlier)
+    {
+        var before = offer with { Plan = StudyPlan.Find(earlier.Terms)! };
+        var (old, now) = (before.Plan.Questions.Select(PlanWords.Of).ToArray(), _plan.Questions.Select(PlanWords.Of).ToArray());
+        long rows = TableVersion.Of(before, source, cancellation).RowsChangedSince(SketchOfApproval(earlier));
+        string?[] summary =
+        [
+            earlier.Terms == _plan.Text
+                ? "You have approved this plan for another version of your table."
+                : $"This amends the plan {earlier.Id}, which you have approved. Unchanged: {PlanWords.Count(now.Intersect(old).Count(), "question")}.",
+            rows > 0 ? $"Your table differs from the approved version in at least {PlanWords.Count(rows, "row")}." : null,
+            rows > 0 && rows < _plan.MinRows ? "Comparing the new answers with the earlier ones can reveal those rows." : null,
+            before.Plan.Purpose != _plan.Purpose ? $"The purpose was: {before.Plan.Purpose}" : null,
+            before.Plan.MinRows != _plan.MinRows ? $"min-rows was {before.Plan.MinRows}, and is now {_plan.MinRows}." : null,
+            before.Plan.Schema != _plan.Schema ? "The schema has changed." : null,
+            NotesOf(before.Plan) != NotesOf(_plan) ? "The schema's labels or orders of categories have changed." : null,
+        ];
+        return
+        [
+            .. summary.OfType<string>(),
+            .. Section("Questions that are new or changed:", now.Except(old)),
+            .. Section("Questions that these replace, or that are dropped:", old.Except(now)),
+            .. Section("The schema now reads your columns like this:", Readings(offer).Except(Readings(before))),
+            .. Section("New kinds of exact answer:", PlanWords.Results(offer.Own).Except(PlanWords.Results(before.Own))),
+            .. Section("Together, and with your earlier answers:", Disclosures(offer).Except(rows > 0 ? [] : Disclosures(before))),
+        ];
+    }
+
+    private string[] Readings(PlanOffer of) =>
+        OrProblem(() => [.. ColumnReadings.Describe(source, SchemaOf(of.Plan), [.. of.Own.SelectMany(q => of.Plan.FieldsOf(q)).Distinct().Order()])]);
+
+    /// <summary>A question that cannot be read will reveal nothing, and must not hide what the others do.</summary>
+    private string[] Disclosures(PlanOffer of)
+    {
+        var readable = of.Own.ToArray();
+        if (TableVersion.Of(of, source, cancellation).Problems is not [])
+        {
+            readable = Array.FindAll(readable, question =>
+                TableVersion.Of(of with { Plan = of.Plan with { Questions = [question] } }, source, cancellation).Problems is []
+            );
+        }
+
+        return
+        [
+            .. OrProblem(() => DisclosurePreview.Of(source, [.. readable.Select(q => (q.Name, of.Plan.QuestionOf(q)))], cancellation)),
+            .. PlanWords.SiteDifferences(of),
+        ];
+    }
+
+    private static string[] OrProblem(Func<string[]> describe)
+    {
+        try
+        {
+            return describe();
+        }
+        catch (Exception e) when (e is NoAnswerException || TableVersion.IsUnreadable(e))
+        {
+            return [$"This could not be determined: {e.Message.ReplaceLineEndings(" ")}"];
+        }
+    }
+}

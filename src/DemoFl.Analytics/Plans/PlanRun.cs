@@ -1,0 +1,57 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>The coordinator's side of a plan: a roll call, then the rounds of each question. Every party answers every round.</summary>
+internal sealed class PlanRun : IRoundSubject
+{
+    public string Name => StudyPlan.Name;
+
+    public NextStep Next(SubjectState state)
+    {
+        var now = PlanState.In(state.Content);
+        if (now.Current is not { } planned)
+        {
+            int answered = now.Finished.Count(question => question.Failure is null);
+            return answered > 0
+                ? new NextStep.End(true, $"{answered} of {now.Finished.Length} questions answered")
+                : new NextStep.End(false, $"no question was answered; '{now.Plan.Questions[0].Name}' failed: {now.Finished[0].Failure}");
+        }
+
+        int words = now.Parties is [] ? 0 : new Study(now.StateOf(planned, now.Sums)).Next!.Words;
+        string[] parties = [.. now.Parties.Order(StringComparer.Ordinal)];
+        return new NextStep.Ask(QueryLevels.Question(Name, state, AnswerHeader.LengthOf(now.Plan) + words, parties));
+    }
+
+    public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
+    {
+        var (before, parties, words) = (PlanState.In(state.Content), QueryLevels.PartiesOf(order, sum), sum.Integers());
+        var after = before.Parties is [] ? before with { Parties = InOrderOfSites(before.Plan, parties, words) } : Advance(before, words);
+        return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));
+    }
+
+    public SubjectReport Show(SubjectState state) => new();
+
+    public TaskProgress? ProgressOf(SubjectState state) =>
+        PlanState.In(state.Content) is var now ? new(now.Finished.Length, now.Plan.Questions.Length, "question") : null;
+
+    private static string[] InOrderOfSites(StudyPlan plan, string[] parties, long[] positions) =>
+        plan.Sites is [] ? parties
+        : positions.Order().SequenceEqual(parties.Select((_, index) => index + 1L)) ? Array.ConvertAll(positions, at => parties[at - 1])
+        : throw new UnusableSumException("its parties are not the plan's sites, each once");
+
+    private static PlanState Advance(PlanState before, long[] words)
+    {
+        if (AnswerHeader.FailureIn(before.Plan, words) is { } failure)
+        {
+            return before.Finish(failure);
+        }
+
+        var round = new Study(before.StateOf(before.Current!, before.Sums)).Next!;
+        var after = before with { Sums = [.. before.Sums, round.Decode(words[AnswerHeader.LengthOf(before.Plan)..])] };
+        var study = new Study(after.StateOf(after.Current!, after.Sums));
+        return study.Next is null ? after.Finish(study.Refusal) : after;
+    }
+}

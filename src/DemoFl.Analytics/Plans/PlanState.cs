@@ -1,0 +1,60 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>A plan and the aggregates of its rounds so far. Questions run one after another. Stored and sent as JSON.</summary>
+/// <param name="Format">The <see cref="StudyState.Format"/> of the questions' rounds.</param>
+/// <param name="Plan">The plan.</param>
+/// <param name="Parties">The parties' ids, in the order of the plan's sites; empty until the roll call, which is the first round.</param>
+/// <param name="Finished">The questions that have ended, in the plan's order.</param>
+/// <param name="Sums">The aggregates of the current question.</param>
+internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, FinishedQuestion[] Finished, double[][] Sums)
+{
+    /// <summary>The question that the next round belongs to; null after the last.</summary>
+    [JsonIgnore]
+    public PlannedQuestion? Current => Plan.Questions.ElementAtOrDefault(Finished.Length);
+
+    public static PlanState Of(StudyPlan plan) => new(StudyState.Current, plan, [], [], []);
+
+    /// <exception cref="InvalidDataException">The content is not a plan's state of this release.</exception>
+    public static PlanState In(ReadOnlyMemory<byte> content)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(content.Span, PlanJson.Default.PlanState) is { Format: StudyState.Current } state
+                ? state
+                : throw StudyState.Invalid();
+        }
+        catch (JsonException)
+        {
+            throw StudyState.Invalid();
+        }
+    }
+
+    /// <summary>A question's state, as if only its own sites had been asked.</summary>
+    public StudyState StateOf(PlannedQuestion planned, double[][] sums)
+    {
+        var parties = Plan.Sites is [] ? Parties : planned.Sites.Select(site => Parties[Array.IndexOf(Plan.Sites, site)]);
+        return new StudyState(Format, Plan.QuestionOf(planned), [.. parties.Order(StringComparer.Ordinal)], sums) { Notes = Plan.Notes };
+    }
+
+    /// <summary>Ends the current question. One that has failed keeps none of its sums.</summary>
+    public PlanState Finish(string? failure) =>
+        this with
+        {
+            Finished = [.. Finished, new FinishedQuestion(failure is null ? Sums : []) { Failure = failure }],
+            Sums = [],
+        };
+
+    public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, PlanJson.Default.PlanState));
+}
+
+/// <param name="Sums">The aggregates from which the result follows.</param>
+internal sealed record FinishedQuestion(double[][] Sums)
+{
+    /// <summary>The reason why the question has no result, or null.</summary>
+    public string? Failure { get; init; }
+}

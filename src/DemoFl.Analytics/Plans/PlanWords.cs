@@ -1,0 +1,53 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>Describes a plan to a data owner.</summary>
+internal static class PlanWords
+{
+    /// <summary>The members that the plan supplies, or that the sentence begins with.</summary>
+    private static readonly string[] NoKeys = ["task", "schema", "isStrict", "isApproved", "minRows"];
+
+    public static string Title(StudyPlan plan) =>
+        TextTable.Printable($"A study plan with {Count(plan.Questions.Length, "question")}{(plan.Purpose is "" ? "" : $": {plan.Purpose}")}");
+
+    public static string Count(long number, string unit) => $"{number:N0} {unit}{(number == 1 ? "" : "s")}";
+
+    /// <summary>A question in one line. It lists every key that is set, also those that this class does not know.</summary>
+    public static string Of(PlannedQuestion planned)
+    {
+        var keys = JsonSerializer.SerializeToNode(planned.Keys, PlanJson.Default.StudyQuestion)!.AsObject();
+        var phrases = keys.Where(key => !NoKeys.Contains(key.Key)).OrderBy(key => key.Key is not ("formula" or "columns")).Select(PhraseOf);
+        return $"`{planned.Name}`: {planned.Declaration.Title}{string.Concat(phrases)}; at {string.Join(", ", planned.Sites)}.";
+    }
+
+    /// <summary>One sentence for each kind of question.</summary>
+    public static IEnumerable<string> Results(IEnumerable<PlannedQuestion> questions) =>
+        from declared in questions.Select(question => question.Declaration).Distinct()
+        select $"{declared.Title}: the analyst gets {declared.Result}. The server learns {declared.Server}.";
+
+    /// <summary>One sentence for each question that has this site, while another on some of the same columns has only the other sites.</summary>
+    public static IEnumerable<string> SiteDifferences(PlanOffer offer) =>
+        from with in offer.Own
+        let fields = offer.Plan.FieldsOf(with)
+        let without = offer
+            .Plan.Questions.Where(other => other.Sites.ToHashSet().SetEquals(with.Sites.Where(site => site != offer.Site)))
+            .Where(other => offer.Plan.FieldsOf(other).Intersect(fields).Any())
+            .Select(other => $"`{other.Name}`")
+            .ToArray()
+        where without is not []
+        select $"`{with.Name}` differs from {string.Join(", ", without)} by your site alone; together they can reveal your site's own figures.";
+
+    private static string PhraseOf(KeyValuePair<string, JsonNode?> key) =>
+        (key.Key, Value: key.Value is JsonValue ? $"{key.Value}" : key.Value!.ToJsonString()) switch
+        {
+            ("robust", "false") or ("family", "auto") => "",
+            ("formula" or "columns", var value) => $" of {value}",
+            ("by", var value) => $"; by {value}",
+            ("where", var value) => $"; only rows where {value}",
+            ("complete", var value) => $"; only rows that have {value}",
+            ("derive", var value) => $"; with {value}",
+            var (name, value) => $"; {name} {value}",
+        };
+}

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>Named questions about one schema, which owners approve together. An approval covers exactly its <see cref="Text"/>.</summary>
+/// <param name="Purpose">The author's explanation, or empty.</param>
+/// <param name="Schema">The schema's canonical JSON.</param>
+/// <param name="Notes">The labels and orders of the schema's fields.</param>
+/// <param name="MinRows">The minimum row count m of every question.</param>
+/// <param name="Sites">The names of all sites, sorted; empty if every party answers every question, whatever its name.</param>
+/// <param name="Questions">In the order of the report.</param>
+internal sealed record StudyPlan(string Purpose, string Schema, ColumnNotes[] Notes, int MinRows, string[] Sites, PlannedQuestion[] Questions)
+{
+    /// <summary>The task's name, and the subject of its rounds.</summary>
+    public const string Name = "study";
+
+    public const int MaxQuestions = 100;
+
+    /// <summary>The longest <see cref="Text"/>, so that it fits into a job's announcement.</summary>
+    public const int MaxLength = 1 << 20;
+
+    /// <summary>The canonical JSON.</summary>
+    [JsonIgnore]
+    public string Text => JsonSerializer.Serialize(this, PlanJson.Default.StudyPlan);
+
+    /// <summary>The names of the questions' tasks, as owners allow them.</summary>
+    [JsonIgnore]
+    public IEnumerable<string> Tasks => Questions.Select(question => question.Declaration.Task).Distinct();
+
+    /// <summary>Parses a plan; null unless it is valid, and this release understands every part of it.</summary>
+    public static StudyPlan? Find(string text)
+    {
+        try
+        {
+            var plan = JsonSerializer.Deserialize(text, PlanJson.Default.StudyPlan);
+            return plan?.Text == text && plan.IsValid() ? plan : null;
+        }
+        catch (Exception e) when (e is JsonException or FormatException or InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A question as it is answered.</summary>
+    public StudyQuestion QuestionOf(PlannedQuestion planned) =>
+        planned.Keys with
+        {
+            Schema = Schema,
+            MinRows = MinRows,
+            IsStrict = false,
+            IsApproved = true,
+        };
+
+    /// <summary>The schema fields that a question reads.</summary>
+    public ImmutableArray<int> FieldsOf(PlannedQuestion planned) => new Cohort(Analysis.Of(QuestionOf(planned))).Fields;
+
+    /// <summary>Whether a site's rows are part of a question.</summary>
+    public bool Asks(PlannedQuestion planned, string site) => Sites is [] || planned.Sites.Contains(site);
+
+    /// <summary>The longest answer to any round of a question, in 64-bit words. Computing it validates the question.</summary>
+    /// <exception cref="FormatException">The question does not fit the schema.</exception>
+    public int MaxWordsOf(PlannedQuestion planned) => new Study(new StudyState(StudyState.Current, QuestionOf(planned), [], [])).MaxWords;
+
+    private static bool AreDistinct(IEnumerable<string?> names) => names.CountBy(name => name ?? "").All(n => n is { Key: not "", Value: 1 });
+
+    private bool IsValid() =>
+        Questions.Length is > 0 and <= MaxQuestions
+        && AreDistinct(Sites)
+        && AreDistinct(Questions.Select(question => question?.Name))
+        && Questions.All(question =>
+            AreDistinct(question.Sites)
+            && question.Sites.All(Sites.Contains)
+            && (question.Sites is []) == (Sites is [])
+            && MaxWordsOf(question) > 0
+        );
+}
+
+/// <summary>One question of a plan.</summary>
+/// <param name="Name">Unique within the plan.</param>
+/// <param name="Sites">The sites whose rows it covers, sorted.</param>
+/// <param name="Keys">The question without the members that <see cref="StudyPlan.QuestionOf"/> supplies.</param>
+internal sealed record PlannedQuestion(string Name, string[] Sites, StudyQuestion Keys)
+{
+    /// <summary>The declaration of the same question outside a plan, which reveals as much.</summary>
+    [JsonIgnore]
+    public Declaration Declaration => Declarations.Of(StudyQuestion.SubjectOf(Keys.Task, isStrict: false), noise: null);
+
+    public static PlannedQuestion Of(string name, IEnumerable<string> sites, StudyQuestion question) =>
+        new(name, [.. sites.Order(StringComparer.Ordinal)], question with { Schema = "", IsStrict = false, MinRows = 0 });
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(PlanState))]
+internal sealed partial class PlanJson : JsonSerializerContext;

@@ -1,0 +1,75 @@
+using System.Globalization;
+using System.Text;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Tables;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>The values that a plan reads at one site. The order of rows and the other columns are no part of it.</summary>
+/// <param name="Digest">Changes with any of the values.</param>
+/// <param name="Sketch">The buckets of a <see cref="ColumnVersion"/> of whole rows, from which differing rows are counted.</param>
+/// <param name="Problems">Sentences for the owner about what cannot be read.</param>
+internal sealed record TableVersion(string Digest, string Sketch, string[] Problems)
+{
+    /// <summary>Reads the table once. One that does not fit has a version too, so that its owner is asked like any other.</summary>
+    public static TableVersion Of(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
+    {
+        var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(offer.Plan.Schema));
+        var (fields, problems, sketch) = (new SortedSet<int>(), new List<string>(), new ColumnVersion(0));
+        foreach (var read in offer.Own.Select(offer.Plan.FieldsOf))
+        {
+            Try(() =>
+            {
+                source.Open(schema, read).Dispose();
+                fields.UnionWith(read);
+            });
+        }
+
+        Try(ReadRows);
+        ulong digest = fields.Aggregate(sketch.Digest, (hash, field) => Mixing.Of(hash + (ulong)field));
+        return new TableVersion($"{digest:x16}", string.Join(',', sketch.Rows.ToArray()), [.. problems.Distinct()]);
+
+        void ReadRows()
+        {
+            using var rows = source.Open(schema, [.. fields]);
+            for (long row = 0; rows.Read(); row++)
+            {
+                cancellation.ThrowIfCancellationRequested();
+                if (row % source.Parts == source.Part)
+                {
+                    ulong hash = 0;
+                    foreach (int field in fields)
+                    {
+                        hash = Mixing.Of(hash + 1) ^ OwnerTable.HashOf(rows[field], levels: null);
+                    }
+
+                    sketch.Add(row: 0, hash);
+                }
+            }
+
+            rows.Misfits.RequireNone(source.Path);
+        }
+
+        void Try(Action read)
+        {
+            try
+            {
+                read();
+            }
+            catch (Exception e) when (e is NoAnswerException || IsUnreadable(e))
+            {
+                problems.AddRange(e.Message.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+            }
+        }
+    }
+
+    /// <summary>Whether the exception says that a table is missing, malformed or does not fit its schema.</summary>
+    public static bool IsUnreadable(Exception e) => e is InvalidDataException or FormatException or IOException or UnauthorizedAccessException;
+
+    /// <summary>A lower bound on the rows that were added, removed or changed since an earlier <see cref="Sketch"/>.</summary>
+    public long RowsChangedSince(string earlier) => Parse(Sketch).ChangedRows(Parse(earlier));
+
+    private static ColumnVersion Parse(string sketch) =>
+        new(0, Array.ConvertAll(sketch.Split(','), count => int.Parse(count, CultureInfo.InvariantCulture)));
+}

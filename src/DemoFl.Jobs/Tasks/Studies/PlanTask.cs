@@ -1,0 +1,132 @@
+using DemoFl.Analytics.Plans;
+using DemoFl.Analytics.Studies;
+using DemoFl.Relay;
+using DemoFl.Reporting;
+
+namespace DemoFl.Jobs;
+
+/// <summary>A study plan: named questions of any <see cref="StudyTask"/>, which each owner approves once.</summary>
+internal sealed class PlanTask : QueryTask
+{
+    public override string Name => StudyPlan.Name;
+
+    public override string Guide => "guides/plans.md";
+
+    public override IReadOnlyList<JobSetting> Settings { get; } = [QuestionsKey.Setting];
+
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key)];
+
+    public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, QuestionsKey.Key];
+
+    public override IEnumerable<PartyHandler> Handlers =>
+        [new(Name, Name, dataset => new PlanParty(dataset.Plan, dataset.LoggedSource, dataset.MinRows))];
+
+    public override bool AddressesSites => true;
+
+    private static IEnumerable<StudyTask> QuestionTasks => TaskRegistry.All.OfType<StudyTask>();
+
+    public override string[] SitesOf(JobValues values) =>
+        base.SitesOf(values) is { Length: > 0 } common ? [.. common.Union(SiteLists(values).SelectMany(sites => sites))] : [];
+
+    public override int FewestParties(JobValues values) =>
+        SiteLists(values).Select(sites => sites.Length).Where(count => count > 0).Append(values.Parties).Min();
+
+    public override string? LevelObjection(JobValues values) =>
+        values.NamedLevel() is not null || values.IsPrivate
+            ? "task study takes no level and no epsilon: owners approve a plan, and its answers are exact. Leave them out."
+            : null;
+
+    public override string? Objection(JobValues values)
+    {
+        try
+        {
+            var (questions, sites) = (QuestionsOf(values), SitesOf(values));
+            return sites is [] ? questions.Where(q => q.Sites is not []).Select(q => LacksSites(q.Name)).FirstOrDefault()
+                : sites.Length != values.Parties ? $"parties is {values.Parties}, and the plan has {sites.Length} sites. Leave parties out."
+                : questions
+                    .Where(q => q.Sites.Length < values.KMin)
+                    .Select(q => $"question '{q.Name}' has {q.Sites.Length} sites, and k-min is {values.KMin}. Name more sites.")
+                    .FirstOrDefault();
+        }
+        catch (SettingsException e)
+        {
+            return string.Join(' ', e.Errors);
+        }
+
+        static string LacksSites(string name) =>
+            $"question '{name}' sets sites, and the plan does not. Set sites; with `demofl run`, give each as --party NAME=FILE.";
+    }
+
+    public override StudyPlan PlanOf(JobValues values)
+    {
+        var schema = values.ReadSchema(values.Schema);
+        return new StudyPlan(
+            values.TextOf(QueueKeys.Purpose) ?? "",
+            schema.ToJson(),
+            [.. schema.Fields.Select(ColumnNotes.Of)],
+            values.IntegerOf("min-rows"),
+            [.. SitesOf(values).Order(StringComparer.Ordinal)],
+            [.. QuestionsOf(values).Select(q => Naming(q.Name, () => PlannedQuestion.Of(q.Name, q.Sites, q.Task.QuestionOf(q.Values))))]
+        );
+    }
+
+    public override Job Create(JobValues values)
+    {
+        var plan = PlanOf(values);
+        int longest = AnswerHeader.LengthOf(plan) + plan.Questions.Max(question => Naming(question.Name, () => plan.MaxWordsOf(question)));
+        int rounds = 1 + (plan.Questions.Length * StudyRun.Rounds);
+        return plan.Text.Length <= StudyPlan.MaxLength
+            ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with { Plan = plan.Text }
+            : throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
+    }
+
+    public override TaskResult Result(string checkpoint) => PlanReport.Of(PlanState.In(File.ReadAllBytes(checkpoint)));
+
+    /// <summary>Each question's sites, before the questions have been validated.</summary>
+    private static IEnumerable<string[]> SiteLists(JobValues plan) =>
+        from question in QuestionsKey.In(plan)
+        let own = question.Keys.GetValueOrDefault(QueueKeys.Sites)
+        select QueueKeys.SitesIn(own is null ? plan.TextOf(QueueKeys.Sites) : string.Join(',', JobFile.ListIn(own) ?? [own]));
+
+    /// <exception cref="SettingsException">A question's keys are invalid.</exception>
+    private static Question[] QuestionsOf(JobValues plan) =>
+        [.. QuestionsKey.In(plan).Select(question => Naming(question.Name, () => Read(plan, question.Name, question.Keys)))];
+
+    /// <summary>Reads a question as a job of its own, with the plan's values for the keys that it does not set.</summary>
+    private static Question Read(JobValues plan, string name, Dictionary<string, string> keys)
+    {
+        var task = QuestionTasks.FirstOrDefault(task => task.Name == keys.GetValueOrDefault(TaskRegistry.Key))
+            ?? throw new SettingsException($"set task to one of {string.Join(", ", QuestionTasks.Select(task => task.Name))}.");
+        var known = new KnownKeys([TaskRegistry.Key, QueueKeys.Sites, .. task.Keys.Union(task.SharedKeys).Except(task.KeysInState)]);
+        if (keys.Keys.FirstOrDefault(key => !known.Has(key)) is { } unknown)
+        {
+            throw new SettingsException([known.Unknown(new SettingPlace(name), unknown)]);
+        }
+
+        if (plan.TextOf(CohortKeys.Derive) is { } common && keys.TryGetValue(CohortKeys.Derive, out string? own))
+        {
+            keys[CohortKeys.Derive] = string.Join(';', [common, .. JobFile.ListIn(own) ?? [own]]);
+        }
+
+        var inherited = plan.Task.SharedKeys.Append(QueueKeys.Sites).Where(plan.Texts.ContainsKey).Select(key => $"{key}={plan.Texts[key]}");
+
+        // A question runs with the plan's leaders, so their number must not limit its sites here.
+        var values = JobFile.Read(null, [.. inherited, $"schema={plan.Schema}", "leaders=1", .. keys.Select(key => $"{key.Key}={key.Value}")]);
+        return new Question(name, task, values, QueueKeys.SitesIn(values.TextOf(QueueKeys.Sites)));
+    }
+
+    private static T Naming<T>(string question, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (FormatException e)
+        {
+            var complaints = (e as SettingsException)?.Errors.Select(error => error.Complaint) ?? [e.Message];
+            throw new SettingsException([.. complaints.Select(complaint => new SettingError(null, $"question '{question}': {complaint}"))], e);
+        }
+    }
+
+    private sealed record Question(string Name, StudyTask Task, JobValues Values, string[] Sites);
+}
