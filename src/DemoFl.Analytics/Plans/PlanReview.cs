@@ -24,7 +24,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         var earlier = SketchOfApproval(known) is "" ? source.Requests.All.LastOrDefault(IsAmended) : known;
         string[] lines =
         [
-            .. earlier is null ? Whole() : Changes(earlier),
+            .. earlier is null ? Whole(version) : Changes(version, earlier),
             .. Section("Your table does not fit, so the questions that use these columns will fail:", version.Problems),
         ];
         return offer.Request with
@@ -63,19 +63,20 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             || other.Questions.Select(PlanWords.Of).Intersect(_plan.Questions.Select(PlanWords.Of)).Any()
         );
 
-    private string[] Whole() =>
+    private string[] Whole(TableVersion version) =>
         [
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
-            .. Section("The schema reads your columns like this:", Readings(offer)),
+            .. Section("The schema reads your columns like this:", Readings(_plan, version)),
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
-            .. Section("Together, and with your earlier answers:", Disclosures(offer).DefaultIfEmpty("No single row was found to stand out.")),
+            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty("No single row was found to stand out.")),
         ];
 
-    private string[] Changes(OwnerRequest earlier)
+    private string[] Changes(TableVersion version, OwnerRequest earlier)
     {
         var before = offer with { Plan = StudyPlan.Find(earlier.Terms)! };
         var (old, now) = (before.Plan.Questions.Select(PlanWords.Of).ToArray(), _plan.Questions.Select(PlanWords.Of).ToArray());
-        long rows = TableVersion.Of(before, source, cancellation).RowsChangedSince(SketchOfApproval(earlier));
+        var versionBefore = earlier.Terms == _plan.Text ? version : TableVersion.Of(before, source, cancellation);
+        long rows = versionBefore.RowsChangedSince(SketchOfApproval(earlier));
         string?[] summary =
         [
             earlier.Terms == _plan.Text
@@ -88,25 +89,26 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             before.Plan.Schema != _plan.Schema ? "The schema has changed." : null,
             NotesOf(before.Plan) != NotesOf(_plan) ? "The schema's labels or orders of categories have changed." : null,
         ];
+        string[] known = rows > 0 ? [] : Disclosures(before, versionBefore);
         return
         [
             .. summary.OfType<string>(),
             .. Section("Questions that are new or changed:", now.Except(old)),
             .. Section("Questions that these replace, or that are dropped:", old.Except(now)),
-            .. Section("The schema now reads your columns like this:", Readings(offer).Except(Readings(before))),
+            .. Section("The schema now reads your columns like this:", Readings(_plan, version).Except(Readings(before.Plan, versionBefore))),
             .. Section("New kinds of exact answer:", PlanWords.Results(offer.Own).Except(PlanWords.Results(before.Own))),
-            .. Section("Together, and with your earlier answers:", Disclosures(offer).Except(rows > 0 ? [] : Disclosures(before))),
+            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).Except(known)),
         ];
     }
 
-    private string[] Readings(PlanOffer of) =>
-        OrProblem(() => [.. ColumnReadings.Describe(source, SchemaOf(of.Plan), [.. of.Own.SelectMany(q => of.Plan.FieldsOf(q)).Distinct().Order()])]);
+    private string[] Readings(StudyPlan plan, TableVersion version) =>
+        OrProblem(() => ColumnReadings.Describe(source, SchemaOf(plan), version.Fields));
 
     /// <summary>A question that cannot be read will reveal nothing, and must not hide what the others do.</summary>
-    private string[] Disclosures(PlanOffer of)
+    private string[] Disclosures(PlanOffer of, TableVersion version)
     {
         var readable = of.Own.ToArray();
-        if (TableVersion.Of(of, source, cancellation).Problems is not [])
+        if (version.Problems is not [])
         {
             readable = Array.FindAll(readable, question =>
                 TableVersion.Of(of with { Plan = of.Plan with { Questions = [question] } }, source, cancellation).Problems is []

@@ -9,8 +9,9 @@ namespace DemoFl.Analytics.Plans;
 /// <summary>The values that a plan reads at one site. The order of rows and the other columns are no part of it.</summary>
 /// <param name="Digest">Changes with any of the values.</param>
 /// <param name="Sketch">The buckets of a <see cref="ColumnVersion"/> of whole rows, from which differing rows are counted.</param>
+/// <param name="Fields">The schema fields of the questions whose columns could be opened.</param>
 /// <param name="Problems">Sentences for the owner about what cannot be read.</param>
-internal sealed record TableVersion(string Digest, string Sketch, string[] Problems)
+internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, string[] Problems)
 {
     /// <summary>Reads the table once. One that does not fit has a version too, so that its owner is asked like any other.</summary>
     public static TableVersion Of(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
@@ -28,7 +29,7 @@ internal sealed record TableVersion(string Digest, string Sketch, string[] Probl
 
         Try(ReadRows);
         ulong digest = fields.Aggregate(sketch.Digest, (hash, field) => Mixing.Of(hash + (ulong)field));
-        return new TableVersion($"{digest:x16}", string.Join(',', sketch.Rows.ToArray()), [.. problems.Distinct()]);
+        return new TableVersion($"{digest:x16}", string.Join(',', sketch.Rows.ToArray()), [.. fields], [.. problems.Distinct()]);
 
         void ReadRows()
         {

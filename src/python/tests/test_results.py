@@ -31,6 +31,19 @@ def test_tables_are_lists_and_the_page_is_sandboxed(tmp_path):
         result["u"]
 
 
+def test_a_plans_tables_are_reached_by_question(tmp_path):
+    table = {"name": "t", "columns": ["a"], "rows": [[1]]}
+    questions = {"good": {"tables": [table], "failure": None}, "bad": {"tables": [], "failure": "too few rows"}}
+    (tmp_path / "result.json").write_text(json.dumps({"questions": questions, "tables": [{**table, "name": "good-t"}]}))
+
+    result = demofl.Result(tmp_path)
+
+    assert result["good"]["t"] == result["good-t"] == [{"a": 1}]
+    assert list(result.questions) == ["good"]
+    with pytest.raises(KeyError, match="'bad' failed: too few rows"):
+        result["bad"]
+
+
 def test_history_counts_training_rounds_not_protocol_rounds(tmp_path):
     rounds = [{"round": 1, "stage": "means", "loss": 9}, {"round": 3, "progress": {"done": 1}, "trainingLoss": 2, "metrics": {"f1": 0.5}}]
     (tmp_path / "report.json").write_text(json.dumps({"rounds": rounds, "evaluations": [{"round": 4, "trainingRounds": 1, "loss": 3}]}))

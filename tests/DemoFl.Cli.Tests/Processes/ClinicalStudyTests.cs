@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Privacy;
 using Xunit.Abstractions;
 
 namespace DemoFl.Cli.Tests.Processes;
@@ -8,33 +8,31 @@ namespace DemoFl.Cli.Tests.Processes;
 [Collection(nameof(ConsoleCollection))]
 public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
 {
-    private const string Cox = "cox|--formula|Surv(time, event) ~ therapy + age + grade + nodes + np.log(progrec + 1)";
-    private const string Curves = "survival|--formula|Surv(time, event) ~ therapy";
-    private const string Glm = "regression|--formula|event ~ therapy";
+    /// <summary>In the order of reference.json.</summary>
+    private const string Plan = """
+        task: study
+        purpose: Hormone therapy in GBSG2
+        sites: [north, east, south]
+        questions:
+          baseline: {task: table-one, by: therapy, columns: [age, size, nodes, progrec, estrec, menopause, grade]}
+          crude: {task: regression, formula: event ~ therapy + age + grade + nodes}
+          progesterone: {task: regression, formula: event ~ therapy + age + grade + nodes + np.log(progrec + 1)}
+          estrogen: {task: regression, formula: event ~ therapy + size + np.log(estrec + 1)}
+          older: {task: regression, formula: event ~ therapy + nodes, where: age >= 55}
+          interaction: {task: regression, formula: event ~ therapy * menopause + nodes}
+          rates: {task: regression, formula: event ~ therapy + grade + offset(log(time / 365.25)), family: poisson}
+          curves: {task: survival, formula: "Surv(time, event) ~ therapy", step: 365/12}
+          log-rank: {task: survival, formula: "Surv(time, event) ~ therapy"}
+          adjusted: {task: cox, formula: &cox "Surv(time, event) ~ therapy + age + grade + nodes + np.log(progrec + 1)"}
+          with-west: {task: cox, formula: *cox, sites: [north, east, south, west]}
+        """;
 
     private static readonly string[] Sites = ["north", "east", "south", "west"];
 
-    /// <summary>In the order of reference.json.</summary>
-    private static readonly string[] Questions =
-    [
-        "table-one|--by|therapy|--columns|age,size,nodes,progrec,estrec,menopause,grade",
-        $"{Glm} + age + grade + nodes",
-        $"{Glm} + age + grade + nodes + np.log(progrec + 1)",
-        $"{Glm} + size + np.log(estrec + 1)",
-        $"{Glm} + nodes|--where|age >= 55",
-        $"{Glm} * menopause + nodes",
-        $"{Glm} + grade + offset(log(time / 365.25))|--family|poisson",
-        $"{Curves}|--step|365/12",
-        Curves,
-        Cox,
-        $"{Cox}|--set|sites={string.Join(',', Sites)}",
-    ];
-
     private string[] _access = [];
-    private int _jobs;
 
     [DataFact("study")]
-    public async Task Service_ElevenQuestionsAndAStrictCohort_GivesThePooledAnswers()
+    public async Task Service_ElevenQuestionsAsOnePlan_GivesThePooledAnswersAfterOneApprovalEach()
     {
         foreach (string site in Sites)
         {
@@ -46,14 +44,21 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
         string token = Bad.Secret(Folder, new string('t', 40));
         using var server = Demofl.Start("server --service --json --port 0 --folder", [Folder["service"], "--admin-token-file", token]);
         _access = ["--server", (await server.EventAsync("listening")).Text("address"), "--token-file", token];
-        Folder.Write("policy.yaml", "level: audited\nsubjects: [table-one, regression, survival, cox]");
         using Demofl north = Node("north"),
             east = Node("east"),
             south = Node("south"),
             west = Node("west");
-        string common = $"schema: '{Folder["schema.json"]}'\nsites: [north, east, south]\n";
+        string plan = Folder.Write("plan.yaml", $"schema: '{Folder["schema.json"]}'\n{Plan}");
 
-        foreach (var (question, (name, expected)) in Questions.Zip(JsonNode.Parse(Shared("reference.json"))!.AsObject()))
+        var analyst = ConsoleRun.InvokeAsync(["job", "submit", plan, "--wait", "--json", .. _access]);
+        foreach (var (site, node) in Sites.Zip([north, east, south, west]))
+        {
+            await ApproveAsync(site, node);
+        }
+
+        var answers = JsonNode.Parse(await analyst.WaitAsync(Started.Patience).SucceededAsync())!["result"]!["questions"]!.AsObject();
+        Assert.Equal(11, answers.Count);
+        foreach (var (answer, (name, expected)) in answers.Zip(JsonNode.Parse(Shared("reference.json"))!.AsObject()))
         {
             Action<JsonNode, JsonNode> check = name.Split(' ')[0] switch
             {
@@ -62,10 +67,8 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
                 "9" => CheckLogRank,
                 _ => CheckModel,
             };
-            check(expected!, await AskAsync(question, Folder.Write("study.yaml", $"{common}level: audited")));
+            check(expected!, answer.Value!);
         }
-
-        await CheckStrictAsync(common);
     }
 
     private static string Shared(string file) => File.ReadAllText(Path.Combine(DataFactAttribute.PathOf("study"), file));
@@ -122,49 +125,16 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
         }
     }
 
-    private async Task CheckStrictAsync(string common)
-    {
-        string cohort = Folder.Write(
-            "cohort.yaml",
-            common
-                + """
-                derive: [p = log(progrec + 1), e = log(estrec + 1), years = log(time / 365.25)]
-                complete: [therapy, age, menopause, size, grade, nodes, progrec, estrec, time, event]
-                """
-        );
-        var (exitCode, output, error) = await RunAsync(Cox, cohort);
-        Assert.Equal(ExitCode.Failed, exitCode);
-        Assert.Matches("failed: [a-z, ]+ refused: at level strict its owner must approve", output + error);
-        foreach (string site in Sites)
-        {
-            await ConsoleRun.InvokeAsync(["privacy", "cohort", Folder[$"{site}.csv"], "--approve", cohort]).SucceededAsync();
-        }
-
-        int complete = Sites[..3].Sum(site => File.ReadLines(Folder[$"{site}.csv"]).Skip(1).Count(line => !line.Split(',').Contains("")));
-        foreach (int number in (int[])[1, 2, 3, 4, 6, 7, 9, 10])
-        {
-            var result = await AskAsync(Questions[number - 1], cohort);
-            Assert.Equal(("strict", complete), ((string?)result["level"], (int)result["rows"]!));
-        }
-    }
-
     private Demofl Node(string site) =>
-        Demofl.Start(
-            $"node --json --stay --name {site} --data",
-            [Folder[$"{site}.csv"], "--policy", Folder["policy.yaml"], "--keys", Folder["keys"], .. _access[..2]]
-        );
+        Demofl.Start($"node --json --stay --name {site} --data", [Folder[$"{site}.csv"], "--keys", Folder["keys"], .. _access[..2]]);
 
-    private Task<(int ExitCode, string Output, string Error)> RunAsync(string question, string cohort)
+    private async Task ApproveAsync(string site, Demofl node)
     {
-        _jobs++;
-        return ConsoleRun.InvokeAsync(["stats", .. question.Split('|'), "--cohort", cohort, .. _access]).WaitAsync(Started.Patience);
-    }
-
-    private async Task<JsonNode> AskAsync(string question, string cohort)
-    {
-        var watch = Stopwatch.StartNew();
-        string text = await RunAsync(question, cohort).SucceededAsync();
-        log.WriteLine($"Answered in {watch.Elapsed.TotalSeconds:0.0} s: {text}");
-        return JsonNode.Parse(await ConsoleRun.InvokeAsync(["job", "show", $"{_jobs}", "--json", .. _access]).SucceededAsync())!["result"]!;
+        await node.ErrorLineAsync(line => line.Contains("waits for approval", StringComparison.Ordinal));
+        var requests = Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Requests;
+        var request = Assert.Single(requests.All);
+        log.WriteLine(string.Join('\n', [$"{site}: {request.Title}", .. request.Details]));
+        Assert.Equal(site == "west", request.Details.Any(line => line.Contains("by your site alone", StringComparison.Ordinal)));
+        requests.Decide(request.Id, RequestState.Approved);
     }
 }

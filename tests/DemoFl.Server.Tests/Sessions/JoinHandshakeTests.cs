@@ -208,6 +208,18 @@ public sealed class JoinHandshakeTests : IDisposable
             StatusCode.FailedPrecondition, "DATASETS_UNKNOWN", "'trial'", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
     }
 
+    [Fact]
+    public async Task AdmitAsync_EarlierNodeInAPlan_IsRejectedByName()
+    {
+        var named = new List<CoordinatorEvent>();
+        var handshake = new JoinHandshake(Settings(), Some.Run, Some.Clock()) { HasPlan = true, OfEarlierRelease = named.Add };
+
+        await RefusedAsync(
+            StatusCode.FailedPrecondition, "PLANS_UNKNOWN", "study plan", () => JoinAsync(handshake, Request(_alice, "alice"), _alice));
+
+        Assert.Equal("alice", Assert.IsType<CoordinatorEvent.TurnedAway>(Assert.Single(named)).Name);
+    }
+
     /// <summary>The run says who its keys will not withstand a quantum computer with.</summary>
     [Fact]
     public async Task AdmitAsync_OfANodeThatKnowsNoMlKem_NamesItOnce()

@@ -1,0 +1,107 @@
+using DemoFl.Analytics.Plans;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Reporting;
+using DemoFl.Sharing;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+/// <summary>Four named sites and a server that runs plans on them, without a network.</summary>
+internal sealed class PlannedSites(TemporaryFolder folder)
+{
+    /// <summary>Not in alphabetical order, which is that of a plan's sites.</summary>
+    public static readonly string[] Names = ["north", "east", "south", "west"];
+
+    public Hospitals Hospitals { get; } = new(folder, Names.Length);
+
+    /// <summary>The last run's sums.</summary>
+    public List<long[]> Sums { get; } = [];
+
+    /// <summary>Changes each state before the server broadcasts it.</summary>
+    public Func<PlanState, PlanState> Tamper { get; set; } = state => state;
+
+    public Func<string, NodeId, bool> IsListed { get; set; } = (_, _) => true;
+
+    public List<string> Told { get; } = [];
+
+    public JobValues ValuesOf(string plan) => JobFile.Parse($"task: study\n{plan}", [$"schema={folder["schema.json"]}"]);
+
+    public StudyPlan PlanOf(string plan) => StudyPlan.Find(JobFactory.Make(ValuesOf(plan)).Plan)!;
+
+    /// <summary>Files a site's request, and returns it as it is stored.</summary>
+    public OwnerRequest Request(string plan, int site)
+    {
+        var source = Hospitals.SourceOf(site);
+        var request = new PlanReview(new PlanOffer(PlanOf(plan), Names[site]), source, default).ToRequest();
+        source.Requests.Submit(request);
+        return source.Requests.Find(request)!;
+    }
+
+    public void Decide(string plan, RequestState state = RequestState.Approved, int? only = null)
+    {
+        foreach (int site in Enumerable.Range(0, Names.Length).Where(site => site == (only ?? site)))
+        {
+            Hospitals.SourceOf(site).Requests.Decide(Request(plan, site).Id, state);
+        }
+    }
+
+    /// <param name="plan">The plan that the server runs.</param>
+    /// <param name="announced">The plan that it announces, if that is another.</param>
+    public async Task<TaskResult> RunAsync(string plan, string? announced = null)
+    {
+        var (job, offered) = (JobFactory.Make(ValuesOf(plan)), PlanOf(announced ?? plan));
+        var parties = Names.Select((name, site) => PartyOf(offered, name, Hospitals.SourceOf(site))).ToArray();
+        var state = job.Begin!;
+        Sums.Clear();
+        while (job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
+        {
+            var order = Hospitals.OrderOf(question.Terms);
+            var ids = order.Participants;
+            order = order with { Participants = [.. ids.OrderBy(id => id.Value)] };
+            Assert.InRange(order.Length, 1, job.Parameters.Length);
+            var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
+            foreach (var (party, id) in parties.Zip(ids))
+            {
+                var vector = new RingVector(RingWidth.Bits64, order.Length);
+                (await party.AnswerAsync(order, new Broadcast(state, id), default)).Write(vector, lanes);
+                sum.Add(vector);
+            }
+
+            var total = new RoundSum(ids.Length, sum, lanes, []);
+            Sums.Add(total.Integers());
+            state = Tamper(PlanState.In(job.About.Take(state, order, total).State.Content)).ToState();
+        }
+
+        return job.About.Next(state) is NextStep.End { Succeeded: false } end
+            ? throw new NoAnswerException(end.Reason)
+            : new PlanTask().Result(folder.Write("last.state", state.Content.ToArray()));
+    }
+
+    public async Task<string> RefusalAsync(string plan, string? announced = null) =>
+        (await Assert.ThrowsAsync<NoAnswerException>(() => RunAsync(plan, announced))).Message;
+
+    private PlanParty PartyOf(StudyPlan plan, string name, OwnerTableSource source) =>
+        new(new PlanOffer(plan, name) { IsListed = IsListed, Tell = Told.Add }, () => source, minRows: 10);
+
+    private sealed class Broadcast(SubjectState state, NodeId id) : INodeContent, IPartyNode
+    {
+        public IPartyNode Node => this;
+
+        public NodeId Id => id;
+
+        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
+
+        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
+            throw new NotSupportedException();
+
+        public byte[] Sign(Hash256 result) => throw new NotSupportedException();
+
+        public NodeId? SignerOf(Hash256 result, ReadOnlySpan<byte> signature) => throw new NotSupportedException();
+
+        public void DeriveSecret(Hash256 context, Span<byte> secret) => throw new NotSupportedException();
+
+        public void SaveModel(RunId run, string name, Action<Stream> write, bool isFinal) => throw new NotSupportedException();
+    }
+}
