@@ -197,6 +197,7 @@ public sealed class PlanTests : FolderTests
     {
         var offer = new PlanOffer(Sites.PlanOf(Plan), "north");
 
+        Assert.NotNull(StudyPlan.Find(offer.Plan.Text));
         Assert.Null(offer.Objection(fewestSites: 3, minRows: 10));
         Assert.Contains("'jobs' has fewer sites", offer.Objection(fewestSites: 4, minRows: 10), StringComparison.Ordinal);
         Assert.Contains("min-rows: 11", offer.Objection(fewestSites: 3, minRows: 11), StringComparison.Ordinal);
@@ -212,7 +213,7 @@ public sealed class PlanTests : FolderTests
         var values = Sites.ValuesOf(plan);
 
         Assert.Equal((4, 3), (values.Parties, values.KMin));
-        Assert.Equal(PlannedSites.Names, JobFactory.Make(values).Sites);
+        Assert.Equal(PlannedSites.Names, values.Task.SitesOf(values));
         Assert.Equal(values.Texts, JobFile.Read(null, [.. values.Texts.Select(text => $"{text.Key}={text.Value}")]).Texts);
         Assert.Equal(
             new StudyQuestion("table-one", "", false, 0)
@@ -235,7 +236,7 @@ public sealed class PlanTests : FolderTests
     [InlineData("questions: {a: {task: table-one, sites: [x, y, z]}}", "question 'a' sets sites, and the plan does not.")]
     [InlineData("questions: {a: {task: table-one}, b: {task: table-one, sites: [x, y]}}\nsites: x,y,z\nk-min: 3", "question 'b' has 2 sites")]
     [InlineData("questions: {a: {task: table-one}}\nsites: w,x,y,z\nparties: 3", "parties is 3, and the plan has 4 sites.")]
-    [InlineData("questions: {../a: {task: table-one}}", "job, line 2: questions is 'a map with ../a'; allowed:")]
+    [InlineData("questions: {../a: {task: table-one}}", "job:2: questions is 'a map with ../a'; allowed:")]
     [InlineData("questions: {a: {task: table-one}}\nlevel: audited", "task study takes no level")]
     [InlineData("questions: {a: {task: table-one}}\nby: sex", "by is set, but does not apply to task study.")]
     public void Parse_WrongPlan_NamesTheQuestionAndTheCause(string plan, string message) =>

@@ -28,7 +28,7 @@ internal sealed class PlannedSites(TemporaryFolder folder)
 
     public JobValues ValuesOf(string plan) => JobFile.Parse($"task: study\n{plan}", [$"schema={folder["schema.json"]}"]);
 
-    public StudyPlan PlanOf(string plan) => StudyPlan.Find(JobFactory.Make(ValuesOf(plan)).Plan)!;
+    public StudyPlan PlanOf(string plan) => PlanState.In(JobFactory.Make(ValuesOf(plan)).Begin!.Content).Plan;
 
     /// <summary>Files a site's request, and returns it as it is stored.</summary>
     public OwnerRequest Request(string plan, int site)
