@@ -66,6 +66,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         ExactGroup.Require(order, isFirst ? QueryLevels.PartiesOf(order) : study.State.Parties, question.MinRows, minRows);
         var (_, log, table, previous) = _snapshot?.Question == question ? _snapshot : Read(study, cancellation);
         var selection = study.Analysis.Select(study, table, log, order, previous);
+        var weights = selection.Query.Weights ?? (study.HasDeclaredWeights ? study.Weights() : null);
+        selection = selection with { Query = selection.Query with { Weights = weights, IsApproved = question.IsApproved } };
         _snapshot = new Snapshot(question, log, table, selection);
         return selection.Answer(order, round, log, cancellation);
     }

@@ -35,6 +35,12 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
         }
     }
 
+    /// <summary>Whether a cell is a common missing-value code far from the categories. -1 is as often "no" or "down".</summary>
+    public static bool IsMissingCode(SchemaField field, string cell) =>
+        CodeProposals.ValueOf(cell) is not -1 and var value
+        && MissingCodes.IsCode(value)
+        && field.Levels.Select(CodeProposals.ValueOf).Where(double.IsFinite).All(l => value < 0 ? l >= 0 || MissingCodes.IsCode(l) : value > 2 * l);
+
     private static bool IsNumber(string text) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _);
 
     private string? SaysMissing(string cell)
@@ -44,19 +50,7 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
             return MissingCodes.CouldBeCategory(cell, field) ? null : "a missing-value marker";
         }
 
-        // -1 is as often "no" or "down" as it is "not measured".
-        if (CodeProposals.ValueOf(cell) == -1)
-        {
-            return null;
-        }
-
-        double[] categories = [.. field.Levels.Where(IsNumber).Select(l => double.Parse(l, CultureInfo.InvariantCulture))];
-        return
-            double.TryParse(cell, NumberStyles.Float, CultureInfo.InvariantCulture, out double value)
-            && MissingCodes.IsCode(value)
-            && Array.TrueForAll(categories, l => value < 0 ? l >= 0 : value > 2 * l)
-            ? "a common missing-value code, not a category"
-            : null;
+        return IsMissingCode(field, cell) ? "a common missing-value code, not a category" : null;
     }
 
     private (int Category, string Why) CategoryOf(Misfit misfit)
@@ -93,17 +87,18 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
 
     private static string Words(string text) => string.Join(' ', NameWords.Of(text).Order(StringComparer.Ordinal));
 
-    /// <summary>Whether a prefix abbreviates a word. Two-letter prefixes and short codes (A, AB; III, IIIA) are excluded.</summary>
+    /// <summary>Whether a prefix abbreviates a word. Two-letter prefixes and codes (A, AB; I, IIIA) are excluded.</summary>
     private static bool Begins(string word, string start) =>
         (start.Length > 2 || (start.Length == 1 && word.All(char.IsLetter)))
         && word.Length >= start.Length + 2
         && (word.Length > 3 || word.Any(char.IsLower))
         && start.All(char.IsLetter)
-        && word.StartsWith(start, StringComparison.OrdinalIgnoreCase);
+        && word.StartsWith(start, StringComparison.OrdinalIgnoreCase)
+        && !CategoryScale.AreStages(word, start);
 
     private int Only(Func<string, bool> isLike)
     {
-        int[] found = [.. Enumerable.Range(0, field.Levels.Length).Where(i => isLike(field.Levels[i]))];
+        int[] found = [.. Enumerable.Range(0, field.Levels.Length).Where(i => field.Levels[i] != field.RareAs && isLike(field.Levels[i]))];
         return found.Length == 1 ? found[0] : -1;
     }
 }

@@ -16,6 +16,10 @@ _Cell = Tuple[Any, Optional[str]]
 _MARKERS = {"", "?", "-", ".", "na", "n/a", "#n/a", "<na>", "nan", "null", "none"}
 _ANSWERS = ({"no", "n", "false", "f", "0"}, {"yes", "y", "true", "t", "1"})
 _SEPARATORS = re.compile(r"(?:(?<=[^\W_])-(?=[^\W_])|(?<=[ _])-(?=[ _])|\.(?!\d)|(?<=[^\W\d_])\.|[\s_])+")
+_FULL_WIDTH = {code: code - 0xFEE0 for code in range(0xFF01, 0xFF5F)}
+_SECONDS = {
+    "minutes min mins": 60, "hours hour hrs h": 3600, "days day d": 86400, "weeks week": 604800, "months month mo": 2629800,
+    "years year yrs yr y": 31557600}
 _USED = "Such numbers are used as they are; blank those that stand for a missing value."
 _MISSING = "Such cells count as missing."
 
@@ -28,6 +32,7 @@ def read_column(table: Any, field: _Field) -> List[Any]:
     read = _date if "parts" in field else _category if field["type"] == "boolean" or "categories" in field else _number
     # A truth value in a numeric column is 0 or 1, as in NumPy.
     values = [int(value) if read is _number and isinstance(value, (bool, np.bool_)) else value for value in table[name]]
+    values = [value / _time_unit(field) if isinstance(value, datetime.timedelta) else value for value in values]
     # Only text can be in a local notation.
     cells = [None if _is_null(value) else _text(_plain(value, field) if isinstance(value, str) else value) for value in values]
     try:
@@ -44,10 +49,16 @@ def read_column(table: Any, field: _Field) -> List[Any]:
     return [known[cell][0] for cell in cells]
 
 
+def _time_unit(field: _Field) -> datetime.timedelta:
+    """The unit in which a field counts durations."""
+    unit = str(field.get("unit")).lower()
+    return datetime.timedelta(seconds=next((seconds for names, seconds in _SECONDS.items() if unit in names.split()), 1))
+
+
 def _number(text: str, field: _Field) -> _Cell:
     if _is_marker(text, field):
         return None, None
-    value, bounds = float(text), field.get("constraints", {})
+    value, bounds = float(text.translate(_FULL_WIDTH)), field.get("constraints", {})
     if not math.isfinite(value):
         return None, f"which is not a number. {_MISSING}"
     if any(value == _parse(_plain(code, field)) or value == _parse(code) for code in field.get("missingValues", [])):
@@ -75,7 +86,10 @@ def _category(text: str, field: _Field) -> _Cell:
             return code, None
     if equal := [code for code, name in enumerate(names) if _parse(name) == _parse(text)]:
         return equal[0], None
-    return None, f"but its categories are {', '.join(names[:8])}{', ...' if len(names) > 8 else ''}. {_MISSING}"
+    listed = f"but its categories are {', '.join(names[:8])}{', ...' if len(names) > 8 else ''}."
+    if (rare := field.get("rareAs")) in names:
+        return names.index(rare), f"{listed} Such cells count as {rare!r}."
+    return None, f"{listed} {_MISSING}"
 
 
 def _date(text: str, field: _Field) -> _Cell:
@@ -109,11 +123,11 @@ def _plain(text: str, field: _Field) -> str:
 
 def _parse(text: str) -> float:
     try:
-        return float(text)
+        return float(text.translate(_FULL_WIDTH))
     except ValueError:
         return math.nan
 
 
 def _key(name: str) -> str:
     """Ignores case and word separators. Signs and decimal points count: A- is not A."""
-    return _SEPARATORS.sub(" ", re.sub("[\u2212\u2010-\u2014]", "-", name)).strip().lower() or name
+    return _SEPARATORS.sub(" ", re.sub("[\u2212\u2010-\u2014]", "-", name.translate(_FULL_WIDTH))).strip().lower() or name
