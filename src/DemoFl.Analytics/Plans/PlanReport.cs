@@ -14,8 +14,10 @@ internal static class PlanReport
         string summary = $"{parts.Count(part => part.Failure is null)} of {PlanWords.Count(parts.Length, "question")} answered";
         string[] failed = [.. parts.Where(part => part.Failure is not null).Select(part => part.Planned.Name)];
         summary += failed is [] ? "." : $"; failed: {string.Join(", ", failed)}.";
-        return new TaskResult(title, [.. TablesOf(parts)])
+        return new TaskResult(title, [.. parts.SelectMany(part => part.Tables)])
         {
+            Shown = [],
+            Parts = [.. parts.Select(part => (part.Planned.Name, part.Result))],
             Warnings = [.. parts.SelectMany(part => part.Result.Warnings.Select(warning => $"{part.Planned.Name}: {warning}"))],
             Notes = [summary],
             Details = new JsonObject
@@ -29,7 +31,7 @@ internal static class PlanReport
                 Array.ForEach(parts, part => output.Write(output.NewLine + part.Named.ToText()));
                 output.WriteLine(output.NewLine + summary);
             },
-            Page = PageHead.Join(title, parts.Select(part => part.Named.ToHtml()).Prepend($"<p>{summary}</p>")),
+            Page = PageHead.Join(title, parts.Select(part => ResultHtml.Of(part.Named)).Prepend($"<p>{summary}</p>")),
         };
     }
 
@@ -42,20 +44,16 @@ internal static class PlanReport
             finished.Failure
         );
 
-    /// <summary>Each table under the name QUESTION-TABLE. Hyphens can make two such names equal, so a repeated one is numbered.</summary>
-    private static IEnumerable<ResultTable> TablesOf(Part[] parts) =>
-        parts
-            .SelectMany(part => part.Result.Tables.Select(table => table with { Name = $"{part.Planned.Name}-{table.Name}" }))
-            .GroupBy(table => table.Name)
-            .SelectMany(same => same.Select((table, index) => index == 0 ? table : table with { Name = $"{table.Name}-{index + 1}" }));
-
     private sealed record Part(PlannedQuestion Planned, TaskResult Result, string? Failure)
     {
         public TaskResult Named => Result with { Title = $"{Planned.Name}: {Result.Title}" };
 
+        public IEnumerable<ResultTable> Tables => Result.Tables.Select(table => table with { Name = $"{Planned.Name}-{table.Name}" });
+
         public JsonObject ToJson()
         {
             var json = Result.ToJson(Planned.Declaration.Task);
+            json[TaskResult.ShownField] = Result.ShownToJson();
             json["failure"] = Failure;
             return json;
         }

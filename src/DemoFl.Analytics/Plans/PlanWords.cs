@@ -19,7 +19,7 @@ internal static class PlanWords
     {
         var keys = JsonSerializer.SerializeToNode(planned.Keys, PlanJson.Default.StudyQuestion)!.AsObject();
         var phrases = keys.Where(key => !NoKeys.Contains(key.Key)).OrderBy(key => key.Key is not ("formula" or "columns")).Select(PhraseOf);
-        return $"`{planned.Name}`: {planned.Declaration.Title}{string.Concat(phrases)}; at {string.Join(", ", planned.Sites)}.";
+        return $"'{planned.Name}': {planned.Declaration.Title}{string.Concat(phrases)}; at {string.Join(", ", planned.Sites)}.";
     }
 
     /// <summary>One sentence for each kind of question.</summary>
@@ -34,10 +34,10 @@ internal static class PlanWords
         let without = offer
             .Plan.Questions.Where(other => other.Sites.ToHashSet().SetEquals(with.Sites.Where(site => site != offer.Site)))
             .Where(other => offer.Plan.FieldsOf(other).Intersect(fields).Any())
-            .Select(other => $"`{other.Name}`")
+            .Select(other => $"'{other.Name}'")
             .ToArray()
         where without is not []
-        select $"`{with.Name}` differs from {string.Join(", ", without)} by your site alone; together they can reveal your site's own figures.";
+        select $"'{with.Name}' differs from {string.Join(", ", without)} by your site alone; together they can reveal your site's own figures.";
 
     private static string PhraseOf(KeyValuePair<string, JsonNode?> key) =>
         (key.Key, Value: key.Value is JsonValue ? $"{key.Value}" : key.Value!.ToJsonString()) switch

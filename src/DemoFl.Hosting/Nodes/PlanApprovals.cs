@@ -96,7 +96,7 @@ internal sealed class PlanApprovals(NodeHost host, string name, Action<string> t
             var (holdup, reason) =
                 state == RequestState.Denied
                     ? (new Holdup("its owner has denied the plan"), $"its owner has denied the plan {request.Id}")
-                    : (Waiting, $"the plan {request.Id} waits for approval; review it with `demofl approve {source.Path}`");
+                    : (Waiting, $"the plan waits for approval; review it with `demofl approve {request.Id} --show --state {host.Owner.State}`");
             throw (holdup with { IsLifted = () => lastWrite() != written || HasChanged(requests, request, state) }).ToException(name, reason);
         }
 

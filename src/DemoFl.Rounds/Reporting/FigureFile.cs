@@ -7,8 +7,8 @@ namespace DemoFl.Reporting;
 /// <summary>Turns an inline figure, which takes its size, font and colour from the page, into an SVG file: black on white.</summary>
 internal static partial class FigureFile
 {
-    /// <summary>The file in a run folder.</summary>
-    public const string Name = "result-figure.svg";
+    /// <summary>The end of the file's name in a run folder.</summary>
+    public const string Name = "figure.svg";
 
     /// <summary>An inline figure draws up to its edges.</summary>
     private const int Margin = 10;

@@ -1,5 +1,4 @@
 using DemoFl.Cli.Tests.Errors;
-using DemoFl.Privacy;
 using Xunit.Abstractions;
 
 namespace DemoFl.Cli.Tests.Processes;
@@ -22,9 +21,9 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
           interaction: {task: regression, formula: event ~ therapy * menopause + nodes}
           rates: {task: regression, formula: event ~ therapy + grade + offset(log(time / 365.25)), family: poisson}
           curves: {task: survival, formula: "Surv(time, event) ~ therapy", step: 365/12}
-          log-rank: {task: survival, formula: "Surv(time, event) ~ therapy"}
+          log_rank: {task: survival, formula: "Surv(time, event) ~ therapy"}
           adjusted: {task: cox, formula: &cox "Surv(time, event) ~ therapy + age + grade + nodes + np.log(progrec + 1)"}
-          with-west: {task: cox, formula: *cox, sites: [north, east, south, west]}
+          with_west: {task: cox, formula: *cox, sites: [north, east, south, west]}
         """;
 
     private static readonly string[] Sites = ["north", "east", "south", "west"];
@@ -131,10 +130,9 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
     private async Task ApproveAsync(string site, Demofl node)
     {
         await node.ErrorLineAsync(line => line.Contains("waits for approval", StringComparison.Ordinal));
-        var requests = Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Requests;
-        var request = Assert.Single(requests.All);
+        var request = Assert.Single(Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Requests.All);
         log.WriteLine(string.Join('\n', [$"{site}: {request.Title}", .. request.Details]));
         Assert.Equal(site == "west", request.Details.Any(line => line.Contains("by your site alone", StringComparison.Ordinal)));
-        requests.Decide(request.Id, RequestState.Approved);
+        await ConsoleRun.InvokeAsync(["approve", request.Id, "--table", Folder[$"{site}.csv"]]).SucceededAsync();
     }
 }

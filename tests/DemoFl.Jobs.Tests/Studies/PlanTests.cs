@@ -39,6 +39,9 @@ public sealed class PlanTests : FolderTests
         Assert.Matches("(?s)Jobs and age.*jobs: Table 1.*model: .*<svg.*all: ", report.ToPage());
         Assert.EndsWith("3 of 3 questions answered.", report.ToText().TrimEnd(), StringComparison.Ordinal);
 
+        string[] files = ["result-model-coefficients.csv", "result-model-coefficients.tex", "result-all-figure.svg"];
+        Assert.Empty(files.Except(RunResults.FilesOf("study", report).Select(file => file.Name)));
+
         // No new approval is needed.
         Assert.Equal(report.ToText(), (await Sites.RunAsync(Plan)).ToText());
 
@@ -165,9 +168,9 @@ public sealed class PlanTests : FolderTests
         var (north, west) = (Sites.Request(Plan, 0), Sites.Request(Plan, 3));
 
         Assert.Equal((north.Id, "A study plan with 3 questions: Jobs and age"), (west.Id, west.Title));
-        Assert.Contains("  `model`: Regression by formula of y ~ age; only rows where age >= 25; at east, north, south.", north.Details);
+        Assert.Contains("  'model': Regression by formula of y ~ age; only rows where age >= 25; at east, north, south.", north.Details);
         Assert.Contains(north.Details, line => line.Contains("mayor", StringComparison.Ordinal));
-        Assert.Contains("  `all` differs from `jobs`, `model` by your site alone; together they can reveal your site's own figures.", west.Details);
+        Assert.Contains("  'all' differs from 'jobs', 'model' by your site alone; together they can reveal your site's own figures.", west.Details);
         Assert.DoesNotContain(north.Details, line => line.Contains("your site alone", StringComparison.Ordinal));
     }
 
@@ -184,9 +187,9 @@ public sealed class PlanTests : FolderTests
             [
                 $"This amends the plan {approved}, which you have approved. Unchanged: 2 questions.",
                 "Questions that are new or changed:",
-                "  `model`: Regression by formula of y ~ age; only rows where age >= 25; robust true; at east, north, south.",
+                "  'model': Regression by formula of y ~ age; only rows where age >= 25; robust true; at east, north, south.",
                 "Questions that these replace, or that are dropped:",
-                "  `model`: Regression by formula of y ~ age; only rows where age >= 25; at east, north, south.",
+                "  'model': Regression by formula of y ~ age; only rows where age >= 25; at east, north, south.",
             ],
             request.Details
         );

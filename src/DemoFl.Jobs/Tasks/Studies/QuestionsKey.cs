@@ -17,7 +17,7 @@ internal static partial class QuestionsKey
     public static readonly JobSetting<string> Setting = new(
         Key,
         QueryKey.None,
-        $"none, or a map of up to {StudyPlan.MaxQuestions} names (a-z, 0-9, - and _), each with a map such as {{task: table-one, by: arm}}",
+        $"none, or a map of up to {StudyPlan.MaxQuestions} names (a-z, 0-9 and _), each with a map such as {{task: table-one, by: arm}}",
         "the plan's questions; each takes the keys of its task, and may replace the plan's where, complete and sites, or add to its derive",
         () => new JsonObject { ["type"] = new JsonArray("object", "string") },
         Parse
@@ -84,7 +84,7 @@ internal static partial class QuestionsKey
             _ => null,
         };
 
-    /// <summary>A name becomes part of file names.</summary>
-    [GeneratedRegex(@"\A[a-z0-9][a-z0-9_-]{0,62}\z")]
+    /// <summary>A name becomes part of file names, in which a hyphen separates it from the name of a table.</summary>
+    [GeneratedRegex(@"\A[a-z0-9][a-z0-9_]{0,62}\z")]
     private static partial Regex Name();
 }
