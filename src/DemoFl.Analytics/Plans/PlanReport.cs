@@ -14,9 +14,9 @@ internal static class PlanReport
         string summary = $"{parts.Count(part => part.Failure is null)} of {PlanWords.Count(parts.Length, "question")} answered";
         string[] failed = [.. parts.Where(part => part.Failure is not null).Select(part => part.Planned.Name)];
         summary += failed is [] ? "." : $"; failed: {string.Join(", ", failed)}.";
-        return new TaskResult(title, [.. parts.SelectMany(part => part.Tables)])
+        return new TaskResult(title, [.. parts.SelectMany(part => part.Result.Tables.Select(part.Qualified))])
         {
-            Shown = [],
+            Shown = [.. parts.SelectMany(part => part.Result.ShownTables.Select(part.Qualified))],
             Parts = [.. parts.Select(part => (part.Planned.Name, part.Result))],
             Warnings = [.. parts.SelectMany(part => part.Result.Warnings.Select(warning => $"{part.Planned.Name}: {warning}"))],
             Notes = [summary],
@@ -48,12 +48,12 @@ internal static class PlanReport
     {
         public TaskResult Named => Result with { Title = $"{Planned.Name}: {Result.Title}" };
 
-        public IEnumerable<ResultTable> Tables => Result.Tables.Select(table => table with { Name = $"{Planned.Name}-{table.Name}" });
+        public ResultTable Qualified(ResultTable table) =>
+            table with { Name = $"{Planned.Name}-{table.Name}", Title = $"{Planned.Name}: {table.Title}" };
 
         public JsonObject ToJson()
         {
             var json = Result.ToJson(Planned.Declaration.Task);
-            json[TaskResult.ShownField] = Result.ShownToJson();
             json["failure"] = Failure;
             return json;
         }

@@ -49,18 +49,17 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         return
         [
             .. answer.Tables.Select(table => ($"result-{table.Name}.csv", CsvOf(table))),
-            .. PaperFilesOf("result", answer),
-            .. answer.Parts.SelectMany(part => PaperFilesOf($"result-{part.Name}", part.Result)),
+            .. answer.Parts is [] ? PaperFilesOf("", answer) : answer.Parts.SelectMany(part => PaperFilesOf($"{part.Name}-", part.Result)),
             (Text, answer.ToText()),
             (Page, answer.ToPage()),
             (Json, json.ToJsonString(JsonOutput.Indented) + "\n"),
         ];
     }
 
-    private static IEnumerable<(string Name, string Content)> PaperFilesOf(string stem, TaskResult answer) =>
+    private static IEnumerable<(string Name, string Content)> PaperFilesOf(string prefix, TaskResult answer) =>
         [
-            .. answer.ShownTables.Select(table => ($"{stem}-{table.Name}.tex", ResultLatex.Of(answer, table))),
-            .. answer.Figure == "" ? [] : new[] { ($"{stem}-{FigureFile.Name}", FigureFile.Of(answer.Figure)) },
+            .. answer.ShownTables.Select(table => ($"result-{prefix}{table.Name}.tex", ResultLatex.Of(answer, table))),
+            .. answer.Figure == "" ? [] : new[] { (FigureFile.NameOf(prefix), FigureFile.Of(answer.Figure)) },
         ];
 
     /// <summary>Only text is guarded against formulas, so that -Inf reads back as a number.</summary>

@@ -7,13 +7,16 @@ namespace DemoFl.Reporting;
 /// <summary>Turns an inline figure, which takes its size, font and colour from the page, into an SVG file: black on white.</summary>
 internal static partial class FigureFile
 {
-    /// <summary>The end of the file's name in a run folder.</summary>
-    public const string Name = "figure.svg";
+    /// <summary>The file in a run folder.</summary>
+    public const string Name = "result-figure.svg";
 
     /// <summary>An inline figure draws up to its edges.</summary>
     private const int Margin = 10;
 
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
+
+    /// <summary>The <see cref="Name"/> with a prefix, for a run that has several figures.</summary>
+    public static string NameOf(string prefix) => $"result-{prefix}figure.svg";
 
     /// <param name="figure">An svg element with a viewBox.</param>
     /// <exception cref="System.Xml.XmlException">The markup is not well-formed.</exception>

@@ -18,7 +18,7 @@ internal static class ResultHtml
 
     /// <summary>The links to all tables, for a page with a layout of its own.</summary>
     public static string LatexLinks(TaskResult result) =>
-        result.ShownTables is [] ? "" : $"<p class=\"downloads\">LaTeX:{string.Concat(result.ShownTables.Select(table => LatexLink(result, table, table.Title)))}</p>\n";
+        $"<p class=\"downloads\">LaTeX:{string.Concat(result.ShownTables.Select(table => LatexLink(result, table, table.Title)))}</p>\n";
 
     private static string Of(ResultTable table)
     {

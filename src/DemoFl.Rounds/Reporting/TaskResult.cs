@@ -56,7 +56,7 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     public JsonArray ShownToJson() => [.. ShownTables.Select(table => (table with { Rows = [.. table.Texts()] }).ToJson())];
 
     public string ToPage() =>
-        Page?.Replace("</body>", $"{ResultHtml.LatexLinks(this)}</body>", StringComparison.Ordinal)
+        Page?.Replace("</body>", $"{(Parts is [] ? ResultHtml.LatexLinks(this) : "")}</body>", StringComparison.Ordinal)
         ?? PageHead.Around(Title, ResultHtml.Of(this));
 
     private void WriteText(TextWriter output)
