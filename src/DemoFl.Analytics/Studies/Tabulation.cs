@@ -16,6 +16,9 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
     /// </summary>
     public Func<long[], long[]> Redact { get; init; } = counts => counts;
 
+    /// <summary>Whether the counts are compared with the minimum, and so count <see cref="Analysis.Unit"/>s.</summary>
+    public bool IsScreen { get; init; }
+
     /// <summary>The cross table of categorical variables, the last varying fastest. Without variables, one cell of all rows.</summary>
     public static Tabulation Of(params RowExpression[] factors)
     {

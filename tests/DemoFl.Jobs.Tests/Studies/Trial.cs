@@ -12,10 +12,17 @@ internal static class Trial
           {"name": "id", "type": "string"}, {"name": "arm", "type": "string", "categories": ["a", "b"]},
           {"name": "stage", "type": "string", "categories": ["I", "II", "III", "IV"]},
           {"name": "age", "type": "integer"}, {"name": "marker", "type": "number"},
-          {"name": "w", "type": "integer", "constraints": {"minimum": 0, "maximum": 5000}},
+          {"name": "w", "type": "number", "constraints": {"minimum": 0, "maximum": 5000}},
           {"name": "entry", "type": "date"}, {"name": "time", "type": "integer"},
           {"name": "died", "type": "boolean", "falseValues": ["0"], "trueValues": ["1"]},
           {"name": "exit", "type": "date"}, {"name": "visits", "type": "integer"}, {"name": "score", "type": "number"}]}
+        """;
+
+    private const string VisitsSchema = """
+        {"fields": [
+          {"name": "patient", "type": "string"}, {"name": "arm", "type": "string", "categories": ["a", "b"]},
+          {"name": "week", "type": "integer"}, {"name": "pain", "type": "number"}, {"name": "fell", "type": "boolean"},
+          {"name": "calls", "type": "integer"}, {"name": "noise", "type": "number"}, {"name": "centre", "type": "integer"}]}
         """;
 
     public static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Jobs.Tests", "Studies", "Reference", file);
@@ -24,6 +31,14 @@ internal static class Trial
     {
         string[] lines = File.ReadAllLines(PathOf("trial.csv"));
         return new Hospitals(folder, Schema, [.. lines.Skip(1).Chunk(150).Select(rows => rows.Prepend(lines[0]).ToArray())]);
+    }
+
+    /// <summary>Thirty patients at each of four sites, with up to eight visits. One site has no falls, and one no calls.</summary>
+    public static Hospitals VisitsIn(TemporaryFolder folder)
+    {
+        string[] lines = File.ReadAllLines(PathOf("visits.csv"));
+        string header = lines[0].Replace("site", "centre", StringComparison.Ordinal);
+        return new Hospitals(folder, VisitsSchema, [.. lines.Skip(1).GroupBy(line => line[0], (_, rows) => rows.Prepend(header).ToArray())]);
     }
 
     public static double[] Column(this TaskResult result, string table, string column)
