@@ -31,6 +31,19 @@ def test_tables_are_lists_and_the_page_is_sandboxed(tmp_path):
         result["u"]
 
 
+def test_a_plans_tables_are_reached_by_question(tmp_path):
+    table = {"name": "t", "columns": ["a"], "rows": [[1]]}
+    questions = {"good": {"tables": [table], "failure": None}, "bad": {"tables": [], "failure": "too few rows"}}
+    (tmp_path / "result.json").write_text(json.dumps({"questions": questions, "tables": [{**table, "name": "good-t"}]}))
+
+    result = demofl.Result(tmp_path)
+
+    assert result["good"]["t"] == result["good-t"] == [{"a": 1}]
+    assert list(result.questions) == ["good"]
+    with pytest.raises(KeyError, match="'bad' failed: too few rows"):
+        result["bad"]
+
+
 def test_figure_and_latex_are_the_files_of_the_folder(tmp_path):
     (tmp_path / "result.json").write_text('{"tables": []}')
     result = demofl.Result(tmp_path)

@@ -58,8 +58,9 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
             tutorial.Quote("SMD"),
             tutorial.Quote("hazard ratio"),
             "arm[T.drug]:sex[T.male]",
-            "protection level strict",
-            "exactly: 5",
+            tutorial.Quote("of your rows"),
+            "This amends the plan",
+            "exactly: 7",
         ];
         Assert.All(parts, part => Assert.Contains(part, output, StringComparison.Ordinal));
         Assert.Matches("(?s)Table 1 by arm.*Survival curves.*Forest plot", File.ReadAllText(Folder["trial", "report.html"]));
