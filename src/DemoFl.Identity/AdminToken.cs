@@ -48,7 +48,10 @@ public sealed class AdminToken
         string token = IdentityFile.ReadText(path, MaxFileSize, secret: true).Trim();
         return token.Length >= MinLength
             ? token
-            : throw new IdentityFileException(path, $"holds {token.Length} characters, and an admin token has at least {MinLength}. Remove it, and the server makes one.");
+            : throw new IdentityFileException(
+                path,
+                $"holds {token.Length} characters, and an admin token has at least {MinLength}. "
+                    + "Remove it, and the server makes one; in a cluster, copy it from another server.");
     }
 
     /// <summary>Whether an HTTP Authorization header shows this token (RFC 6750). The time tells nothing of how much of it is right.</summary>

@@ -35,12 +35,18 @@ internal static class PrivateKeyFile
                     path,
                     $"holds a private key under a password. Take it off by `openssl pkey -in '{path}' -out tls.key`."
                 )
-                : new IdentityFileException(path, "does not begin with an unencrypted PEM 'PRIVATE KEY' (PKCS#8). Is it the right file?");
+                : new IdentityFileException(
+                    path,
+                    "does not begin with an unencrypted PEM 'PRIVATE KEY' (PKCS#8). Name the right file, or restore it from your copy."
+                );
         }
         catch (Exception cause) when (cause is CryptographicException or PlatformNotSupportedException)
         {
             // PlatformNotSupportedException means an unknown curve. Omit the cause: parser errors about a private key must not reach logs.
-            throw new IdentityFileException(path, "holds a damaged private key, or one that is neither for elliptic curves nor RSA.");
+            throw new IdentityFileException(
+                path,
+                "holds a damaged private key, or one that is neither for elliptic curves nor RSA. Restore it from your copy."
+            );
         }
         finally
         {

@@ -90,7 +90,7 @@ internal sealed class TokenStore
         }
     }
 
-    private static List<AccessToken> Read(string path)
+    private List<AccessToken> Read(string path)
     {
         try
         {
@@ -105,7 +105,9 @@ internal sealed class TokenStore
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidJsonException or FormatException)
         {
-            throw new InvalidDataException($"{path} is damaged. Remove it, and create the tokens again with `demofl token create`.", e);
+            throw _isReplicated
+                ? new InvalidDataException($"{path} is damaged. Remove it, and this server takes the tokens from the cluster's log.", e)
+                : new InvalidDataException($"{path} is damaged. Remove it, and create the tokens again with `demofl token create`.", e);
         }
     }
 

@@ -89,7 +89,7 @@ public sealed class ClusterServer : IAsyncDisposable
 
         _host = new PeerHost(place, greeting, Reached, loggers);
         (_journal, var progress) = ConsensusJournal.OpenOrCreate(
-            Path.Combine(folder, "agreement"),
+            Intact(Path.Combine(folder, "agreement")),
             new RunCreated
             {
                 SchemaVersion = Journal.SchemaVersion,
@@ -210,6 +210,28 @@ public sealed class ClusterServer : IAsyncDisposable
         _follower?.Dispose();
         _journal.Dispose();
         _stop.Dispose();
+    }
+
+    /// <summary>Returns the path of the consensus log. A member that repaired its own could vote twice in a Raft term.</summary>
+    /// <exception cref="InvalidDataException">The log is damaged.</exception>
+    private static string Intact(string log)
+    {
+        try
+        {
+            if (File.Exists(log))
+            {
+                Journal.Peek(log);
+            }
+
+            return log;
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InvalidDataException(
+                $"{e.Message} Start this server with its key and an otherwise empty folder, and it copies the state from the others.",
+                e
+            );
+        }
     }
 
     private static void Require(ClusterSettings settings)

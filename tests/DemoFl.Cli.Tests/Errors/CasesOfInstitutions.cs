@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using DemoFl.Cli.Tests.Institutions;
 
 namespace DemoFl.Cli.Tests.Errors;
@@ -49,7 +50,25 @@ internal static class CasesOfInstitutions
             f => Run(f, "--name", "a", "--set", "sites=a,b,c"),
         ["election is appointed, and without a server leaders are elected by votes. Leave it out."] = f => Run(f, "--name", "a", "--set", "election=appointed"),
         ["The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy."] = f => Run(f, "--name", "a", "--set", "model=trees", "--set", "schema=schema.json"),
+        ["{file} is damaged. Remove it, and this server takes the tokens from the cluster's log."] =
+            f => Member(f, "access-tokens.json"),
+        ["{file} is not a DemoFl journal, or its first bytes are damaged. "
+            + "Start this server with its key and an otherwise empty folder, and it copies the state from the others."] =
+            f => Member(f, "cluster/agreement"),
     };
+
+    /// <summary>A server of a cluster, with one damaged file in its folder.</summary>
+    private static string[] Member(TemporaryFolder f, string damaged)
+    {
+        using var key = Identity.IdentityKey.LoadOrCreate(f["server.key"]);
+        string servers = Clinics.File.Replace(Clinics.KeyOf(0), Convert.ToBase64String(key.PublicKey.Span), StringComparison.Ordinal);
+        servers = Regex.Replace(servers, @"\w\.example:7070", _ => $"127.0.0.1:{ReservedPorts.ForRestarts()}");
+        Directory.CreateDirectory(f["hub", "cluster"]);
+        Identity.AdminToken.LoadOrCreate(f["hub", "admin.token"]);
+        File.WriteAllText(f["hub", damaged], "This is not what the server has written.");
+        string[] own = ["--port", "0", "--cluster-port", "0", "--folder", f["hub"], "--key", f["server.key"]];
+        return ["server", "--service", "--cluster", f.Write("servers.yaml", servers), .. own];
+    }
 
     private static string[] Ledger(TemporaryFolder f, params string[] rest) => Run(f, ["--name", "a", "--allow-ledger", "--set", "layout=ledger", .. rest]);
 

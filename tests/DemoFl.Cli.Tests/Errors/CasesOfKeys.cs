@@ -12,7 +12,7 @@ internal static class CasesOfKeys
             f => [.. ServerLine(f), "--roster", f["none"]],
         ["The file '{file}' holds a secret that other users can read or change. Run: chmod 600 '{file}'"] =
             f => ["keys", "show", Key(f, open: true)],
-        ["The file '{file}' does not begin with an unencrypted PEM 'PRIVATE KEY' (PKCS#8). Is it the right file?"] =
+        ["The file '{file}' does not begin with an unencrypted PEM 'PRIVATE KEY' (PKCS#8). Name the right file, or restore it from your copy."] =
             f => [.. NodeLine(f), "--keys", Path.GetDirectoryName(Secret(f, "garbage"))!],
         ["The file '{file}' holds a key on another curve than P-256. Use a key that DemoFl created."] =
             f => [.. NodeLine(f), "--keys", Path.GetDirectoryName(Secret(f, OtherCurve()))!],
@@ -20,7 +20,7 @@ internal static class CasesOfKeys
             f => [.. NodeLine(f), "--keys", Path.GetDirectoryName(Secret(f, Rsa()))!],
         ["The file '{file}' does not begin with a PEM certificate. Is it the right file?"] =
             f => [.. ServerLine(f), "--federation-key", f.Write("ca.crt", "garbage")],
-        ["The file '{file}' holds a damaged private key, or one that is neither for elliptic curves nor RSA."] =
+        ["The file '{file}' holds a damaged private key, or one that is neither for elliptic curves nor RSA. Restore it from your copy."] =
             f => [.. ServerLine(f), "--tls-cert", Authority(f, "one").Certificate, "--tls-key", Secret(f, "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----\n")],
         ["The file '{file}' holds a private key under a password. Take it off by `openssl pkey -in '{file}' -out tls.key`."] =
             f => [.. ServerLine(f), "--tls-cert", Authority(f, "one").Certificate, "--tls-key", Secret(f, Locked())],
@@ -38,7 +38,7 @@ internal static class CasesOfKeys
             f => [.. ServerLine(f), "--tls-client-ca", Authority(f, "ca").Certificate],
         ["The file '{file}' has {n} bytes; at most {n} are expected. Is it the right file?"] =
             f => [.. ServerLine(f), "--federation-key", f.Write("ca.crt", new string('x', 2_000_000))],
-        ["The file '{file}' holds {n} characters, and an admin token has at least {n}. Remove it, and the server makes one."] =
+        ["The file '{file}' holds {n} characters, and an admin token has at least {n}. Remove it, and the server makes one; in a cluster, copy it from another server."] =
             f => [.. ServerLine(f), "--http-port", "0", "--admin-token-file", Secret(f, "sesame")],
         ["The file '{file}' is not a valid roster. Line {n}: expected 'node NAME KEY' or 'server NAME KEY'."] =
             f => [.. ServerLine(f), "--roster", f.Write("roster.txt", "node alice\n")],
