@@ -17,6 +17,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, long> _lastHeard = new();
     private readonly ConcurrentDictionary<NodeId, (long Agreed, long Lacked, bool Counts)> _agreements = new();
     private readonly ConcurrentDictionary<NodeId, bool> _finishedOthers = new();
+    private readonly ConcurrentDictionary<NodeId, bool> _resumeJobs = new();
     private readonly Dictionary<NodeId, PeerLink> _links;
     private readonly EnvelopeQueue _queue;
     private readonly NodeMailbox _mailbox;
@@ -76,6 +77,9 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <summary>What another said last of how it stands; null before it has said anything.</summary>
     public PeerSign? SignOf(NodeId peer) =>
         _lastHeard.TryGetValue(peer, out long heard) && _agreements.TryGetValue(peer, out var said) ? new PeerSign(_clock.GetElapsedTime(heard), said.Agreed, said.Lacked, said.Counts) : null;
+
+    /// <summary>Whether a peer's release can resume jobs, by its last word; null before it has said anything.</summary>
+    internal bool? ResumesJobs(NodeId peer) => _resumeJobs.TryGetValue(peer, out bool resumes) ? resumes : null;
 
     /// <summary>Tells another institution's consensus. May be lost, and is not sent by way of others: who coordinates must reach a majority itself.</summary>
     public void Tell(NodeId peer, ConsensusFrame message) => _links[peer].TryTell(new Word { Consensus = message });
@@ -138,6 +142,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         long agreed = (long)Math.Min(standing.Agreed, long.MaxValue);
         _agreements[peer] = (agreed, Math.Max(0, (Agreement?.Invoke().Agreed ?? 0) - agreed), standing.Counts);
         _lastHeard[peer] = _clock.GetTimestamp();
+        _resumeJobs[peer] = standing.ResumesJobs;
         _reaches[peer] = [.. Field.List(standing.Reaches, "standing.reaches", ConsensusRules.MaxMembers, id => Field.Node(id, "standing.reaches"))];
         if (standing.Finished)
         {
@@ -186,7 +191,10 @@ public sealed class PeerNetwork : IAsyncDisposable
     private Standing Standing()
     {
         var (agreed, counts) = Agreement?.Invoke() ?? default;
-        return new Standing { Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts };
+        return new Standing
+        {
+            Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts, ResumesJobs = true,
+        };
     }
 
     /// <summary>The others hear of it at the next beat: to tell each of each change at once took a cube of words, in which many institutions drowned as they came together.</summary>

@@ -68,6 +68,20 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
 
     public bool HasRun(uint number) => _group!.Catalog.SuspendedRun(number).Count > 0;
 
+    /// <summary>A server of an earlier release keeps the job as ended, and drops its journal from the snapshots that it sends.</summary>
+    public string? ObjectionToResuming() =>
+        settings
+            .Servers.Members.Where(server => server.Id != settings.Self!.Id)
+            .Select(server =>
+                _group!.Others.ResumesJobs(server.Id) switch
+                {
+                    true => null,
+                    false => $"{server.Name} runs an earlier release, which would keep the job as ended. Upgrade it",
+                    null => $"{server.Name} has not been reached, and may run an earlier release. Start it",
+                }
+            )
+            .FirstOrDefault(objection => objection is not null);
+
     public Task DeleteAsync(uint number) => AgreeAsync(new ClusterNote { JobDeleted = number });
 
     public Task<bool> FetchAsync(JobEntry job, IEnumerable<JobFileInfo> files, CancellationToken cancellation) =>

@@ -23,6 +23,9 @@ internal interface IJobReplicator
     /// <summary>Whether the committed state has the journal of a failed or stopped job.</summary>
     bool HasRun(uint number);
 
+    /// <summary>The reason that not every server can follow a resumed job, or null.</summary>
+    string? ObjectionToResuming();
+
     /// <summary>Commits a job's deletion, and applies it to the store.</summary>
     /// <exception cref="OperationCanceledException">Another server coordinates.</exception>
     Task DeleteAsync(uint number);

@@ -119,9 +119,17 @@ internal sealed partial class JobStore
                 throw new JobRefusedException($"Only a failed or stopped job can be resumed, and the state of job {number} is {state}.");
             }
 
+            if (Cluster?.ObjectionToResuming() is { } objection)
+            {
+                throw new JobRefusedException($"Job {number} cannot be resumed yet: {objection}, or use `demofl job retry {number}`.");
+            }
+
+            // Resuming withdraws the results, which may hold the only intact copy of the model.
             if (DamagedSourceOf(job) is { } damaged)
             {
-                throw new JobRefusedException($"Job {number} cannot be resumed, because {damaged} is damaged. Restore it from a backup.");
+                throw new JobRefusedException(
+                    $"Job {number} cannot be resumed, because {damaged} is missing or damaged. Restore it from a backup."
+                );
             }
 
             // A new run would lose the committed rounds, and spend a privacy budget again.
@@ -159,19 +167,17 @@ internal sealed partial class JobStore
     public Task<JobEntry?> ChangeAsync(uint number, Func<JobEntry, JobEntry?> change) =>
         InTurnAsync(async () => Find(number) is { } job && change(job) is { } changed ? await KeepAsync(changed) : Find(number));
 
-    /// <summary>A damaged file from which the job would resume, or null. A cluster replicates journals, and fetches missing files.</summary>
+    /// <summary>The listed files from which a finished job would resume.</summary>
+    public static IEnumerable<JobFileInfo> SourcesOf(JobEntry job) =>
+        job.Results.Where(file => JobFolder.IsCheckpoint(file.Name)).Concat(job.Inputs);
+
+    /// <summary>A missing or damaged file from which the job would resume, or null. A cluster replicates journals.</summary>
     private string? DamagedSourceOf(JobEntry job)
     {
         string folder = FolderOf(job.Number);
-        return Cluster is null && Exists(RunFiles.Journal) && JobFolder.ProgressIn(folder) is null
+        return Cluster is null && File.Exists(Path.Combine(folder, RunFiles.Journal)) && JobFolder.ProgressIn(folder) is null
             ? RunFiles.Journal
-            : job
-                .Results.Where(file => JobFolder.IsCheckpoint(file.Name))
-                .Concat(job.Inputs)
-                .FirstOrDefault(file => Exists(file.Name) && !JobFolder.Holds(folder, file))
-                ?.Name;
-
-        bool Exists(string name) => File.Exists(Path.Combine(folder, name));
+            : SourcesOf(job).FirstOrDefault(file => !JobFolder.Holds(folder, file))?.Name;
     }
 
     private static JobEntry Ended(JobEntry job, JobState state, string reason, DateTimeOffset now) =>

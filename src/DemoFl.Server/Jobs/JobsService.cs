@@ -64,7 +64,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     public Task<JobEntry> ResumeAsync(uint number, Caller caller, CancellationToken cancellation) =>
         ChangeAsync(async () =>
         {
-            Own(book.Find(number) ?? throw NoJob(number), caller, "resume");
+            var ended = Own(book.Find(number) ?? throw NoJob(number), caller, "resume");
+            await (book.Cluster?.FetchAsync(ended, JobStore.SourcesOf(ended), cancellation) ?? Task.CompletedTask);
             var job = await book.ResumeAsync(number, clock.GetUtcNow()) ?? throw NoJob(number);
             caller.Audit("resume", job);
             return job;

@@ -170,7 +170,7 @@ public sealed class JobQueueTests : IDisposable
         await AskAsync("job stop 1");
         await RunAsync("job logs 1");
         _folder.Write("hub/jobs/0001/journal", "damaged");
-        await FailsAsync("Job {n} cannot be resumed, because {file} is damaged. Restore it from a backup.", "job resume 1");
+        await FailsAsync("Job {n} cannot be resumed, because {file} is missing or damaged. Restore it from a backup.", "job resume 1");
         File.Delete(_folder["hub/jobs/0001/journal"]);
         await FailsAsync("The server has no run of job {n} to resume. Use `demofl job retry {n}`.", "job resume 1");
         _folder.Write("hub/jobs/0001/inputs/schema.json", Schema.Replace('x', 'y'));

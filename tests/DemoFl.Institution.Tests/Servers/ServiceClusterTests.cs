@@ -249,6 +249,27 @@ public sealed class ServiceClusterTests
         Assert.Equal((true, 4ul), (report.Succeeded, report.Rounds[^1].Round));
     }
 
+    [Fact]
+    public async Task Resume_WhileAServersReleaseIsUnknown_IsRefused()
+    {
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        await cluster.StartAllAsync();
+        int first = await CoordinatorAsync(cluster);
+        await SubmitAsync(cluster, first, "stopped", rounds: 3);
+        await cluster.AskAsync(cluster.Servers[first].Address!, (c, o) => c.StopAsync(new JobNumber { Number = 1 }, o));
+        await UntilAsync(() => cluster.Servers.All(server => StateOf(server.Folder, 1) == JobState.Stopped));
+        await Task.WhenAll(cluster.Servers.Select(server => server.StopAsync()));
+        await cluster.StartAsync(0);
+        await cluster.StartAsync(1);
+
+        var coordinator = cluster.Servers[await CoordinatorAsync(cluster)].Address!;
+        var refusal = await Assert.ThrowsAsync<RpcException>(() =>
+            cluster.AskAsync(coordinator, (c, o) => c.ResumeAsync(new JobNumber { Number = 1 }, o))
+        );
+
+        Assert.Contains("has not been reached, and may run an earlier release", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
     /// <summary>Waits for a coordinator and returns its index.</summary>
     private static async Task<int> CoordinatorAsync(ServerCluster cluster)
     {
