@@ -80,17 +80,27 @@ internal static class BackupCommand
         }
     }
 
-    /// <summary>The rounds after the backup may have run already, and their noise is drawn afresh when they run again.</summary>
     private static void WarnOfBudgets(IEnumerable<string> folders)
     {
-        foreach (string folder in folders)
+        foreach (string folder in folders.Where(MaySpendAgain))
         {
-            var report = RunReport.Read(Path.Combine(folder, RunReport.FileName));
-            if (report is { Succeeded: false } && report.Job.GetValueOrDefault("epsilon", "0") != "0")
-            {
-                Console.Error.WriteLine($"Warning: the run in {TextTable.Printable(folder)} has an epsilon. If it went on after this backup, "
-                    + "running those rounds again spends more than that epsilon.");
-            }
+            Console.Error.WriteLine($"Warning: the run in {TextTable.Printable(folder)} has an epsilon. If it went on after this backup, "
+                + "running those rounds again spends more than that epsilon.");
+        }
+    }
+
+    /// <summary>The rounds after the backup may have run already, and their noise is drawn afresh when they run again.</summary>
+    internal static bool MaySpendAgain(string folder)
+    {
+        try
+        {
+            return RunReport.Read(Path.Combine(folder, RunReport.FileName)) is { Succeeded: false } report
+                && report.Job.GetValueOrDefault("epsilon", "0") != "0";
+        }
+        catch (InvalidDataException)
+        {
+            // An earlier release has saved a damaged report. The restore is complete, and has named the file.
+            return false;
         }
     }
 
