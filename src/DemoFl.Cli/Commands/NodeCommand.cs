@@ -80,7 +80,7 @@ internal static class NodeCommand
         Description = "Save each job's final model in the state folder, under models/NAME.",
     };
 
-    public static Command Create()
+    public static Command Create(TimeProvider? clock = null)
     {
         var command = new Command("node", """
             Join a federation as a party and train on local data. The node may also be elected as a leader.
@@ -105,11 +105,11 @@ internal static class NodeCommand
         command.Add(NodePolicyCommand.Create());
         command.Add(NodeApproveCommand.Create());
         command.Add(NodeLogCommand.Create());
-        command.SetAction((parsed, _) => RunAsync(parsed));
+        command.SetAction((parsed, _) => RunAsync(parsed, clock));
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed)
+    private static async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
     {
         int count = OwnData.InRange(parsed, Count, 1, 10_000);
         var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
@@ -127,7 +127,7 @@ internal static class NodeCommand
             Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
             MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
             Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
-            KeepsTrying = parsed.GetValue(KeepTrying),
+            KeepsTrying = parsed.GetValue(KeepTrying), Clock = clock,
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(Repeatable),
             Started = () =>
             {

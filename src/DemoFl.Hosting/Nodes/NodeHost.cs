@@ -42,6 +42,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public IPEndPoint? Metrics { get; init; }
     public EventLines? Events { get; init; }
 
+    /// <summary>Times the wait for a server; the system's if null.</summary>
+    public TimeProvider? Clock { get; init; }
+
     /// <summary>Receives warnings and refusals.</summary>
     public TextWriter Messages { get; init; } = Console.Error;
 
@@ -78,9 +81,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 keys.Add(KeyOf(NameOf(party)));
                 var options = WithState(OptionsOf(party, keys[party], datasets.First.TrainerFor(party, default), group, incarnation));
                 var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
-                parties.Add(
-                    (new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>()), jobs)
-                );
+                var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
+                parties.Add((node, jobs));
             }
 
             using var export = new OtlpExport("demofl-node", Name);
