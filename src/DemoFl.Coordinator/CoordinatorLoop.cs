@@ -135,6 +135,7 @@ public sealed class CoordinatorLoop(
             },
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
+            Availability = job.Rules.Backoff is { WaitsForOutages: true },
         };
 
     /// <summary>The model's input shape; empty for an external model.</summary>

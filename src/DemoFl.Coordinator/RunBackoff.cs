@@ -15,13 +15,11 @@ internal static class RunBackoff
     /// <summary>The queue ends an outage at the job's <c>gather-deadline</c>.</summary>
     public static readonly BackoffRules Queued = new(KindOf, WaitsForOutages: true);
 
-    public static bool IsDiskFault(string reason) => reason.EndsWith(DropReasons.Unrecorded, StringComparison.Ordinal);
-
     private static DeclineKind KindOf(string reason) =>
         Release3Reasons.Translate(reason) switch
         {
             DropReasons.Unreachable => DeclineKind.Outage,
             DropReasons.TrainerFailed => DeclineKind.Failure,
-            _ => IsDiskFault(reason) ? DeclineKind.Outage : DeclineKind.Refusal,
+            _ => DropReasons.IsDiskFault(reason) ? DeclineKind.Outage : DeclineKind.Refusal,
         };
 }

@@ -32,6 +32,7 @@ internal sealed class NodeLoop : IDisposable
     private readonly UnsettledEffects _unsettled;
     private readonly TaskHandlers _subjects;
     private readonly TrainingWatch _watch;
+    private readonly OutageWatch _outage;
     private readonly INodeObserver _observer;
     private readonly ILogger _logger;
     private readonly EffectRecord? _record;
@@ -72,6 +73,7 @@ internal sealed class NodeLoop : IDisposable
             kept, logger, earlier.Held);
         _mail = new PeerMail(options.Name, session, _channels, _rounds, options.Books, logger);
         _record = options.Record is { } record ? new EffectRecord(record, options.Name, logger) : null;
+        _outage = new OutageWatch(options, session, clock);
         (Recollection, _head) = (earlier, earlier.Head);
 
         // A calibration trains for the next round, and the time belongs to the open one.
@@ -96,6 +98,7 @@ internal sealed class NodeLoop : IDisposable
         try
         {
             DisclosureGate.Of(_options).Enter(_session.Job);
+            await _outage.NoteAsync(Recollection.Outage, ended.Token);
             while (_outcome is null && !_suspended)
             {
                 await StepAsync(await _inbox.NextAsync(_machine.NextDeadline, ended.Token), ended.Token);
@@ -113,7 +116,10 @@ internal sealed class NodeLoop : IDisposable
         {
             await ended.CancelAsync();
             await Task.WhenAll(frames, envelopes, beats);
-            Recollection = new Recollection(_machine.Memory, await _rounds.EndAsync(_machine.Memory.Agreed?.Spec.Round), _head, _watch);
+            Recollection = new Recollection(_machine.Memory, await _rounds.EndAsync(_machine.Memory.Agreed?.Spec.Round), _head, _watch)
+            {
+                Outage = await _outage.Watching,
+            };
         }
     }
 
@@ -217,9 +223,10 @@ internal sealed class NodeLoop : IDisposable
         switch (effect)
         {
             case NodeEffect.Tell m:
-                if (m.Message is NodeMessage.Declined)
+                if (m.Message is NodeMessage.Declined declined)
                 {
                     _rounds.CancelPrefetch();
+                    await _outage.NoteAsync(declined.Reason, cancellation);
                 }
 
                 await _session.TellAsync(m.Message);

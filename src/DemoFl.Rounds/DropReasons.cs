@@ -11,7 +11,8 @@ internal static class DropReasons
 
     public const string NoExamples = "it has no examples";
 
-    public const string TooSlow = "it was too slow; raise upload-deadline, or train less in a round";
+    /// <summary>Names both keys, because <c>upload-deadline</c> alone turns deadlines that follow progress into fixed ones.</summary>
+    public const string TooSlow = "it was too slow; raise both upload-deadline and deadline-cap, or train less in a round";
 
     public const string Unreachable = "its trainer cannot be reached";
 
@@ -25,4 +26,6 @@ internal static class DropReasons
 
     /// <summary>Replaces every reason that depends on the data, in a job with differential privacy.</summary>
     public const string Withheld = "it failed, and with differential privacy the server is not told why";
+
+    public static bool IsDiskFault(string reason) => reason.EndsWith(Unrecorded, StringComparison.Ordinal);
 }

@@ -26,6 +26,7 @@ public class NodeFrameBoundsTests
             Add<NodeMessage.OfferMade>("key_offer.incarnation", f => f.OfferMade.Incarnation = Short);
             Add<NodeMessage.OfferMade>("credentials", f => f.OfferMade.Signer = null);
             Add<NodeMessage.VectorDelivered>("vector_delivered.nonce_hash", f => f.VectorDelivered.NonceHash = Short);
+            Add<NodeMessage.Availability>("availability.outage", f => f.Availability.Outage = LongText);
             Add<NodeMessage.Declined>("declined.reason", f => f.Declined.Reason = LongText);
             Add<NodeMessage.LeaderRefused>("leader_refused.reason", f => f.LeaderRefused.Reason = LongText);
             Add<NodeMessage.HoldingsReported>("holdings", f => f.HoldingsReported.Holdings[0] = Short);

@@ -96,6 +96,8 @@ internal static class Samples
         new NodeMessage.LeaderRefused(new Round(42), "no"),
         new NodeMessage.ReplacementAgreed(new Round(42), Agreement),
         new NodeMessage.Resealed(new Round(42), new Term(8)),
+        new NodeMessage.Availability("its trainer cannot be reached"),
+        new NodeMessage.Availability(null),
         new NodeMessage.HolderSilent(new Round(42), new Slot(2)),
     ];
 

@@ -64,7 +64,7 @@ public static class EventJson
             CoordinatorEvent.WaitingForRecovery m => new()
             {
                 ["nodes"] = new JsonArray([.. m.Faults.Select(fault => (JsonNode)fault.Node.ToString())]),
-                ["seconds"] = m.Pause.TotalSeconds,
+                ["seconds"] = m.Pause?.TotalSeconds,
                 ["attemptsLeft"] = m.AttemptsLeft,
             },
             CoordinatorEvent.TurnedAway m => new()

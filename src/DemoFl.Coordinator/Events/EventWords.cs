@@ -26,8 +26,10 @@ public static class EventWords
             "waitingForCandidates" => $"{line["processes"]} processes can lead, {line["needed"]} are needed; one process holds one slot",
             "waitingForParties" =>
                 $"the next round waits for {string.Join(", ", line["missing"]!.AsArray().Select(Name))}: it needs every party of a fixed set",
+            "waitingForRecovery" when line["seconds"] is null =>
+                $"no round opens until {string.Join(", ", line["nodes"]!.AsArray().Select(Name))} can answer again",
             "waitingForRecovery" =>
-                $"the next round waits {Seconds(line)} for {string.Join(", ", line["nodes"]!.AsArray().Select(Name))} to recover"
+                $"the next round waits at least {Seconds(line)} for {string.Join(", ", line["nodes"]!.AsArray().Select(Name))} to recover"
                     + (line["attemptsLeft"] is { } left ? $"; attempts left: {left}" : ""),
             "turnedAway" => $"{line["name"]} ({line["node"]}) takes no part: {line["reason"]}",
             "classicalKeys" =>

@@ -72,7 +72,7 @@ internal static class LocalParties
             TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);
         bool isExternal = hasTrainer && given.GetValueOrDefault("model", TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
-        if (hasTrainer && !given.ContainsKey(DeadlineKeys.Cap.Key))
+        if (hasTrainer && given.GetValueOrDefault(DeadlineKeys.Cap.Key, "0s") == "0s")
         {
             // Trainers that share a machine are slow without having failed.
             defaults["upload-deadline"] = "24h";

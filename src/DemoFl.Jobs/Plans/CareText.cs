@@ -37,7 +37,8 @@ internal static class CareText
         if (Patience(job) >= job.CloseDeadline)
         {
             yield return $"A leader that hangs is noticed after {Seconds(Patience(job))}, and a round has {Seconds(job.CloseDeadline)} to close: it is aborted. "
-                + "Lower heartbeat or missed-beats, or raise close-deadline.";
+                + "Lower heartbeat or missed-beats, or raise close-deadline"
+                + (job.DeadlineCap is null ? "." : " and set deadline-cap, without which the deadlines become fixed.");
         }
     }
 

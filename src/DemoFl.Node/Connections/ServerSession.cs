@@ -62,6 +62,9 @@ internal sealed class ServerSession : IDisposable
     /// <summary>Whether the server takes a model request before its round opens.</summary>
     public bool OffersPrefetch { get; private init; }
 
+    /// <summary>Whether the server takes <see cref="NodeMessage.Availability"/>.</summary>
+    public bool TakesAvailability { get; private init; }
+
     /// <summary>Options of a call that belongs to this session.</summary>
     public CallOptions Call(CancellationToken cancellation) => new(_headers, cancellationToken: cancellation);
 
@@ -124,7 +127,7 @@ internal sealed class ServerSession : IDisposable
             return new ServerSession(
                 control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties)
             {
-                OffersPrefetch = accepted.Prefetch,
+                OffersPrefetch = accepted.Prefetch, TakesAvailability = accepted.Availability,
             };
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException && turn.Late.IsCancellationRequested && !cancellation.IsCancellationRequested)

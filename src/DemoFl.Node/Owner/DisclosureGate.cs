@@ -152,6 +152,21 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     public void ReleaseSum(RoundOrder order, Attempt attempt, int parties, long byteLength) =>
         record?.Require(RecordNote.Sum(order, attempt, parties, byteLength));
 
+    /// <summary>Tries the writes of <see cref="ReleaseVector"/>, without counting a round. The record gets its pending counts.</summary>
+    public bool CanRecord()
+    {
+        try
+        {
+            _rules.Budget?.Rewrite();
+            record?.Require();
+            return true;
+        }
+        catch (RecordException)
+        {
+            return false;
+        }
+    }
+
     private JobFacts FactsOf(JobTerms job) => JobFacts.Of(job) with { Dataset = Dataset };
 
     private PartyRefusal? NotAllowed(Declaration declared) =>

@@ -62,16 +62,30 @@ public sealed class RoundBudget
             }
 
             string day = Today();
-            var next = IsToday(day) ? _tally with { Total = _tally.Total + 1, Today = _tally.Today + 1 } : new Tally(_tally.Total + 1, day, 1);
-            try
-            {
-                DurableFile.Write(_path, file => file.Write(JsonSerializer.SerializeToUtf8Bytes(next)), OwnerFolder.PrivateMode);
-                _tally = next;
-            }
-            catch (Exception e) when (RecordException.IsDenial(e))
-            {
-                throw RecordException.Of(Path.GetDirectoryName(_path)!, e);
-            }
+            Write(IsToday(day) ? _tally with { Total = _tally.Total + 1, Today = _tally.Today + 1 } : new Tally(_tally.Total + 1, day, 1));
+        }
+    }
+
+    /// <summary>Writes the counts as they are, to try the disk.</summary>
+    /// <exception cref="RecordException">They cannot be written.</exception>
+    internal void Rewrite()
+    {
+        lock (_gate)
+        {
+            Write(_tally);
+        }
+    }
+
+    private void Write(Tally next)
+    {
+        try
+        {
+            DurableFile.Write(_path, file => file.Write(JsonSerializer.SerializeToUtf8Bytes(next)), OwnerFolder.PrivateMode);
+            _tally = next;
+        }
+        catch (Exception e) when (RecordException.IsDenial(e))
+        {
+            throw RecordException.Of(Path.GetDirectoryName(_path)!, e);
         }
     }
 

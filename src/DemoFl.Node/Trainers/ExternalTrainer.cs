@@ -176,6 +176,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private async Task<T> InvokeAsync<T>(RoundOrder spec, Func<TrainerCall, Task<T>> run, CancellationToken cancellation)
     {
         var time = TrainingTime(spec.UploadDeadline);
+        string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
         using var call = Client.Train(Options(time, cancellation));
         try
         {
@@ -188,7 +189,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
         catch (RpcException e)
         {
-            throw new TrainerException(TrainerWords.Of(e, address, time), e) { Told = TrainerWords.Told(e) };
+            throw new TrainerException(TrainerWords.Of(e, address, time, key), e) { Told = TrainerWords.Told(e) };
         }
     }
 
@@ -259,7 +260,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         new(deadline: _clock.GetUtcNow().UtcDateTime + deadline, cancellationToken: cancellation);
 
     /// <summary>Null when the trainer is ready; a process without a health service is, as far as it can say.</summary>
-    private async Task<string?> UnreadyAsync(CancellationToken cancellation)
+    internal async Task<string?> UnreadyAsync(CancellationToken cancellation)
     {
         try
         {

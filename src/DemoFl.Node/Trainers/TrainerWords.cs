@@ -35,11 +35,14 @@ internal static class TrainerWords
         },
     };
 
-    public static string Of(RpcException failure, TrainerAddress address, TimeSpan deadline) => failure.StatusCode switch
+    /// <summary>The failure for the node's log. The key is the job key that set the deadline, or null.</summary>
+    public static string Of(
+        RpcException failure, TrainerAddress address, TimeSpan deadline, string? key = null) => failure.StatusCode switch
     {
         StatusCode.Unavailable => $"the trainer at {address} cannot be reached; start it again and it is asked in the next round ({Quote(failure.Status.Detail)})",
         StatusCode.DeadlineExceeded =>
-            $"the trainer at {address} did not finish within {deadline.TotalSeconds:0.###} s; let it train less, or have 'upload-deadline' raised in the job",
+            $"the trainer at {address} did not finish within {deadline.TotalSeconds:0.###} s"
+            + (key is null ? "" : $"; let it train less, or have '{key}' raised in the job"),
         StatusCode.Unimplemented => $"the service at {address} is not a trainer: it does not serve demofl.v1.Trainer",
         _ => $"the trainer at {address} failed: {Quote(failure.Status.Detail)}",
     };

@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>
-/// Exponential backoff between aborted rounds. A party does not announce its recovery, so the round after each pause is the probe. The
-/// pauses between aborts that count towards the run's limit double up to a fixed last one: their sum does not depend on that limit.
+/// Exponential backoff between aborted rounds. For a party that does not report its recovery (<see cref="PartyOutages"/>), the round after
+/// each pause is the probe. The pauses between aborts that count towards the run's limit double up to a fixed last one: their sum does
+/// not depend on that limit.
 /// </summary>
 internal sealed class AbortBackoff(CoordinatorRules rules)
 {
@@ -50,13 +51,13 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
     public bool HasOutlasted(Abandonment without, TimeSpan now) => now - _outageSince >= without.Patience;
 
     /// <summary>Pauses after an abort for which <see cref="IsOutage"/> holds.</summary>
-    public void AfterOutage(CoordinatorRound round, Abandonment? without, TimeSpan now, List<CoordinatorEffect> effects)
+    public void AfterOutage(CoordinatorRound round, int aborts, Abandonment? without, TimeSpan now, List<CoordinatorEffect> effects)
     {
         var since = _outageSince ??= now;
         var pause = Min(FirstAfterFault * (1 << Math.Min(Outages++, MaxDoublings)), LongestInOutage);
         pause = without is null ? pause : Min(pause, since + without.Patience - now);
         (_faults, Deadline) = (FaultsOf(round, DeclineKind.Outage), now + pause);
-        effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForRecovery(_faults, pause, AttemptsLeft: null)));
+        effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForRecovery(_faults, pause, null) { Aborts = aborts }));
     }
 
     /// <summary>Pauses after any other abort, which is the <paramref name="aborts"/>th in a row.</summary>
@@ -73,7 +74,7 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
         if (!_faults.IsEmpty)
         {
             pause = pause < FirstAfterFault ? FirstAfterFault : pause;
-            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForRecovery(_faults, pause, left)));
+            effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.WaitingForRecovery(_faults, pause, left) { Aborts = aborts }));
         }
 
         // A single abort, such as by a lost leader, is repeated at once.

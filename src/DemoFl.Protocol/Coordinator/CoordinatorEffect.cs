@@ -124,11 +124,15 @@ public abstract partial record CoordinatorEvent
     /// <summary>The next round waits for these parties: it needs exactly them, or they were in the last round and may return.</summary>
     public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent;
 
-    /// <summary>A round was aborted because of faults at parties that may recover, and the next one opens after a pause.</summary>
+    /// <summary>The next round waits because of faults at parties that may recover.</summary>
     /// <param name="Faults">The parties and their reasons.</param>
-    /// <param name="Pause">The time until the next round.</param>
+    /// <param name="Pause">The least time until the next round; null if it waits until the parties report their recovery.</param>
     /// <param name="AttemptsLeft">The further aborts after which the run fails; null if this one does not count.</param>
-    public sealed record WaitingForRecovery(ImmutableArray<Refused> Faults, TimeSpan Pause, int? AttemptsLeft) : CoordinatorEvent;
+    public sealed record WaitingForRecovery(ImmutableArray<Refused> Faults, TimeSpan? Pause, int? AttemptsLeft) : CoordinatorEvent
+    {
+        /// <summary>The consecutive aborts that have counted towards the run's limit.</summary>
+        public int Aborts { get; init; }
+    }
 
     /// <summary>A round committed.</summary>
     public sealed record Committed(Round Round, int Selected, int Intersection, RoundTotals Totals, TimeSpan Took) : CoordinatorEvent;

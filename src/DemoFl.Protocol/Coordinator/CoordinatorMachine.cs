@@ -89,6 +89,7 @@ public sealed class CoordinatorMachine
 
         _gathering.Wait(now);
         _run.Backoff.Step(input, now);
+        _run.Outages.Step(input);
         if (_unfinished is { } unfinished)
         {
             _unfinished = null;
@@ -204,7 +205,7 @@ public sealed class CoordinatorMachine
     {
         EndRoundIfOver(now, effects);
         if (Phase is not (CoordinatorPhase.Finished or CoordinatorPhase.InRound)
-            && _run.AbandonedBy(party => _members.Find(party) is not null, _gathering.IsEnough, now) is { } abandoned)
+            && _run.AbandonedBy(party => _members.Find(party) is not null, _gathering.IsEnough, _members, now) is { } abandoned)
         {
             Finish(abandoned, effects);
             return;
@@ -229,7 +230,8 @@ public sealed class CoordinatorMachine
                 AdvanceOpening(_opening!, ticked: input is CoordinatorInput.Tick, now, effects);
                 break;
             case CoordinatorPhase.Held when !_hold:
-            case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null || _hold:
+            case CoordinatorPhase.BackingOff when _hold || !BacksOff(effects):
+            case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null && !_leaders.IsIntact(_members):
             case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
             case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || _run.Missing(IsEligible).IsEmpty:
                 GoOn(now, effects);
@@ -290,7 +292,7 @@ public sealed class CoordinatorMachine
             return;
         }
 
-        if (_run.Backoff.Deadline is not null)
+        if (BacksOff(effects))
         {
             Enter(CoordinatorPhase.BackingOff);
             return;
@@ -322,6 +324,9 @@ public sealed class CoordinatorMachine
         _pace.Open(_round.Spec!.Participants, now);
         Enter(CoordinatorPhase.InRound);
     }
+
+    /// <summary>The pause also follows a reported recovery, since a trainer may pass its health check and fail in every round.</summary>
+    private bool BacksOff(List<CoordinatorEffect> effects) => _run.AwaitsRecovery(_members, effects) || _run.Backoff.Deadline is not null;
 
     /// <summary>Whether a node can take part in a round now.</summary>
     private bool IsEligible(NodeId node) => _rules.EffectiveLeaders == 0 ? _members.Find(node) is not null : _members.IsKeyed(node);

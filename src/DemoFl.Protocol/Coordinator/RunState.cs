@@ -17,7 +17,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     private readonly EarlierNodes _earlier = new();
     private NextStep _next = progress.Unfinished is null ? Expiry.After(progress.LastRound, progress.Next) : progress.Next;
     private Absence _absence = new();
-    private int _consecutiveAborts;
+    private ImmutableArray<CoordinatorEvent.Refused> _awaited = [];
+    private int _consecutiveAborts = rules.Backoff?.EarlierAborts ?? 0;
     private int _cappedRounds;
     private bool _fallsBack;
 
@@ -31,6 +32,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public Round NextRound => _isFresh && Calibrates ? default : LastRound.Next;
 
     public AbortBackoff Backoff { get; } = new(rules);
+
+    public PartyOutages Outages { get; } = new(rules.Backoff);
 
     public Round LastRound { get; private set; } = progress.LastRound;
 
@@ -62,7 +65,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     public TimeSpan? Deadline => _absence.Deadline;
 
     /// <summary>Stops waiting for named parties or the final evaluation in time: asks something else, or returns the outcome.</summary>
-    public NextStep.End? AbandonedBy(Func<NodeId, bool> isThere, bool hasEnoughNodes, TimeSpan now)
+    public NextStep.End? AbandonedBy(Func<NodeId, bool> isThere, bool hasEnoughNodes, Membership members, TimeSpan now)
     {
         if (Outcome is not null)
         {
@@ -72,7 +75,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         // A skipped final evaluation is not journaled, so a restarted coordinator would wait for nodes that have finished.
         var (isWaiting, instead) = Training?.IfSkipped is NextStep.End end
             ? (!hasEnoughNodes || !Missing(isThere).IsEmpty, new Abandonment(rules.UploadDeadline, end))
-            : (!Missing(isThere).IsEmpty, Question.Without);
+            : (!Missing(isThere).IsEmpty || !Awaited(members).IsEmpty, Question.Without);
         if (_absence.Watch(isWaiting, instead, now) is not { } then)
         {
             return null;
@@ -80,6 +83,36 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
         GoOnWith(then);
         return Outcome;
+    }
+
+    /// <summary>Whether the next round waits for parties to report their recovery. Names them whenever they change.</summary>
+    public bool AwaitsRecovery(Membership members, List<CoordinatorEffect> effects)
+    {
+        var awaited = Awaited(members);
+        if (!awaited.IsEmpty && !awaited.SequenceEqual(_awaited))
+        {
+            var waiting = new CoordinatorEvent.WaitingForRecovery(awaited, Pause: null, AttemptsLeft: null) { Aborts = _consecutiveAborts };
+            effects.Add(new CoordinatorEffect.Report(waiting));
+        }
+
+        _awaited = awaited;
+        return !awaited.IsEmpty;
+    }
+
+    /// <summary>An evaluation, and a question that has another in its place, do without a faulty party after their aborts.</summary>
+    private ImmutableArray<CoordinatorEvent.Refused> Awaited(Membership members)
+    {
+        if (Outages.IsEmpty || Outcome is not null || Training?.IfSkipped is not null || Question.Without?.Then is NextStep.Ask)
+        {
+            return [];
+        }
+
+        var (named, hasLeaders) = (Question.Exactly, rules.EffectiveLeaders > 0);
+        bool needsAll = !named.IsEmpty || Question is SubjectQuestion { TakesAll: true };
+        return Outages.Awaited(
+            node => (hasLeaders ? members.IsKeyed(node) : members.Find(node) is not null) && (named.IsEmpty || named.Contains(node)),
+            spare: needsAll ? 0 : (hasLeaders ? members.KeyedCount : members.Count) - rules.KMin,
+            LastRound);
     }
 
     /// <summary>Prepares the next round for the connected nodes that do not know <see cref="RoundDetails"/>.</summary>
@@ -139,6 +172,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <param name="effects">What follows.</param>
     public void Conclude(CoordinatorRound round, Func<NodeId, bool> isThere, TimeSpan now, List<CoordinatorEffect> effects)
     {
+        Outages.Conclude(round);
         _cappedRounds = round is { HasReachedCap: true, AbortReason: not null } ? _cappedRounds + 1 : 0;
         bool isOutage = Outcome is null && Training?.IfSkipped is null && Backoff.IsOutage(round, Question);
         if (round.Commit is { } commit)
@@ -186,7 +220,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         }
         else
         {
-            Backoff.AfterOutage(round, Question.Without, now, effects);
+            Backoff.AfterOutage(round, _consecutiveAborts, Question.Without, now, effects);
         }
     }
 

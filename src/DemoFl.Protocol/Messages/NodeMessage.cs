@@ -27,6 +27,9 @@ public abstract record NodeMessage
     /// <summary>A party sits this round out, and why.</summary>
     public sealed record Declined(Round Round, string Reason) : NodeMessage;
 
+    /// <summary>The start of an outage of a party's trainer or disk, with the reason for which it declines; with null, its end.</summary>
+    public sealed record Availability(string? Outage) : NodeMessage;
+
     /// <summary>A leader's B_j, within B_0.</summary>
     public sealed record HoldingsReported(Round Round, Attempt Attempt, ImmutableArray<NodeId> Holdings) : NodeMessage;
 

@@ -11,7 +11,7 @@ const NEXT = {
   Declined: 'Its owner’s settings refuse this round, for the reason shown. The node takes part again in the next round that they allow.',
   Left: 'It reconnects automatically while its process runs. Otherwise its owner should read its last log line and restart it.',
   Returned: 'No action needed: it takes part again from the next round.',
-  Late: 'If this happens in every round, raise upload-deadline to twice what the slowest owner needs, or lower fraction.',
+  Late: 'If this happens in every round, raise upload-deadline to twice what the slowest owner needs and set deadline-cap above it, or lower fraction.',
   Unheld: 'No action needed if it happened once. Otherwise its connection to a leader is slow or broken; the node’s log names the leader.',
   Removed: 'It is admitted again after a server restart. To exclude it permanently, remove it from the roster.',
   Unlisted: 'If it belongs to the federation, add its key: demofl keys roster --out roster.txt NAME.pub',

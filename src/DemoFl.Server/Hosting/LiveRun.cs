@@ -52,12 +52,12 @@ internal sealed class LiveRun : IDisposable
             removed.Add(node);
         }
 
-        var backoff = job.Number > 0 ? RunBackoff.Queued : RunBackoff.SingleRun;
+        var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Sites } };
         _run = new CoordinatedRun(
             job with
             {
-                Rules = job.Rules with { Backoff = job.Rules.Backoff ?? (settings.IsLocalRun ? RunBackoff.Local : backoff) },
+                Rules = job.Rules with { Backoff = job.Rules.Backoff ?? backoff },
             },
             (settings.Name, settings.Key),
             durable,

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 
@@ -30,8 +31,8 @@ internal sealed class JobLoop(
     /// <summary>The number of nodes that each suspended job had.</summary>
     private readonly Dictionary<(uint Number, long Resumed), int> _suspended = [];
 
-    /// <summary>The start of the outage in which each job was suspended.</summary>
-    private readonly Dictionary<(uint Number, long Resumed), DateTimeOffset?> _outages = [];
+    /// <summary>The start of the outage in which each job's last turn ended, and the aborts that had counted until then.</summary>
+    private readonly Dictionary<(uint Number, long Resumed), (DateTimeOffset? Since, int Aborts)> _outages = [];
 
     /// <summary>Runs until shutdown or failover. The job that this interrupts resumes later.</summary>
     /// <exception cref="IOException">A job's state cannot be stored.</exception>
@@ -103,7 +104,7 @@ internal sealed class JobLoop(
 
     private JobEntry Choose(JobEntry[] unfinished)
     {
-        foreach (var finished in _suspended.Keys.Except(unfinished.Select(TurnsOf)).ToArray())
+        foreach (var finished in _outages.Keys.Except(unfinished.Select(TurnsOf)).ToArray())
         {
             _suspended.Remove(finished);
             _outages.Remove(finished);
@@ -142,10 +143,9 @@ internal sealed class JobLoop(
                 job = job with { Rules = job.Rules with { GathersOnResume = true, MinimumNodes = nodes, GatheringPatience = Rejoining } };
             }
 
-            var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock)
-            {
-                EarlierOutage = _outages.GetValueOrDefault(TurnsOf(entry)),
-            };
+            var (outage, aborts) = _outages.GetValueOrDefault(TurnsOf(entry));
+            job = job with { Rules = job.Rules with { Backoff = RunBackoff.Queued with { EarlierAborts = aborts } } };
+            var turn = new JobTurn(entry, job, _sites, listener.Current, desk.Observe(events.Writer), clock) { EarlierOutage = outage };
             using var abort = CancellationTokenSource.CreateLinkedTokenSource(stop);
             var running = runner.RunAsync(job, turn, abort.Token);
             try
@@ -161,6 +161,7 @@ internal sealed class JobLoop(
             {
                 await abort.CancelAsync();
                 await Task.WhenAny(running);
+                _outages[TurnsOf(entry)] = (turn.Outage, turn.Aborts);
                 if (turn.HasCommitted)
                 {
                     _disk.Reset();
@@ -218,7 +219,6 @@ internal sealed class JobLoop(
             {
                 await SuspendAsync(entry, run, state, other, running);
                 _schedule.Yield(entry, state, sites);
-                _outages[TurnsOf(entry)] = turn.Outage;
                 if (run.Loop.LastWord?.RunSuspended is not null)
                 {
                     events.Write("suspended", new JsonObject { ["for"] = other.Number });

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DemoFl.Coordinator;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -24,9 +23,13 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private volatile Fault? _fault;
     private volatile bool _hasAdvanced;
     private volatile bool _hasCommitted;
+    private volatile int _aborts = job.Rules.Backoff?.EarlierAborts ?? 0;
     private long _lastProgress = clock.GetTimestamp();
 
     public bool HasCommitted => _hasCommitted;
+
+    /// <summary>The consecutive aborts that had counted at the last fault at a party.</summary>
+    public int Aborts => _aborts;
 
     /// <summary>The start of the outage that the job's earlier turns ended in, or null.</summary>
     public DateTimeOffset? EarlierOutage { get; init; }
@@ -57,16 +60,17 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             case CoordinatorEvent.WaitingForRecovery recovery:
                 // A round that only probes for a recovery is no progress.
                 (_hasAdvanced, _fault) = (_hasCommitted, new Fault(recovery, _fault?.First ?? clock.GetUtcNow(), clock.GetUtcNow()));
+                _aborts = recovery.Aborts;
                 break;
             case CoordinatorEvent.WaitingForNodes or CoordinatorEvent.WaitingForCandidates or CoordinatorEvent.WaitingForParties:
                 _lack = happened;
                 break;
             case CoordinatorEvent.Committed:
                 _refusals.Clear();
-                (_hasCommitted, _fault) = (true, null);
+                (_hasCommitted, _fault, _aborts) = (true, null, 0);
                 break;
             case CoordinatorEvent.Calibrated:
-                _fault = null;
+                (_fault, _aborts) = (null, 0);
                 break;
             case CoordinatorEvent.Refused refused:
                 _refusals[NameOf(refused.Node)] = $"refused: {refused.Reason}";
@@ -93,7 +97,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             // A probe that does not fail soon has most likely found the parties recovered.
             bool isPaused = status.Phase == nameof(CoordinatorPhase.BackingOff);
             bool isHeld = status.Phase == nameof(CoordinatorPhase.Held);
-            if (_fault is { } fault && !isHeld && (isPaused || clock.GetUtcNow() - fault.Probed < JobSchedule.Grace))
+            var fault = isHeld ? null : _fault;
+            if (fault is not null && (isPaused || (fault.Last.Pause is not null && clock.GetUtcNow() - fault.Probed < JobSchedule.Grace)))
             {
                 return LookAt(fault, isPaused);
             }
@@ -143,7 +148,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private (TurnState State, string Waiting) LookAt(Fault fault, bool isPaused)
     {
         var reasons = fault.Last.Faults.Select(f => KeyValuePair.Create(NameOf(f.Node), DroppedRow.OfRefusal(f.Reason).Reason)).ToArray();
-        Waits = [.. reasons.Select(r => new JobWait(r.Key, RunBackoff.IsDiskFault(r.Value) ? JobWait.NodeDisk : JobWait.Trainer))];
+        Waits = [.. reasons.Select(r => new JobWait(r.Key, DropReasons.IsDiskFault(r.Value) ? JobWait.NodeDisk : JobWait.Trainer))];
         var (stalled, counts) = (clock.GetUtcNow() - fault.First, fault.Last.AttemptsLeft is not null);
         bool isIdle = isPaused && !counts;
         var deadline = isIdle && job.GatherDeadline > TimeSpan.Zero ? Outage + job.GatherDeadline : null;

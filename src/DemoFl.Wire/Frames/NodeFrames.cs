@@ -18,6 +18,7 @@ public static class NodeFrames
             VectorDelivered = new V1.VectorDelivered { Round = m.Round.Value, NonceHash = Field.Of(m.NonceHash) },
         },
         NodeMessage.Declined m => new Frame { Declined = new V1.Declined { Round = m.Round.Value, Reason = Shortened(m.Reason) } },
+        NodeMessage.Availability m => new Frame { Availability = new V1.Availability { Outage = Shortened(m.Outage ?? "") } },
         NodeMessage.HoldingsReported m => new Frame
         {
             HoldingsReported = new V1.HoldingsReported
@@ -54,6 +55,8 @@ public static class NodeFrames
         Frame.FrameOneofCase.VectorDelivered => new NodeMessage.VectorDelivered(
             new Round(frame.VectorDelivered.Round), Field.Hash(frame.VectorDelivered.NonceHash, "vector_delivered.nonce_hash")),
         Frame.FrameOneofCase.Declined => new NodeMessage.Declined(new Round(frame.Declined.Round), Field.Text(frame.Declined.Reason, "declined.reason")),
+        Frame.FrameOneofCase.Availability => new NodeMessage.Availability(
+            frame.Availability.Outage.Length == 0 ? null : Field.Text(frame.Availability.Outage, "availability.outage")),
         Frame.FrameOneofCase.HoldingsReported => new NodeMessage.HoldingsReported(
             new Round(frame.HoldingsReported.Round), Field.Attempt(frame.HoldingsReported.Attempt, "attempt"),
             Field.List(frame.HoldingsReported.Holdings, "holdings", WireLimits.MaxParties, h => Field.Node(h, "holdings"))),

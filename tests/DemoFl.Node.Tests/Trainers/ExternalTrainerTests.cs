@@ -91,17 +91,21 @@ public sealed class ExternalTrainerTests : FolderTests
         Assert.Equal(100, (await trainer.TrainAsync(new float[15], Some.Spec(round: 2), CancellationToken.None)).SampleCount);
     }
 
-    [Fact]
-    public async Task TrainAsync_TrainerThatHangs_IsGivenUpInTime()
+    [Theory]
+    [InlineData(false, "'upload-deadline' raised")]
+    [InlineData(true, "'deadline-cap' raised")]
+    public async Task TrainAsync_TrainerThatHangs_IsGivenUpInTime(bool hasCap, string advice)
     {
         await using var fake = await new FakeTrainer((_, _, _, context) => Task.Delay(Timeout.Infinite, context.CancellationToken))
             .StartAsync();
         using var trainer = await JoinedAsync(fake);
+        await trainer.ObjectionAsync(FakeTrainer.Job with { LeastUploadTime = hasCap ? TimeSpan.Zero : null }, CancellationToken.None);
         var spec = Some.Spec() with { UploadDeadline = TimeSpan.FromSeconds(0.5) };
 
         var failure = await Assert.ThrowsAsync<TrainerException>(() => trainer.TrainAsync(new float[15], spec, CancellationToken.None));
 
         Assert.Contains("did not finish within 0.45 s", failure.Message, StringComparison.Ordinal);
+        Assert.Contains(advice, failure.Message, StringComparison.Ordinal);
     }
 
     /// <summary>Apart from the test above, whose short deadline can pass before the call reaches the trainer.</summary>

@@ -9,6 +9,9 @@ public sealed class BackoffTests
         Backoff = new BackoffRules(Enum.Parse<DeclineKind>, WaitsForOutages: true),
     };
 
+    private static readonly NodeMessage.Availability Down = new(nameof(DeclineKind.Outage));
+    private static readonly NodeMessage.Availability Up = new(null);
+
     private CoordinatorUnderTest _coordinator = null!;
 
     [Fact]
@@ -20,7 +23,7 @@ public sealed class BackoffTests
 
         Assert.Equal(new Round(31), _coordinator.CommitOpenRound().Reports<CoordinatorEvent.Committed>().Round);
         var waiting = Abort(DeclineKind.Outage).Reports<CoordinatorEvent.WaitingForRecovery>();
-        Assert.Equal((Some.Node(2), 1.0, null), (Assert.Single(waiting.Faults).Node, waiting.Pause.TotalSeconds, waiting.AttemptsLeft));
+        Assert.Equal((Some.Node(2), 1.0, null), (Assert.Single(waiting.Faults).Node, waiting.Pause?.TotalSeconds, waiting.AttemptsLeft));
     }
 
     [Fact]
@@ -61,7 +64,83 @@ public sealed class BackoffTests
     }
 
     [Fact]
-    public void Outage_BeyondThePartyDeadline_EndsTheRunAsItsTaskSays()
+    public void ReportedOutage_OpensNoRoundUntilEveryNeededPartyHasRecovered()
+    {
+        Start(Queued);
+        Array.ForEach([1, 2], node => _coordinator.Say(node, Down));
+        Assert.Equal([1, 2], Awaited(Abort(DeclineKind.Outage, DeclineKind.Outage)));
+        _coordinator.PassDeadline();
+        Assert.Equal(CoordinatorPhase.BackingOff, _coordinator.Machine.Phase);
+
+        Assert.Equal([2], Awaited(_coordinator.Say(1, Up)));
+        Assert.Equal(new Round(2), _coordinator.Say(2, Up).Says<ServerMessage.RoundOpened>().Spec.Round);
+    }
+
+    [Fact]
+    public void ReportedOutage_ThatEndsAtOnceAndRecurs_StillBacksOff()
+    {
+        Start(Queued);
+        double Flap()
+        {
+            _coordinator.Say(2, Down);
+            return PauseAfter([.. Abort(DeclineKind.Outage), .. _coordinator.Say(2, Up)]);
+        }
+
+        Assert.Equal([1.0, 2, 4], [Flap(), Flap(), Flap()]);
+    }
+
+    [Fact]
+    public void ReportedOutage_WhenAnotherNodeJoins_IsNotWaitedFor()
+    {
+        Start(Queued);
+        _coordinator.Say(2, Down);
+        Abort(DeclineKind.Outage);
+        _coordinator.PassDeadline();
+        Assert.True(_coordinator.Arrive(5).Silent<ServerMessage.RoundOpened>());
+        _coordinator.Keyed(5).Says<ServerMessage.RoundOpened>();
+    }
+
+    [Fact]
+    public void ReportedOutage_BesideASparePartyThatRefuses_IsWaitedForAfterTheSecondRefusal()
+    {
+        _coordinator = new CoordinatorUnderTest(Queued with { MinimumNodes = 4 });
+        _coordinator.ToUploading(4);
+        _coordinator.Say(2, Down);
+        List<CoordinatorEffect> Fail() =>
+            [.. _coordinator.Say(3, new NodeMessage.Declined(_coordinator.Spec.Round, "Refusal")), .. Abort(DeclineKind.Outage)];
+
+        Assert.Equal(1, PauseAfter(Fail()));
+        Assert.Equal([2], Awaited(Fail()));
+    }
+
+    [Theory]
+    [InlineData(false, DeclineKind.Outage)]
+    [InlineData(true, DeclineKind.Refusal)]
+    public void ReportedOutage_InASingleRunOrBesideARefusal_IsNotWaitedFor(bool isQueued, DeclineKind other)
+    {
+        Start(Queued with { Backoff = Queued.Backoff! with { WaitsForOutages = isQueued } });
+        _coordinator.Say(2, Down);
+        Assert.Equal(20, RoundsUntilTheEnd(DeclineKind.Outage, other));
+    }
+
+    [Fact]
+    public void ReportedOutage_UnderAnEpsilon_IsWaitedForAndKeepsTheAbortLimitAcrossTurns()
+    {
+        var backoff = Queued.Backoff! with { EarlierAborts = 1 };
+        Start(Queued with { Noise = new NoiseTerms(1, 100, 1, PrivacyUnit.Record), MaxConsecutiveAborts = 3, Backoff = backoff });
+        _coordinator.Say(2, Down);
+        Assert.Equal(2, Wait(Abort(DeclineKind.Outage)).Aborts);
+        _coordinator.Wait(TimeSpan.FromHours(3));
+        _coordinator.Say(2, Up).Says<ServerMessage.RoundOpened>();
+
+        Abort(DeclineKind.Outage);
+        Assert.Equal(CoordinatorPhase.Finished, _coordinator.Machine.Phase);
+    }
+
+    [Theory]
+    [InlineData(false, 8)]
+    [InlineData(true, 1)]
+    public void Outage_BeyondThePartyDeadline_EndsTheRunAsItsTaskSays(bool isReported, ulong rounds)
     {
         var question = new SubjectQuestion(new SubjectTerms("sum", Some.Hash("sum"), 1))
         {
@@ -72,17 +151,28 @@ public sealed class BackoffTests
         var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, new NextStep.Ask(question)), entropy: 1);
         var (now, effects) = (TimeSpan.Zero, new List<CoordinatorEffect>());
         ForAll(i => new CoordinatorInput.NodeArrived(Some.Node(i), $"node-{i}", Some.Incarnation(i), CanLead: true));
-        while (machine.Phase == CoordinatorPhase.InRound && now < TimeSpan.FromHours(1))
+        for (int step = 0; machine.Phase != CoordinatorPhase.Finished && step < 100; step++)
         {
+            ForAll(i => new CoordinatorInput.NodeSaid(Some.Node(i), isReported ? Down : Up));
             var declined = new NodeMessage.Declined(machine.Round, nameof(DeclineKind.Outage));
             ForAll(i => new CoordinatorInput.NodeSaid(Some.Node(i), declined));
             machine.Step(new CoordinatorInput.Tick(), now = machine.NextDeadline ?? now, effects);
         }
 
         Assert.Equal((100.0, "it ends with what it has"), (now.TotalSeconds, effects.OfType<CoordinatorEffect.Finish>().Single().Reason));
+        Assert.Equal(new Round(rounds), machine.Round);
 
         void ForAll(Func<int, CoordinatorInput> input) => Array.ForEach([0, 1, 2], i => machine.Step(input(i), now, effects));
     }
+
+    private static CoordinatorEvent.WaitingForRecovery Wait(List<CoordinatorEffect> effects) =>
+        effects
+            .OfType<CoordinatorEffect.Report>()
+            .Select(report => report.Event)
+            .OfType<CoordinatorEvent.WaitingForRecovery>()
+            .Single(waiting => waiting.Pause is null);
+
+    private static int[] Awaited(List<CoordinatorEffect> effects) => [.. Wait(effects).Faults.Select(f => Some.NumberOf(f.Node)).Order()];
 
     private void Start(CoordinatorRules rules)
     {

@@ -30,19 +30,46 @@ public sealed class PassingFaultTests : FolderTests
         Assert.Equal(JobState.Succeeded, (await service.UntilAsync(1, JobStore.IsOver)).State);
     }
 
-    [Fact]
-    public async Task Job_WhoseOutageLasts_FailsAtItsGatherDeadline()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Job_WhoseOutageLasts_FailsAtItsGatherDeadline(bool isReported)
     {
         await using var service = await TestService.StartAsync(Folder.Path);
         await service.SubmitAsync();
         var node = await service.JoinAsync("alice");
         await CommitAsync(service, node, 1);
+        await OpenedAsync(service, 2);
         var began = service.Clock.GetUtcNow();
-        await DeclineAsync(service, node, Unreachable, TimeSpan.FromSeconds(20), (_, _) => false);
+        await (isReported ? node.SayAsync(new NodeMessage.Availability(Unreachable)) : Task.CompletedTask);
+        ulong last = await DeclineAsync(service, node, Unreachable, TimeSpan.FromSeconds(20), (_, _) => false);
 
         var job = await service.ShowAsync(1);
         Assert.Equal($"gather-deadline passed: too few parties can answer; alice ({Unreachable})", job.Reason);
         Assert.True(service.Clock.GetUtcNow() - began >= TestService.GatherDeadline);
+        Assert.Equal(isReported, last == 2);
+    }
+
+    [Fact]
+    public async Task Job_ThatIsSetAsideInAnOutage_KeepsItsCountOfAborts()
+    {
+        await using var service = await TestService.StartAsync(Folder.Path);
+        await service.SubmitAsync();
+        var node = await service.JoinAsync("alice");
+        await OpenedAsync(service, 1);
+        await node.SayAsync(new NodeMessage.Declined(new Round(1), "no"));
+        await OpenedAsync(service, 2);
+        await node.SayAsync(new NodeMessage.Availability(Unreachable));
+        await node.SayAsync(new NodeMessage.Declined(new Round(2), Unreachable));
+        await service.SubmitAsync();
+        await service.UntilAsync(2, job => job.State == JobState.Running, Step);
+        await service.Jobs.StopAsync(new JobNumber { Number = 2 }, ScriptedJobs.Call);
+        await service.UntilAsync(1, job => job.State == JobState.Running);
+
+        node = await service.JoinAsync("alice", node.Key);
+        await OpenedAsync(service, 3);
+        await node.SayAsync(new NodeMessage.Declined(new Round(3), "no"));
+        Assert.StartsWith("2 rounds in a row", (await service.UntilAsync(1, JobStore.IsOver)).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,6 +111,8 @@ public sealed class PassingFaultTests : FolderTests
         string checkpoint = Folder["jobs/0001/checkpoints/round-000001.safetensors"];
         byte[] whole = await File.ReadAllBytesAsync(checkpoint);
         await File.WriteAllBytesAsync(checkpoint, whole[..^1]);
+        Assert.Equal(409, await service.OperateAsync("resume/1"));
+        File.Delete(checkpoint);
         Assert.Equal(409, await service.OperateAsync("resume/1"));
         await File.WriteAllBytesAsync(checkpoint, whole);
         Folder.Write("jobs/0001/model.json", "of the earlier end");

@@ -88,6 +88,7 @@ internal static class Samples
         new NodeMessage.LeaderRefused(Round, "no"),
         new NodeMessage.ReplacementAgreed(Round, Agreement(0)),
         new NodeMessage.Resealed(Round, new Term(5)),
+        new NodeMessage.Availability("not now"),
         new NodeMessage.HolderSilent(Round, new Slot(2)),
         new NodeMessage.Voted(Term, [Node(2), Node(0), Node(1)]),
     ];
