@@ -100,7 +100,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
     public static async Task<InstitutionParts> OpenAsync(
         InstitutionSettings settings, Job job, IInstitutionObserver observer, Action<ILoggingBuilder> logging, TimeProvider clock)
     {
-        Directory.CreateDirectory(settings.Folder);
+        PrivateFolder.Create(settings.Folder);
         var parts = new InstitutionParts(settings, job, observer, LoggerFactory.Create(logging), clock);
         try
         {

@@ -52,6 +52,7 @@ internal sealed class NodeLoop : IDisposable
         var training = new TrainingParty(TrainAsync, _watch, spares)
         {
             Tensors = session.Job.Tensors, Validator = options.Trainer as IValidator, IsRepeatable = options.IsRepeatable,
+            Dither = new UpdateDither(options.Dither, options.Name),
         };
         var others = (options.Trainer as IAnswersSubjects)?.Subjects.UnionBy(options.Subjects, handler => handler.Key) ?? options.Subjects;
         _subjects = new TaskHandlers(

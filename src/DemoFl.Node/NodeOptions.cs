@@ -111,6 +111,9 @@ public sealed record NodeOptions
     /// <inheritdoc cref="TrainingPlan.IsRepeatable"/>
     internal bool IsRepeatable { get; init; }
 
+    /// <inheritdoc cref="Learning.DitherSource"/>
+    internal Learning.DitherSource Dither { get; init; }
+
     /// <summary>What is wrong with these options, one line each.</summary>
     public IReadOnlyList<string> Errors()
     {

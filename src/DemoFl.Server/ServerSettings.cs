@@ -22,6 +22,9 @@ public sealed record ServerSettings
     /// <summary>The port of the HTTP/1.1 pages, a port of their own; 0 takes a free one, null has none.</summary>
     public int? HttpPort { get; init; }
 
+    /// <summary>Whether the pages are served over TLS too, with the same certificate. No client certificate is required there.</summary>
+    public bool HttpTls { get; init; }
+
     /// <summary>The TLS certificate with its key, or null for plaintext.</summary>
     public X509Certificate2? Certificate { get; init; }
 
@@ -105,6 +108,11 @@ public sealed record ServerSettings
         if (Shown is null && ClientAuthority is not null)
         {
             errors.Add("--tls-client-ca asks for certificates, and there is no TLS to show them in. Give --tls-cert and --tls-key.");
+        }
+
+        if (HttpTls && (Shown is null || HttpPort is null))
+        {
+            errors.Add("--http-tls serves the HTTP port with the server's certificate. Give --http-port, --tls-cert and --tls-key.");
         }
 
         if (Port is < 0 or > 65535)

@@ -28,10 +28,11 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
 
     /// <summary>Encodes by the widest registers that this processor is fast with.</summary>
     /// <inheritdoc cref="Quantise{T}"/>
-    public int Quantise(ReadOnlySpan<float> before, ReadOnlySpan<float> after, ReadOnlySpan<byte> random, Span<byte> words) =>
-        Vector512.IsHardwareAccelerated ? Quantise<Doubles512>(before, after, random, words) :
-        Vector256.IsHardwareAccelerated ? Quantise<Doubles256>(before, after, random, words) :
-        Quantise<Doubles128>(before, after, random, words);
+    public int Quantise(
+        ReadOnlySpan<float> before, ReadOnlySpan<float> after, ReadOnlySpan<byte> random, Span<byte> words, ReadOnlySpan<float> dither) =>
+        Vector512.IsHardwareAccelerated ? Quantise<Doubles512>(before, after, random, words, dither) :
+        Vector256.IsHardwareAccelerated ? Quantise<Doubles256>(before, after, random, words, dither) :
+        Quantise<Doubles128>(before, after, random, words, dither);
 
     /// <summary>Encodes as many coordinates as fill whole registers.</summary>
     /// <typeparam name="T">The registers; every width gives the same bytes.</typeparam>
@@ -39,9 +40,12 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
     /// <param name="after">W_i, d values.</param>
     /// <param name="random">4 random bytes for each coordinate.</param>
     /// <param name="words">Room for d words of the ring, of any alignment.</param>
+    /// <param name="dither">Added to each difference; empty for none.</param>
     /// <returns>How many that were; 0 if one of them is not finite, and then the words mean nothing.</returns>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
-    public int Quantise<T>(ReadOnlySpan<float> before, ReadOnlySpan<float> after, ReadOnlySpan<byte> random, Span<byte> words)
+    public int Quantise<T>(
+        ReadOnlySpan<float> before, ReadOnlySpan<float> after, ReadOnlySpan<byte> random, Span<byte> words,
+        ReadOnlySpan<float> dither = default)
         where T : struct, IDoubles<T>
     {
         var ring = encoding.Ring;
@@ -51,6 +55,7 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
         // Slices are checked here; what is read by reference below is not.
         ref var origins = ref MemoryMarshal.GetReference(before.IsEmpty ? before : before[..count]);
         ref var values = ref MemoryMarshal.GetReference(after);
+        ref var noise = ref MemoryMarshal.GetReference(dither.IsEmpty ? dither : dither[..count]);
         ref var bits = ref MemoryMarshal.GetReference(random[..(count * sizeof(uint))]);
         ref var target = ref MemoryMarshal.GetReference(words[..((int)ring / 8 * count)]);
 
@@ -69,6 +74,9 @@ internal struct BlockQuantiser(Encoding encoding, double weight)
                 AskAhead(ref Unsafe.Add(ref origins, at));
                 delta -= T.Load(ref origins, at);
             }
+
+            if (!dither.IsEmpty)
+                delta += T.Load(ref noise, at);
 
             var value = weights * delta;
             var scaled = value * unitsPerValue;

@@ -6,7 +6,8 @@ namespace DemoFl.Sharing;
 /// </summary>
 /// <remarks>
 /// Limits are powers of two, given by their exponents. The encoding owns the last <see cref="LaneCount"/> counters: overflows, then
-/// the <see cref="Magnitude"/> of each tensor's weighted update.
+/// the <see cref="Magnitude"/> of each tensor's weighted update. Each value of a tensor that changed gets a secret dither of up to half a
+/// float32 step.
 /// </remarks>
 /// <param name="parties">n_max, the number of parties selected for the round.</param>
 /// <param name="tensors">The position of each tensor in the vector.</param>
@@ -76,6 +77,18 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
         IRoundingSource random,
         RingVector vector,
         RingVector lanes
+    ) => Write(before, after, count, limits, random, dither: random, vector, lanes);
+
+    /// <summary>Likewise with a separate source for the <see cref="Dither"/>; null for no dither.</summary>
+    internal void Write(
+        ReadOnlySpan<float> before,
+        ReadOnlySpan<float> after,
+        long count,
+        IReadOnlyList<int> limits,
+        IRoundingSource random,
+        IRoundingSource? dither,
+        RingVector vector,
+        RingVector lanes
     )
     {
         double[] magnitudes = WriteMagnitudes(before, after, count, lanes);
@@ -119,7 +132,7 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
         void Encode(int t, ReadOnlySpan<float> old, ReadOnlySpan<float> trained, RingVector words, int offset)
         {
             var encoding = new Encoding(words.Ring, parties, limits[t]);
-            FixedPoint.EncodeAt(old, trained, count, encoding, random, words, offset);
+            FixedPoint.EncodeAt(old, trained, count, encoding, random, words, offset, dithering: magnitudes[t] > 0 ? dither : null);
             if (isNonNegative[t])
             {
                 KeepNonNegative(old, count * encoding.UnitsPerValue, words, offset);

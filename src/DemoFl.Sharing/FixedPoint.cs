@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 using System.Security.Cryptography;
 
@@ -125,8 +126,10 @@ public static class FixedPoint
         Encoding encoding,
         IRoundingSource rounding,
         RingVector target, int offset,
-        (int Start, RingVector? Vector) blockOf = default)
+        (int Start, RingVector? Vector) blockOf = default,
+        IRoundingSource? dithering = null)
     {
+        Span<float> dither = stackalloc float[dithering is null ? 0 : PieceLength];
         Span<byte> random = stackalloc byte[PieceLength * RoundingBytesPerCoordinate];
         var blocks = new BlockQuantiser(encoding, weight);
         var quantiser = new Quantiser(encoding, weight);
@@ -134,11 +137,13 @@ public static class FixedPoint
         {
             var length = Math.Min(PieceLength, after.Length - start);
             rounding.Fill(random[..(length * RoundingBytesPerCoordinate)]);
+            if (dithering is not null) Dither.Draw(after.Slice(start, length), dithering, dither[..length]);
             var done = !FitsBlocks(target.Ring) ? 0 : blocks.Quantise(
                 before.IsEmpty ? before : before.Slice(start, length),
                 after.Slice(start, length),
                 random,
-                target.Bytes[((offset + start) * target.WordSize)..]);
+                target.Bytes[((offset + start) * target.WordSize)..],
+                dither);
             for (var i = start + done; i < start + length; i++)
             {
                 var delta = before.IsEmpty ? after[i] : (double)after[i] - before[i];
@@ -150,11 +155,12 @@ public static class FixedPoint
                 }
 
                 var bits = BinaryPrimitives.ReadUInt32LittleEndian(random[((i - start) * RoundingBytesPerCoordinate)..]);
-                target.SetAt(offset + i, quantiser.Quantise(delta, bits));
+                target.SetAt(offset + i, quantiser.Quantise(dither.IsEmpty ? delta : delta + dither[i - start], bits));
             }
         }
 
         CryptographicOperations.ZeroMemory(random);
+        CryptographicOperations.ZeroMemory(MemoryMarshal.AsBytes(dither));
         return new EncodeResult(blocks.ClippedCount + quantiser.ClippedCount);
     }
 

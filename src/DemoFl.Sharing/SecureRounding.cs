@@ -20,6 +20,9 @@ public sealed class SecureRounding : IRoundingSource, IDisposable
         CryptographicOperations.ZeroMemory(key);
     }
 
+    /// <summary>Repeats the stream of a seed. It is no secret from anyone who knows the seed.</summary>
+    internal SecureRounding(ReadOnlySpan<byte> seed) => _stream = AesCtr.Create(SHA256.HashData(seed).AsSpan(0, AesCtr.KeySize));
+
     /// <inheritdoc/>
     /// <exception cref="ObjectDisposedException">The instance was disposed.</exception>
     public void Fill(Span<byte> bytes) => _stream.Fill(bytes);

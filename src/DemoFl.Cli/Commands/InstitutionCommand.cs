@@ -108,7 +108,7 @@ internal static class InstitutionCommand
             throw new CliException(string.Join(Environment.NewLine, errors));
         }
 
-        RunPlace.Make(settings.Folder, "--folder");
+        RunPlace.MakePrivate(settings.Folder);
         if (!StoredJob.HasRun(folder))
         {
             JobRecord.Write(folder, values);
@@ -180,7 +180,7 @@ internal static class InstitutionCommand
         var terms = LedgerJob.TermsOf(job, data.Train, Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers));
         var criterion = LedgerJob.StopOf(job, () => job.Given.ContainsKey("data") ? LedgerJob.Load(job).Test : null);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
-        RunPlace.Make(folder, "--folder");
+        RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         LedgerCommand.Warn(job, parsed);
         DisclosureGate? gate = null;

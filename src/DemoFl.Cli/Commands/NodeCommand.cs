@@ -52,6 +52,10 @@ internal static class NodeCommand
     private static readonly Option<bool> WithText = SharedOptions.WithText();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
     private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
+    private static readonly Option<Learning.DitherSource> Dither = new("--dither")
+    {
+        Description = "Source of the dither in exact averaging. For use by a parent process.", Hidden = true,
+    };
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
@@ -97,7 +101,7 @@ internal static class NodeCommand
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
             Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable,
+            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable, Dither,
         };
         Data.AddTo(command);
         Trust.AddTo(command);
@@ -127,7 +131,7 @@ internal static class NodeCommand
             Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
             MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,
             Stays = parsed.GetValue(Stay), RequiresApproval = parsed.GetValue(RequireApproval), KeepsModels = parsed.GetValue(KeepModel),
-            KeepsTrying = parsed.GetValue(KeepTrying),
+            KeepsTrying = parsed.GetValue(KeepTrying), Dither = parsed.GetValue(Dither),
             ModelSaved = (name, path) => ShowModel(events, name, path), IsRepeatable = parsed.GetValue(Repeatable),
             Started = () =>
             {

@@ -23,6 +23,10 @@ internal sealed class ServerOptions
     {
         Description = "Port of the web console and the other HTTP pages (/, /status.json, /healthz, /readyz, /metrics). Default: disabled.",
     };
+    private readonly Option<bool> _httpTls = new("--http-tls")
+    {
+        Description = "Serve the HTTP port over TLS, with the certificate of --tls-cert.",
+    };
     private readonly Option<DirectoryInfo> _folder = new("--folder")
     {
         Description = "Run folder: journal and checkpoints.",
@@ -79,6 +83,7 @@ internal sealed class ServerOptions
             _listen,
             _port,
             _httpPort,
+            _httpTls,
             _folder,
             _resume,
             _startOrResume,
@@ -127,7 +132,7 @@ internal sealed class ServerOptions
         }
 
         RestoreTarget.RequireComplete(folder);
-        RunPlace.Make(folder, "--folder");
+        RunPlace.MakePrivate(folder);
         using var key = IdentityKey.LoadOrCreate(parsed.GetValue(_key)?.FullName ?? Path.Combine(folder, "server.key"));
         var events = parsed.GetValue(_json) ? new EventLines(Console.Out) : null;
         string? token = parsed.GetValue(_adminTokenFile)?.FullName ?? (hasOperators ? Path.Combine(folder, "admin.token") : null);
@@ -154,6 +159,7 @@ internal sealed class ServerOptions
                 : throw new CliException($"--listen {parsed.GetValue(_listen)} is not an IP address, such as 127.0.0.1 or 0.0.0.0."),
             Port = parsed.GetValue(_port),
             HttpPort = parsed.GetValue(_httpPort),
+            HttpTls = parsed.GetValue(_httpTls),
             Chain = _tls.Files(parsed)?.LoadChain(),
             CertificateFiles = _tls.Files(parsed),
             ClientAuthority = parsed.GetValue(_tlsClientAuthority) is { } clients

@@ -8,8 +8,8 @@ using DemoFl.V1;
 namespace DemoFl.Relay.Backups;
 
 /// <summary>
-/// A job's record, inputs and results in a backup. They are the whole backup of a job without a run: a queued job, or one that this server
-/// of a cluster has only copied from the others.
+/// A job's record, inputs and results in a backup. They are the whole backup of a job without a run: a queued job, a failed query, or
+/// one that this server of a cluster has only copied from the others.
 /// </summary>
 internal static class JobImage
 {
@@ -24,7 +24,13 @@ internal static class JobImage
         }
 
         // The record first: the journal of a job that finishes meanwhile is then no older.
-        var final = RecordIn([RunImage.Read(folder, JobFolder.Record)])?.Results.FirstOrDefault(f => JobFolder.IsCheckpoint(f.Name));
+        var job = RecordIn([RunImage.Read(folder, JobFolder.Record)]);
+        if (JobFolder.DiscardsSums(job))
+        {
+            return false;
+        }
+
+        var final = job?.Results.FirstOrDefault(f => JobFolder.IsCheckpoint(f.Name));
         var commit = RunProgress.Replay(Journal.Peek(journal).Records, journal).LastCommit;
         return final is null
             || (
@@ -38,7 +44,7 @@ internal static class JobImage
     public static List<ImageEntry> Take(string folder)
     {
         List<ImageEntry> entries = [RunImage.Read(folder, JobFolder.Record)];
-        var present = Listed(RecordIn(entries)).Where(file => File.Exists(Path.Combine(folder, file.Name)));
+        var present = JobFolder.Listed(RecordIn(entries)).Where(file => File.Exists(Path.Combine(folder, file.Name)));
         entries.AddRange([.. present.Select(file => RunImage.Read(folder, file.Name))]);
         RequireIntact(entries, name => Path.Combine(folder, name));
         return entries;
@@ -47,7 +53,7 @@ internal static class JobImage
     /// <summary>The files that differ from their hashes in the record, and the records and JSON results that cannot be parsed.</summary>
     public static IEnumerable<string> Damaged(IReadOnlyList<ImageEntry> entries)
     {
-        var listed = Listed(RecordIn(entries));
+        var listed = JobFolder.Listed(RecordIn(entries)).ToArray();
         var wrong = listed.Where(file => entries.FirstOrDefault(e => e.Name == file.Name)?.Content.Hash.ToString() != file.Sha256);
         var unlisted = entries.Where(entry => listed.All(file => file.Name != entry.Name));
         return wrong.Select(file => file.Name).Concat(unlisted.Where(entry => !Parses(entry)).Select(entry => entry.Name));
@@ -89,8 +95,6 @@ internal static class JobImage
             DurableFile.Write(Path.Combine(folder, JobFolder.Record), stream => stream.Write(record));
         }
     }
-
-    private static JobFileInfo[] Listed(JobEntry? job) => job is null ? [] : [.. job.Inputs, .. job.Results];
 
     private static JobEntry? RecordIn(IReadOnlyList<ImageEntry> entries) =>
         entries.FirstOrDefault(e => e.Name == JobFolder.Record) is { } record ? JobRecordFile.Parse(record.Content.ToArray()) : null;

@@ -39,7 +39,7 @@ internal static class RestoreTarget
     public static T Fill<T>(string folder, Func<string, T> fill)
     {
         RequireEmpty(folder);
-        DurableFile.SyncDirectory(Directory.CreateDirectory(folder).Parent?.FullName ?? folder);
+        DurableFile.SyncDirectory(PrivateFolder.Create(folder).Parent?.FullName ?? folder);
         string staging = Path.Combine(folder, Staging);
         using var marker = new FileStream(Path.Combine(folder, Marker), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         T result;

@@ -23,6 +23,23 @@ internal static partial class JobFolder
     /// <summary>Whether clients may have the file. A task's raw state holds sums that its result may suppress.</summary>
     public static bool IsPublished(string name) => !name.EndsWith(CheckpointSeries.States, StringComparison.Ordinal);
 
+    /// <summary>Whether the job is a query that has failed. Its sums can hold the small counts for which it was refused.</summary>
+    public static bool DiscardsSums(JobEntry? job) => job is { State: JobState.Failed, HasModel: false };
+
+    /// <summary>The inputs and results in a job's record. Release 3 also listed the state of a failed query.</summary>
+    public static IEnumerable<JobFileInfo> Listed(JobEntry? job) =>
+        job?.Inputs.Concat(job.Results).Where(file => IsPublished(file.Name) || !DiscardsSums(job)) ?? [];
+
+    /// <summary>Deletes a query's states and closing sums, also those that are partly written.</summary>
+    public static void DeleteSums(string folder)
+    {
+        string[] places = [Path.Combine(folder, RunFiles.Checkpoints), Path.Combine(folder, RunFiles.Closing)];
+        foreach (string file in places.Where(Directory.Exists).SelectMany(Directory.GetFiles))
+        {
+            File.Delete(file);
+        }
+    }
+
     public static IEnumerable<string> InputsIn(string folder) => JobInput.All.Where(i => i.CopyIn(folder) is not null).Select(i => i.Name);
 
     /// <summary>The results in a folder, with the given checkpoint.</summary>

@@ -44,7 +44,7 @@ public sealed class RunFolder : IDisposable
     /// <exception cref="IOException">The folder already holds one, or cannot be written.</exception>
     public static RunFolder Create(string path, Job job, ModelSnapshot start, double clip, Retention? retention = null)
     {
-        Directory.CreateDirectory(path);
+        PrivateFolder.Create(path);
         DurableFile.SyncDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
         string journalPath = Path.Combine(path, RunFiles.Journal);
         if (File.Exists(journalPath))
@@ -175,6 +175,20 @@ public sealed class RunFolder : IDisposable
 
     /// <summary>The path of the newest committed checkpoint, or null before the first commit.</summary>
     public string? NewestCheckpoint { get; private set; }
+
+    /// <summary>Deletes a failed query's sums. The run keeps its term and round numbers, and a resume asks from the beginning.</summary>
+    internal void DiscardSums()
+    {
+        lock (_gate)
+        {
+            var start = RunProgress.Replay([_created], PathOf(RunFiles.Journal));
+            _progress = start with { LastTerm = _progress.LastTerm, LastRound = _progress.LastRound };
+            _journal.Rewrite([_created, JournalSnapshot.Of(_progress)]);
+        }
+
+        NewestCheckpoint = null;
+        JobFolder.DeleteSums(_path);
+    }
 
     /// <summary>Takes a run back that was created and never began, so that the folder can be used again.</summary>
     public void Abandon() => _journal.Delete();

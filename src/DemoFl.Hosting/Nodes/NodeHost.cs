@@ -39,6 +39,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public bool RequiresApproval { get; init; }
     public bool KeepsModels { get; init; }
     public bool IsRepeatable { get; init; }
+    public Learning.DitherSource Dither { get; init; }
     public IPEndPoint? Metrics { get; init; }
     public EventLines? Events { get; init; }
 
@@ -132,6 +133,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Policy = Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain },
             AllowedByName = Allowed,
             IsRepeatable = IsRepeatable,
+            Dither = Dither,
         };
         options = Stays || KeepsTrying ? options with { Patience = TimeSpan.MaxValue, AbsencePatience = TimeSpan.MaxValue } : options;
         return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;
@@ -151,7 +153,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Record = record,
             Books = books,
             SealedModels = (Owner.ModelsOf(options.Name), path => ModelSaved(options.Name, path)),
-            EpsilonLatch = Stays ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
+            EpsilonLatch = Stays || KeepsBook ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
         };
     }
 

@@ -92,6 +92,7 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
             .. job.Task.ConsentFor(job) is { } task ? ["--allow", task, "--min-rows", job.Texts["min-rows"]] : Array.Empty<string>(),
             .. IsAudited ? ["--policy", PolicyFile] : Array.Empty<string>(),
             "--no-book",
+            "--dither=seeded",
         ];
     }
 

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Jobs;
 using DemoFl.Ledger;
@@ -42,6 +43,14 @@ internal static class RunPlace
         }
 
         Directory.CreateDirectory(folder);
+    }
+
+    /// <summary>Makes a server's or an institution's <c>--folder</c>, private to its user.</summary>
+    /// <inheritdoc cref="Make" path="/exception"/>
+    public static void MakePrivate(string folder)
+    {
+        Make(folder, "--folder");
+        PrivateFolder.Create(folder);
     }
 
     /// <summary>Why files cannot be made in a folder, which need not be there yet, and what to do; null when they can.</summary>

@@ -34,7 +34,7 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
     /// <exception cref="InvalidDataException">A file is damaged.</exception>
     public static async Task<MarketChain> OpenAsync(MarketSettings settings, HttpClient web, TimeProvider clock, CancellationToken stop)
     {
-        string folder = Directory.CreateDirectory(settings.Folder).FullName;
+        string folder = Coordinator.Storage.PrivateFolder.Create(settings.Folder).FullName;
         var key = AccountKey.LoadOrCreate(Path.Combine(folder, "aggregator.key"));
         try
         {

@@ -17,7 +17,7 @@ internal sealed class EpsilonLatch
     private readonly HashSet<string> _datasets = [];
     private string? _folder;
 
-    /// <summary>A latch that survives restarts, for a node that runs unattended.</summary>
+    /// <summary>A latch that survives restarts.</summary>
     /// <exception cref="RecordException">The file cannot be read.</exception>
     public static EpsilonLatch In(string folder)
     {

@@ -40,8 +40,9 @@ public sealed partial class OwnerBook
 
     private string Name => Path.GetFileName(_path);
 
-    private string Outdated =>
-        $"{Name} is a stale copy of the disclosure log, as after a restored backup: other nodes have seen answers that it lacks; put the newest copy back (without one, remove the file, which allows all that was refused)";
+    private static string Outdated =>
+        "its disclosure log is a stale copy, as after a restored backup: other nodes have seen answers that it lacks; its owner must put "
+        + "the newest copy back (without one, remove the file, which allows all that was refused)";
 
     /// <summary>The salt of <see cref="ColumnVersion"/>s.</summary>
     public ulong Salt => BitConverter.ToUInt64(Key);
@@ -116,7 +117,7 @@ public sealed partial class OwnerBook
             throw new BookRefusalException(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"its dataset has spent an epsilon of {PrivacyLoss.Of(pages.Spent).EpsilonAt(cap.Delta):G3} of its lifetime privacy budget of {cap.Epsilon:G3}, and this job would make it {epsilon:G3}; ask with a smaller epsilon ({Name} is the disclosure log)"
+                    $"its dataset has spent an epsilon of {PrivacyLoss.Of(pages.Spent).EpsilonAt(cap.Delta):G3} of its lifetime privacy budget of {cap.Epsilon:G3}, and this job would make it {epsilon:G3}; ask with a smaller epsilon"
                 )
             );
         }

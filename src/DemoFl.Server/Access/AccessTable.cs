@@ -31,7 +31,6 @@ internal static class AccessTable
         ["/demofl.v1.Institution/Consider"] = new(Idle: Role.Institution, Running: Role.Institution),
         ["/demofl.v1.Institution/Recall"] = new(Idle: Role.Institution, Running: Role.Institution),
         ["/demofl.v1.Jobs/Upload"] = new(Idle: Role.Analyst, Running: Role.Analyst),
-        ["/demofl.v1.Jobs/Download"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Retry"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Resume"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Delete"] = new(Idle: Role.Analyst, Running: Role.Analyst),
@@ -40,6 +39,9 @@ internal static class AccessTable
         ["/demofl.v1.Jobs/Show"] = new(Idle: Role.Viewer, Running: Role.Viewer),
         ["/demofl.v1.Jobs/Stop"] = new(Idle: Role.Analyst, Running: Role.Analyst),
         ["/demofl.v1.Jobs/Follow"] = new(Idle: Role.Viewer, Running: Role.Viewer),
+
+        // The service gives a viewer the result tables only.
+        ["/demofl.v1.Jobs/Download"] = new(Idle: Role.Viewer, Running: Role.Viewer),
         ["/grpc.health.v1.Health/Check"] = new(Idle: Role.Anyone, Running: Role.Anyone),
         ["/grpc.health.v1.Health/Watch"] = new(Idle: Role.Anyone, Running: Role.Anyone),
 

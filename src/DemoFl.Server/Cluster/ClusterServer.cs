@@ -230,7 +230,7 @@ public sealed class ClusterServer : IAsyncDisposable
         Action<WebApplication>? map = null
     )
     {
-        Directory.CreateDirectory(settings.Server.Folder);
+        PrivateFolder.Create(settings.Server.Folder);
         var serving = settings.Server with { Colleagues = [.. settings.Servers.Members.Select(m => m.PublicKey)] };
         var listener = await Listener.StartAsync(serving, Path.Combine(serving.Folder, RunFiles.Audit), logging, clock, services, map);
         ClusterServer? server = null;

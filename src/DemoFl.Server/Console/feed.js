@@ -1,6 +1,10 @@
 // What the server says, kept up to date: by events, or by asking now and then where there is no room for another watcher.
+// An event stream cannot send a token, so a user who has signed in from another machine asks too.
+
+import { isSignedIn, request } from './session.js'
 
 const ASK_AGAIN = 5000
+const ASK_SIGNED_IN = 1000
 const MOST = { rounds: 240, log: 200 }
 
 /** Calls `changed(state)` whenever there is news. `state.link` is live, asking, waiting or lost. */
@@ -8,9 +12,15 @@ export function follow(changed) {
   const state = { link: 'waiting', run: null, load: null, nodes: new Map(), rounds: new Map(), log: new Map(), jobs: new Map(), takesJobs: false, servers: [], advice: null, offset: 0, heard: 0 }
   let events = null
   let timer = 0
+  let turn = 0
 
-  function take(text, link) {
+  function take(text, link, hasToken = false) {
     const frame = JSON.parse(text)
+    if (link === 'live' && !hasToken && frame.locked && isSignedIn()) {
+      close()
+      askWithToken()
+      return
+    }
     if (frame.whole) {
       for (const part of [state.nodes, state.rounds, state.log, state.jobs]) part.clear()
     }
@@ -21,7 +31,7 @@ export function follow(changed) {
     for (const number of state.jobs.keys()) {
       if (frame.listed?.includes(number) === false) state.jobs.delete(number)
     }
-    Object.assign(state, { listed: frame.listed, locked: frame.locked })
+    Object.assign(state, { listed: frame.listed, locked: frame.locked || hasToken })
     Object.assign(state, { link, run: frame.run ?? null, load: frame.load ?? null, takesJobs: frame.jobs !== undefined, servers: frame.servers ?? [], advice: frame.advice ?? null, offset: frame.now - Date.now(), heard: Date.now() })
     changed(state)
   }
@@ -33,11 +43,22 @@ export function follow(changed) {
 
   async function ask() {
     try {
-      take(await (await fetch('console.json')).text(), 'asking')
+      take(await (await request('console.json')).text(), 'asking', state.locked && isSignedIn())
     } catch {
       lose()
     }
     timer = setTimeout(open, ASK_AGAIN)
+  }
+
+  async function askWithToken() {
+    const mine = turn
+    try {
+      const text = await (await request('console.json')).text()
+      if (mine === turn) take(text, 'live', true)
+    } catch {
+      lose()
+    }
+    if (mine === turn) timer = setTimeout(() => (isSignedIn() ? askWithToken() : open()), ASK_SIGNED_IN)
   }
 
   function open() {
@@ -52,6 +73,7 @@ export function follow(changed) {
   }
 
   function close() {
+    turn++
     clearTimeout(timer)
     events?.close()
   }

@@ -16,6 +16,8 @@ let polled = 0
 let polling = false
 let changed = () => {}
 
+export const isSignedIn = () => Boolean(token)
+
 /** Fetches a route with the token. Throws an error whose message is for the user. */
 export async function request(path, method = 'GET') {
   const sent = token

@@ -48,9 +48,7 @@ internal static class KestrelSetup
             Through(listen, (gate, connection, next) => gate.RunGrpcAsync(connection, next));
             if (settings.Shown is not null)
             {
-                Through(listen, (gate, connection, next) => gate.RunUnshakenAsync(connection, next));
-                listen.UseHttps(listen.ApplicationServices.GetRequiredService<ServerHandshake>().Callback);
-                listen.Use(next => connection => ConnectionGate.RunShakenAsync(connection, next));
+                UseTls(listen);
             }
         });
         if (settings.HttpPort is { } port)
@@ -59,8 +57,19 @@ internal static class KestrelSetup
             {
                 listen.Protocols = HttpProtocols.Http1;
                 Through(listen, (gate, connection, next) => gate.RunPagesAsync(connection, next));
+                if (settings.HttpTls)
+                {
+                    UseTls(listen);
+                }
             });
         }
+    }
+
+    private static void UseTls(ListenOptions listen)
+    {
+        Through(listen, (gate, connection, next) => gate.RunUnshakenAsync(connection, next));
+        listen.UseHttps(listen.ApplicationServices.GetRequiredService<ServerHandshake>().Callback);
+        listen.Use(next => connection => ConnectionGate.RunShakenAsync(connection, next));
     }
 
     /// <summary>A turn makes work for about two processors: one reads the socket while the other takes what came. Few uploads leave threads over for all else.</summary>

@@ -19,10 +19,10 @@ public sealed class Server : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private volatile bool _isStopped;
 
-    private Server(Listener listener, RunFolder folder, LiveRun run, ReportFile report)
+    private Server(Listener listener, RunFolder folder, LiveRun run, ReportFile report, bool hasModel)
     {
         (_listener, _folder, _run, _report, listener.Current.Run) = (listener, folder, run, report, run);
-        Completion = RunAsync();
+        Completion = RunAsync(hasModel);
     }
 
     /// <summary>Where nodes connect, as http or https URL with the real port.</summary>
@@ -65,7 +65,8 @@ public sealed class Server : IAsyncDisposable
             var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var report = new ReportFile(settings.Folder, job.Settings, time);
             return new Server(
-                listener, folder, new LiveRun(settings, run, new JournaledRun(folder, run), progress, report.And(observer), listener, time), report);
+                listener, folder, new LiveRun(settings, run, new JournaledRun(folder, run), progress, report.And(observer), listener, time), report,
+                job.HasModel);
         }
         catch
         {
@@ -105,15 +106,26 @@ public sealed class Server : IAsyncDisposable
         _stop.Dispose();
     }
 
-    private async Task<(bool Succeeded, string Reason)> RunAsync()
+    private async Task<(bool Succeeded, string Reason)> RunAsync(bool hasModel)
     {
         try
         {
-            return await _report.UntilEndAsync(_run.RunAsync(_stop.Token), _folder);
+            return await _report.UntilEndAsync(OutcomeAsync(), _folder);
         }
         finally
         {
             _listener.Readiness.End();
+        }
+
+        async Task<(bool, string)> OutcomeAsync()
+        {
+            var (succeeded, reason) = await _run.RunAsync(_stop.Token);
+            if (!hasModel && !succeeded && !IsStopped && !_stop.IsCancellationRequested)
+            {
+                _folder.DiscardSums();
+            }
+
+            return (succeeded, reason);
         }
     }
 

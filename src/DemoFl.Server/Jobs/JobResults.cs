@@ -18,7 +18,7 @@ internal sealed partial class JobResults(JobStore store, IJobDesk desk)
     public JobEntry Conclude(JobEntry job)
     {
         string folder = Directory.CreateDirectory(store.FolderOf(job.Number)).FullName;
-        string? checkpoint = JobFolder.LastCheckpoint(folder, job.RoundsCommitted);
+        string? checkpoint = JobFolder.DiscardsSums(job) ? null : JobFolder.LastCheckpoint(folder, job.RoundsCommitted);
         new ReportDisk(Path.Combine(folder, RunReport.FileName), TimeProvider.System).Repair();
 
         // What the job's earlier end derived from its checkpoint has lost its hashes, and must not pass for a new result.

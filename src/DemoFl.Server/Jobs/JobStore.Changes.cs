@@ -126,7 +126,8 @@ internal sealed partial class JobStore
 
             // A new run would lose the committed rounds, and spend a privacy budget again.
             bool hasBegun = job.StartedUnixMs > 0 || job.RoundsWanted > 0;
-            if (hasBegun && !(Cluster?.HasRun(number) ?? JobFolder.ProgressIn(FolderOf(number))?.CommittedRounds >= job.RoundsCommitted))
+            bool hasRun = Cluster?.HasRun(number) ?? JobFolder.ProgressIn(FolderOf(number))?.CommittedRounds >= job.RoundsCommitted;
+            if ((hasBegun && !hasRun) || (JobFolder.DiscardsSums(job) && job.RoundsCommitted > 0))
             {
                 throw new JobRefusedException($"The server has no run of job {number} to resume. Use `demofl job retry {number}`.");
             }

@@ -102,7 +102,7 @@ internal sealed partial class JobStore
     /// <exception cref="IOException">The folder cannot be read or made.</exception>
     public static JobStore Open(string folder, IJobReplicator? cluster = null)
     {
-        string jobs = Directory.CreateDirectory(Path.Combine(folder, "jobs")).FullName;
+        string jobs = PrivateFolder.Restrict(PrivateFolder.Create(folder).CreateSubdirectory("jobs")).FullName;
         ScratchFolder.Delete(Path.Combine(jobs, Scratch));
         return new JobStore(jobs, cluster);
     }
@@ -117,8 +117,8 @@ internal sealed partial class JobStore
         }
     }
 
-    /// <summary>The inputs and results in a job's record.</summary>
-    public static IEnumerable<JobFileInfo> Listed(JobEntry? job) => job?.Inputs.Concat(job.Results) ?? [];
+    /// <inheritdoc cref="JobFolder.Listed"/>
+    public static IEnumerable<JobFileInfo> Listed(JobEntry? job) => JobFolder.Listed(job);
 
     public JobEntry? Find(uint number)
     {
@@ -179,6 +179,7 @@ internal sealed partial class JobStore
             _damaged.Remove(job.Number);
             _jobs[job.Number] = kept;
             Signal();
+            DiscardSums(kept, folder);
         }
     }
 
@@ -249,6 +250,15 @@ internal sealed partial class JobStore
 
     private static void Write(string path, string text) => DurableFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
 
+    /// <summary>Follows the record's write, and is repeated at each start: a crash leaves neither the sums nor a run without them.</summary>
+    private static void DiscardSums(JobEntry job, string folder)
+    {
+        if (JobFolder.DiscardsSums(job))
+        {
+            JobFolder.DeleteSums(folder);
+        }
+    }
+
     private static void Move(string source, string path)
     {
         if (source != path)
@@ -278,6 +288,7 @@ internal sealed partial class JobStore
         if (job is not null)
         {
             _jobs.Add(number, new JobEntry(job) { Folder = folder, Number = number });
+            DiscardSums(job, folder);
             return;
         }
 

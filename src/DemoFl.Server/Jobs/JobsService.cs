@@ -16,6 +16,9 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     /// <summary>Between two looks at the events of a job that runs.</summary>
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>The files that a viewer may read: a query's result tables, as <c>job show</c> prints them.</summary>
+    private static readonly string[] ResultTables = [Pages.JobDetails.ResultFile, "result.txt"];
+
     /// <summary>Found by the host, by these parameters.</summary>
     public static void Bind(ServiceBinderBase binder, V1.Jobs.JobsBase? service) => V1.Jobs.BindService(new GuardedBinder(binder), service);
 
@@ -118,6 +121,12 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
 
     public override async Task Download(JobDownloadRequest request, IServerStreamWriter<JobFilePart> responseStream, ServerCallContext context)
     {
+        bool isForViewers = request.Names.Count > 0 && request.Names.All(ResultTables.Contains);
+        if (!isForViewers && Caller.Of(context).Lacks(AccessRole.Analyst) is { } refusal)
+        {
+            throw Refused(StatusCode.PermissionDenied, refusal);
+        }
+
         var (job, cancellation) = (Finished(await CatchUpAsync(request.Number, context)), context.CancellationToken);
         JobFileInfo[] files = [.. book.FilesOf(job).Where(file => request.Names.Count == 0 || request.Names.Contains(file.Name))];
         await FetchAsync(job, files, context);

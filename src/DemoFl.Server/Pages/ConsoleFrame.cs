@@ -24,7 +24,7 @@ internal sealed record ConsoleFrame(
     /// <summary>The numbers of all listed jobs, so that a client can drop deleted ones; null as <see cref="Jobs"/> is.</summary>
     public IReadOnlyList<uint>? Listed { get; init; }
 
-    /// <summary>True if results are withheld because the request has no valid token; otherwise null.</summary>
+    /// <summary>True if results and reasons are withheld because the request has no valid token; otherwise null.</summary>
     public bool? Locked { get; init; }
 
     /// <summary>All servers that hold the run; null where this one is alone.</summary>
@@ -39,7 +39,12 @@ internal sealed record ConsoleFrame(
 /// <param name="At">When.</param>
 /// <param name="Kind">good, note, warning, bad or mended.</param>
 /// <param name="Text">For people.</param>
-internal sealed record LogRow(long Number, long At, string Kind, string Text);
+internal sealed record LogRow(long Number, long At, string Kind, string Text)
+{
+    /// <summary>Whether the text has nothing but names of nodes and progress, which anyone may see.</summary>
+    [JsonIgnore]
+    public bool IsNeutral { get; init; }
+}
 
 /// <summary>How frames are written.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]

@@ -53,15 +53,15 @@ internal sealed class FederationView
         switch (input)
         {
             case CoordinatorInput.NodeArrived m when isNews:
-                Write("note", $"{_nodes.Name(m.Node.ToString())} joined", at);
+                Write("note", $"{_nodes.Name(m.Node.ToString())} joined", at, isNeutral: true);
                 break;
             case CoordinatorInput.NodeDeparted m when isNews && before(m.Node).Slot is null:
                 // The loss of a leader is reported as such.
-                Write("warning", $"{_nodes.Name(m.Node.ToString())} left", at);
+                Write("warning", $"{_nodes.Name(m.Node.ToString())} left", at, isNeutral: true);
                 break;
             case CoordinatorInput.HoldRequested m when m.Hold != Holding:
                 Holding = m.Hold;
-                Write("note", m.Hold ? "the operator pauses the run after this round" : "the operator resumes the run", at);
+                Write("note", m.Hold ? "the operator pauses the run after this round" : "the operator resumes the run", at, isNeutral: true);
                 break;
         }
     }
@@ -123,14 +123,14 @@ internal sealed class FederationView
     {
         var first = _streak ?? committed.Round;
         _lines -= _streak is null ? 0 : 1;
-        Write("good", LogWords.Committed(first, committed), at);
+        Write("good", LogWords.Committed(first, committed), at, isNeutral: true);
         _streak = first;
     }
 
-    private void Write(string kind, string text, long at)
+    private void Write(string kind, string text, long at, bool isNeutral = false)
     {
         _streak = null;
-        _log.Put(++_lines, new LogRow(_lines, at, kind, text));
+        _log.Put(++_lines, new LogRow(_lines, at, kind, text) { IsNeutral = isNeutral });
         _log.Remove(_lines - MaxLines);
     }
 }

@@ -109,8 +109,7 @@ internal sealed class LiveUpdates(
         ?? new ConsoleFrame(NoRun, Whole: true, clock.GetUtcNow().ToUnixTimeMilliseconds(), Run: null, Load: null, [], [], []);
 
     private byte[] Json(HttpContext http, ConsoleFrame frame) => JsonSerializer.SerializeToUtf8Bytes(
-        access.MayView(http) ? frame : frame with { Locked = true, Rounds = [.. frame.Rounds.Select(r => r with { Plot = null })] },
-        ConsoleJson.Default.ConsoleFrame);
+        access.MayView(http) ? frame : AnonymousFrame.Of(frame), ConsoleJson.Default.ConsoleFrame);
 
     private static async Task<bool> NextAsync(PeriodicTimer pace, CancellationToken ended)
     {

@@ -104,10 +104,10 @@ internal sealed class Operations(CurrentRun current, ServerSettings settings, Au
         }
     }
 
-    /// <summary>The pages have no TLS of their own, and a token is for the server alone.</summary>
+    /// <summary>A token is for the server alone, so it must not cross the network without TLS.</summary>
     private (int Status, string Line)? Refusal(HttpContext http, Caller? caller, V1.AccessRole needed)
     {
-        if (!settings.Insecure && !IPAddress.IsLoopback(http.Connection.RemoteIpAddress!))
+        if (!settings.Insecure && !settings.HttpTls && !IPAddress.IsLoopback(http.Connection.RemoteIpAddress!))
         {
             return (StatusCodes.Status403Forbidden, "Operations are accepted from this machine only: the token would cross the network unencrypted.");
         }

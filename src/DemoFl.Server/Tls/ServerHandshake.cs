@@ -23,7 +23,10 @@ internal sealed class ServerHandshake(ServerSettings settings, CertificateWatch 
         var peer = context.Connection.Features.Get<PeerConnection>()!;
         peer.Binding = served.Binding;
         var options = new SslServerAuthenticationOptions { ServerCertificateContext = served.Context };
-        if (settings.ClientKeys is not null || settings.ClientAuthority is not null)
+
+        // A session from the pages' port, which asks for no client certificate, must not be resumed on the gRPC port.
+        options.AllowTlsResume = peer.Port == PortKind.Grpc;
+        if (peer.Port == PortKind.Grpc && (settings.ClientKeys is not null || settings.ClientAuthority is not null))
         {
             options.EnabledSslProtocols = settings.ClientKeys is null ? SslProtocols.None : PeerTls.Protocols;
             options.ClientCertificateRequired = true;

@@ -7,6 +7,8 @@ namespace DemoFl.Learning;
 /// <summary>Encodes a party's update W_i - W_t as the round asks: exact, clipped, compressed or in the clear (DESIGN section 6).</summary>
 internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVectors spares, ErrorFeedback feedback) : PartyAnswer
 {
+    public UpdateDither Dither { get; init; }
+
     /// <summary>min(C_i, C_max) / C_max, the weight of a clipped or compressed update.</summary>
     private double CappedWeight => (double)Math.Min(update.Result.SampleCount, spec.Encoding.MaxSampleCount) / spec.Encoding.MaxSampleCount;
 
@@ -26,12 +28,14 @@ internal sealed class TrainedUpdate(RoundSpec spec, LocalUpdate update, SpareVec
             // The counters first: an overflow overwrites them.
             counters.Write(update.Result, ClipStatistics(), update.HasValidationData);
             using var random = new SecureRounding();
+            using var dither = Dither.Open(spec);
             new ExactEncoding(spec.Participants.Length, update.Tensors) { Wide = spec.Details.Wide.Indices }.Write(
                 update.Before.Span,
                 update.After,
                 update.Result.SampleCount,
                 limits,
                 random,
+                dither,
                 vector,
                 lanes
             );

@@ -25,6 +25,8 @@ public sealed class TrainingParty(
     /// <inheritdoc cref="TrainingPlan.IsRepeatable"/>
     internal bool IsRepeatable { get; init; }
 
+    internal UpdateDither Dither { get; init; }
+
     /// <inheritdoc/>
     public string? Objection(RoundOrder order) => DetailsObjection((RoundSpec)order) ?? watch.Objection((RoundSpec)order);
 
@@ -73,7 +75,7 @@ public sealed class TrainingParty(
         var spec = (RoundSpec)order;
         if (spec.Purpose != RoundPurpose.Calibration)
         {
-            return new TrainedUpdate(spec, update, spares, _feedback);
+            return new TrainedUpdate(ForTrainer(spec), update, spares, _feedback) { Dither = Dither };
         }
 
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
