@@ -39,7 +39,7 @@ public sealed class PatternTests
         foreach (byte fill in (byte[])[0x08, 0x80, 0xf7])
         {
             var (vector, lanes) = (new RingVector(RingWidth.Bits32, Pattern.Length), new RingVector(RingWidth.Bits64, encoding.LaneCount));
-            encoding.Write(before, after, 1000, [9], new Constant(fill), vector, lanes);
+            encoding.Write(before, after, 1000, [9], new Constant(fill), dither: null, vector, lanes);
             Assert.Equal(pattern.Words, vector.Bytes.ToArray());
         }
     }

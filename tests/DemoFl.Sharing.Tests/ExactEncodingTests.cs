@@ -33,7 +33,8 @@ public sealed class ExactEncodingTests
             for (int i = tensor.Start.Value; i < tensor.End.Value; i++)
             {
                 double expected = updates.Sum(u => u.Count * (double)u.Delta[i]) / total;
-                Assert.InRange(Math.Abs(mean[i] - expected), 0, (bound * largest) + Math.ScaleB(Math.Abs(expected), -24));
+                double dither = updates.Sum(u => u.Count * DitherTests.StepOf(u.Delta[i]) / 2) / total;
+                Assert.InRange(Math.Abs(mean[i] - expected), 0, (bound * largest) + dither + Math.ScaleB(Math.Abs(expected), -24));
             }
         }
     }

@@ -9,7 +9,7 @@ internal static class PreparationDeclarations
         new("preparation-audited", Declarations.Training, Protection.Audited)
         {
             Title = "Preparation of tables",
-            Server = "each column's exact count, mean and standard deviation",
+            Server = "each column's exact count, mean and standard deviation, and its non-zero values up to ten a site",
             Parties = "the result",
             Result = "the means and standard deviations of columns with ten non-zero values",
             Caveat = AnalyticsDeclarations.Differencing,
@@ -18,7 +18,9 @@ internal static class PreparationDeclarations
         new("preparation-strict", Declarations.Training, Protection.Strict)
         {
             Title = "Preparation of tables",
-            Server = "each column's count, mean and standard deviation over the sites with enough values, noisy after small changes",
+            Server =
+                "each column's count, mean and standard deviation over the sites with enough values, noisy after small changes; the number "
+                + "of such sites; and noisy counts of the other values by magnitude",
             Result = "the means and standard deviations",
             Caveat = "An extreme outlier shows in them.",
             Standardizes = true,
@@ -33,7 +35,9 @@ internal static class PreparationDeclarations
         new("evaluation", Declarations.Training, Protection.Training)
         {
             Title = "Evaluation on held-out rows",
-            Server = "the total loss and error, the mean of the owners' AUCs, the target's mean and variance, and a noisy confusion matrix",
+            Server =
+                "the row count, the total loss and error, the mean of the owners' AUCs, the target's mean and variance, the last class's "
+                + "predicted and observed totals, and a noisy confusion matrix",
             Result = "the metrics",
         },
     ];

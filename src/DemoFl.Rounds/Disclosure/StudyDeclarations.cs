@@ -5,6 +5,8 @@ internal static class StudyDeclarations
 {
     private const string Forgery = "A server that forges coefficients can learn about single rows.";
 
+    private const string Sizes = "the numbers of rows used and left out, and of sites with rows";
+
     public static readonly Declaration[] All =
     [
         .. Both(
@@ -19,7 +21,7 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "gradients and X'WX at each step",
+            "totals and moments, and gradients and X'WX at each step",
             "coefficients, standard errors and tests",
             Forgery
         ),
@@ -46,7 +48,7 @@ internal static class StudyDeclarations
             new($"{subject}-audited", task, Protection.Audited)
             {
                 Title = title,
-                Server = $"exact cell sizes, which it does not store, then exact {sums}",
+                Server = $"exact cell sizes, which it does not store, then exact {sums}; also {Sizes}",
                 Parties = "the same without the cell sizes",
                 Result = task == "survival" ? $"{result}, down to single events" : result,
                 Caveat = AnalyticsDeclarations.Differencing,
@@ -54,7 +56,7 @@ internal static class StudyDeclarations
             new($"{subject}-strict", task, Protection.Strict)
             {
                 Title = title,
-                Server = $"noisy cell sizes, then exact {sums}",
+                Server = $"noisy cell sizes, then exact {sums}; also {Sizes}",
                 Result = result,
                 Caveat = strictCaveat,
             },

@@ -6,7 +6,9 @@ internal static class TrainingDeclarations
     public static readonly Declaration Averaging = new(Declarations.Training, Declarations.Training, Protection.Training)
     {
         Title = "Training by federated averaging",
-        Server = "each round's summed update, example count, metrics and rounded per-tensor magnitudes",
+        Server =
+            "each round's summed update, example count, metrics, the number of parties with validation data, and rounded per-tensor "
+            + "magnitudes and overflows, or the numbers of clipped values and capped examples",
         Result = "the model",
         Caveat =
             "Updates have no disclosure control: a weight that only one row affects, as for a rare category or an outlier, "

@@ -26,8 +26,8 @@ internal static class TreeDeclarations
                 "fine histograms of numeric columns, down to single values where min-rows rows lie close together; the target's class "
                 + "counts, or its rough histogram, sum and sum of squares; "
                 + "the row count, gradient sum and Hessian sum of every bin and tree node; "
-                + "and, of the held-out rows, the total loss and error, the target's mean and variance, a histogram of the final "
-                + "predictions without classes, and each class's count and rank sum",
+                + "and, of the held-out rows, the number, the total loss and error, the target's mean and variance, a histogram of the "
+                + "final predictions without classes, and each class's count and rank sum",
             Parties =
                 "each column's occupied and crowded ranges, bin edges, splits, leaf values, rounded leaf sizes, validation metrics, "
                 + "and bins of predictions with at least min-rows held-out rows",

@@ -27,6 +27,7 @@ internal static class PartyProcess
         var options = new NodeOptions
         {
             Server = server, Name = name, Key = key, Trust = new FirstUseTrust(), Trainer = trainer,
+            Dither = Learning.DitherSource.None, // The scan must know the encoded words.
             Incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))), Policy = new NodePolicy(AllowPlain: true),
         };
         using var connection = new ServerConnection(server, null);

@@ -73,8 +73,8 @@ internal sealed class ExactModel(int dimension, bool clips = true)
         clips ? Clipped(parties, selected) : FedAvg(GridUpdates.RoundOf(_values), parties);
 
     /// <summary>
-    /// Exact averaging equals float64 FedAvg bit for bit. With n parties, the mean is a fraction of float32 steps whose denominator is odd
-    /// and at most 3n, so it is further from a rounding tie than the fixed-point error reaches.
+    /// Without dither, exact averaging equals float64 FedAvg bit for bit. With n parties, the mean is a fraction of float32 steps whose
+    /// denominator is odd and at most 3n, so it is further from a rounding tie than the fixed-point error reaches.
     /// </summary>
     private float[] FedAvg(ulong round, IReadOnlyCollection<string> parties)
     {

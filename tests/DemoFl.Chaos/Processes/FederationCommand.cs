@@ -29,7 +29,7 @@ internal static class FederationCommand
     public static IEnumerable<string> OfNode(ProcessGroup federation, FederationIdentities identities, string name, params IEnumerable<Uri> servers)
     {
         IEnumerable<string> training = federation.Plan.Exact
-            ? ["--trainer", federation.Trainer.Address]
+            ? ["--trainer", federation.Trainer.Address, "--dither=none"]
             : ["--parts", Text(federation.Nodes.Count), "--index", Text(IndexOf(federation, name))];
         return
         [

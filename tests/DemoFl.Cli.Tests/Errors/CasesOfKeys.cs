@@ -34,6 +34,8 @@ internal static class CasesOfKeys
             f => [.. ServerLine(f), "--tls-cert", Authority(f, "one").Certificate, "--tls-key", Authority(f, "two").Key],
         ["The TLS certificate is not a server's: its extended key usage leaves out server authentication. Make one with `demofl keys server`."] =
             f => [.. ServerLine(f), "--tls-cert", NodeCertificate(f), "--tls-key", f["alice.key"]],
+        ["--http-tls serves the HTTP port with the server's certificate. Give --http-port, --tls-cert and --tls-key."] =
+            f => [.. ServerLine(f), "--http-tls"],
         ["--tls-client-ca asks for certificates, and there is no TLS to show them in. Give --tls-cert and --tls-key."] =
             f => [.. ServerLine(f), "--tls-client-ca", Authority(f, "ca").Certificate],
         ["The file '{file}' has {n} bytes; at most {n} are expected. Is it the right file?"] =

@@ -48,11 +48,26 @@ public sealed class EveryHostTests : IDisposable
 
             string expected = ResultIn(_folder[$"run-{number}"], sample);
             Assert.Matches("[1-9]", expected);
-            Assert.All(folders.SelectMany(host => host), folder => Assert.Equal(expected, ResultIn(folder, sample)));
+            Assert.All(folders.SelectMany(host => host), folder => AssertSame(expected, ResultIn(folder, sample), sample));
         }
     }
 
     public void Dispose() => _folder.Dispose();
+
+    /// <summary>Each host draws its own dither, which moves a parameter near 1 by a few float32 steps.</summary>
+    private static void AssertSame(string expected, string actual, SampleJob sample)
+    {
+        if (sample.Task == Declarations.Training)
+        {
+            Assert.Equal(Parse(expected), Parse(actual), (a, b) => Math.Abs(a - b) <= 1e-6);
+        }
+        else
+        {
+            Assert.Equal(expected, actual);
+        }
+
+        static double[] Parse(string parameters) => Array.ConvertAll(parameters.Split(' '), double.Parse);
+    }
 
     /// <summary>A query's tables, a tree model, or else every parameter of the last checkpoint.</summary>
     private static string ResultIn(string folder, SampleJob sample)

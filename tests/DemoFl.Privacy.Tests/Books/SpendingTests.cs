@@ -23,6 +23,7 @@ public sealed class SpendingTests : FolderTests
             .Throws<BookRefusalException>(() => OwnerBook.Open(Path).Spend(PrivacySpending.Gaussian(noise), Cap))
             .Message;
         Assert.Contains("has spent an epsilon of 2 of its lifetime privacy budget of 2,", refusal, StringComparison.Ordinal);
+        Assert.DoesNotContain("patients", refusal, StringComparison.Ordinal);
         Assert.Equal(2, OwnerBook.Open(Path).Loss().EpsilonAt(Cap.Delta), 5);
         OwnerBook.Open(Path).Spend(PrivacySpending.Gaussian(noise), new PrivacyBudget(3, 1e-5));
     }
@@ -37,6 +38,31 @@ public sealed class SpendingTests : FolderTests
         );
         Assert.Equal(0, book.Loss().EpsilonAt(Cap.Delta));
         book.Spend(PrivacySpending.Gaussian(noise), Cap, ahead: PrivacySpending.Gaussian(noise, 9));
+    }
+
+    /// <summary>
+    /// The limit in the threat model. After one randomised response, the analyst spends the rest on the mechanism that is worse for its
+    /// outcome. The budget admits either sequence.
+    /// </summary>
+    [Fact]
+    public void Spend_PureOrGaussianChosenAfterAResult_ExceedsDelta()
+    {
+        const double First = 1.0 / 64;
+        var (first, pure) = (PrivacySpending.Pure(First), PrivacySpending.Pure(1 - First));
+        var cap = new PrivacyBudget(PrivacyLoss.Of(first, pure).EpsilonAt(1e-5), 1e-5);
+        var gaussian = Enumerable
+            .Range(0, 1_000)
+            .Select(i => PrivacySpending.Gaussian(cap.NoiseFor(1) * (1 + (i * 1e-4))))
+            .First(noise => PrivacyLoss.Of(first, noise).DeltaAt(cap.Epsilon) <= cap.Delta);
+        OwnerBook.Open(Folder["pure.book"]).Spend(first, cap, ahead: pure);
+        OwnerBook.Open(Folder["gaussian.book"]).Spend(first, cap, ahead: gaussian);
+
+        double likely = 1 / (1 + Math.Exp(-First));
+        double delta =
+            (likely * PrivacyLoss.Of(pure).DeltaAt(cap.Epsilon - First))
+            + ((1 - likely) * PrivacyLoss.Of(gaussian).DeltaAt(cap.Epsilon + First));
+
+        Assert.InRange(delta, 1.35e-5, 1.45e-5);
     }
 
     [Fact]
@@ -74,7 +100,7 @@ public sealed class SpendingTests : FolderTests
         book.Spend(PrivacySpending.Gaussian(30), Cap);
         var seen = book.Head();
         File.WriteAllBytes(Path, earlier);
-        Assert.NotNull(OwnerBook.Open(Path).RefusalAfter(seen));
+        Assert.DoesNotContain("patients", Assert.IsType<string>(OwnerBook.Open(Path).RefusalAfter(seen)), StringComparison.Ordinal);
         Assert.Throws<BookRefusalException>(() => OwnerBook.Open(Path).Spend(PrivacySpending.Gaussian(30), Cap));
     }
 }

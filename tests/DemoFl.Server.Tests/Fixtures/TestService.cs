@@ -24,6 +24,8 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
 
     public V1.Jobs.JobsClient Jobs => new(_channel);
 
+    public AccessTokens.AccessTokensClient Tokens => new(_channel);
+
     public static async Task<TestService> StartAsync(string folder)
     {
         var service = new TestService();

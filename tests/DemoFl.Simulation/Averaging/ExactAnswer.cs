@@ -20,7 +20,7 @@ internal sealed class ExactAnswer
     private readonly RoundSpec _spec;
     private readonly bool[] _isRandom;
 
-    public ExactAnswer(RoundSpec spec, Resident party, LocalUpdate update, SplitMix64 randomness)
+    public ExactAnswer(RoundSpec spec, Resident party, LocalUpdate update, SplitMix64 randomness, SplitMix64 dithering)
     {
         (_spec, Party, Update) = (spec, party, update);
         var (vector, lanes) = (new RingVector((RingWidth)spec.RingBits, Ring.Dimension), new RingVector(RingWidth.Bits64, LaneCount));
@@ -33,7 +33,7 @@ internal sealed class ExactAnswer
         else
         {
             lanes.AddAt(0, MemoryMarshal.AsBytes<long>([update.Count, update.HasValidationData ? 1 : 0]));
-            encoding.Write(before, update.After, update.Count, spec.Details!.Limits, random, vector, lanes);
+            encoding.Write(before, update.After, update.Count, spec.Details!.Limits, random, new RecordedBytes(dithering), vector, lanes);
         }
 
         var words = new[] { vector, lanes }.SelectMany(part => Enumerable.Range(0, part.Length).Select(at => (part, at))).ToArray();
@@ -55,7 +55,7 @@ internal sealed class ExactAnswer
     /// <summary>Whether the word is a one-time pad: secret random bytes that no other word uses.</summary>
     public bool IsRandom(int word) => _isRandom[word];
 
-    /// <summary>Whether the word is the party's true value, up to rounding. A zero or a clipped value in its place is not.</summary>
+    /// <summary>Whether the word is the party's true value, up to dither and rounding. A zero or a clipped value is not.</summary>
     public bool IsInput(int word)
     {
         long value = unchecked((long)Words[word]);
@@ -78,7 +78,8 @@ internal sealed class ExactAnswer
 
         // In the 64-bit ring a unit can be finer than a double.
         double units = Update.Weighted(parameter) / LocalUpdate.Step(_spec, parameter);
-        return Math.Abs(value - units) <= 1 + Math.ScaleB(Math.Abs(units), -48);
+        double dither = Update.WeightedDither(parameter) / LocalUpdate.Step(_spec, parameter);
+        return Math.Abs(value - units) <= 1 + dither + Math.ScaleB(Math.Abs(units), -48);
     }
 
     /// <summary>A seeded source that remembers its output.</summary>

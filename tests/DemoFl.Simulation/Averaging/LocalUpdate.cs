@@ -64,6 +64,10 @@ internal sealed record LocalUpdate(float[] Delta, int Count, bool HasValidationD
 
     public double Weighted(int parameter) => Count * (double)Delta[parameter];
 
+    /// <summary>The largest dither, weighted: half the float32 step from the trained value towards zero.</summary>
+    public double WeightedDither(int parameter) =>
+        Math.Abs(After[parameter]) is > 0 and var size ? Count * ((double)size - MathF.BitDecrement(size)) / 2 : 0;
+
     /// <summary>Computed without the product's encoder, which it checks.</summary>
     public bool Exceeds(RoundSpec spec) => Enumerable.Range(0, Ring.Dimension).Any(i => Math.Abs(Weighted(i)) > Limit(spec, i));
 

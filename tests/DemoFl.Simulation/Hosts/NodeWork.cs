@@ -82,7 +82,8 @@ internal sealed class NodeWork(
             if (spec is RoundSpec training && ExactAnswer.IsAskedBy(training))
             {
                 var trained = LocalUpdate.Of(federation.Scenario, host.Resident, spec.Content);
-                var answer = new ExactAnswer(training, host.Resident, trained, randomness);
+                var dithering = Randomness.For(federation.Scenario.Seed, $"{host.Resident.Name} dithers {spec.Round}");
+                var answer = new ExactAnswer(training, host.Resident, trained, randomness, dithering);
                 federation.Promises.OnEncoded(spec.Round, nonce, answer);
                 update = answer.Words;
             }

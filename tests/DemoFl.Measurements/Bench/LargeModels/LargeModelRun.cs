@@ -37,7 +37,7 @@ internal sealed class LargeModelRun(LargeModelCase plan) : IDisposable
         if (await Task.WhenAny([listening, .. _processes]) == listening)
         {
             string addresses = string.Join(',', await listening);
-            string[] options = ["--keys", _folder, "--trainer", $"unix:{PathOf("trainer")}", "--allow-plain", .. Common];
+            string[] options = ["--keys", _folder, "--trainer", $"unix:{PathOf("trainer")}", "--allow-plain", "--dither=none", .. Common];
             _processes.AddRange(nodes.Select(name => WatchAsync(name, ["node", "--server", addresses, "--name", name, .. options])));
         }
 
