@@ -125,6 +125,7 @@ public sealed class CoordinatorLoop(
                 KMin = (uint)job.Rules.KMin,
                 Subject = job.Subject?.Name ?? "",
                 Table = job.Table?.Text ?? "",
+                Plan = job.Plan,
                 Noise = SubjectOrders.ToWire(job.Rules.Noise),
                 HybridOnly = job.Rules.HybridKeys,
                 AveragingKeys = { job.AveragingKeys },
@@ -135,6 +136,7 @@ public sealed class CoordinatorLoop(
             },
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
+            Availability = job.Rules.Backoff is { WaitsForOutages: true },
         };
 
     /// <summary>The model's input shape; empty for an external model.</summary>

@@ -108,7 +108,7 @@ internal static class InstitutionCommand
             throw new CliException(string.Join(Environment.NewLine, errors));
         }
 
-        RunPlace.Make(settings.Folder, "--folder");
+        RunPlace.MakePrivate(settings.Folder);
         if (!StoredJob.HasRun(folder))
         {
             JobRecord.Write(folder, values);
@@ -138,10 +138,12 @@ internal static class InstitutionCommand
     private static IReadOnlyDictionary<string, IPartySubject> HandlersFor(JobValues job, DataOwner owner, ParseResult parsed)
     {
         var view = Data.Read(parsed).ViewFor(owner, OwnData.InRange(parsed, MinRows, 1, int.MaxValue));
-        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view with { Filter = job.TextOf(CohortKeys.Where) });
+        var handlers = AllowedTasks.Of(owner.Subjects, parsed.GetValue(Allow)!, view.ForOwnJob(job, parsed.GetValue(Name)!, Tell));
         return job.Task.ConsentFor(job) is { } task && !owner.Subjects.Concat(parsed.GetValue(Allow)!).Contains(task)
             ? throw new CliException($"The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy.")
             : handlers;
+
+        void Tell(string message) => parsed.InvocationConfiguration.Error.WriteLine(TextTable.Printable(message));
     }
 
     /// <summary>The job, where it is a ledger; else null, whatever is wrong with it.</summary>
@@ -180,7 +182,7 @@ internal static class InstitutionCommand
         var terms = LedgerJob.TermsOf(job, data.Train, Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers));
         var criterion = LedgerJob.StopOf(job, () => job.Given.ContainsKey("data") ? LedgerJob.Load(job).Test : null);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
-        RunPlace.Make(folder, "--folder");
+        RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
         LedgerCommand.Warn(job, parsed);
         DisclosureGate? gate = null;

@@ -39,8 +39,12 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     public bool RequiresApproval { get; init; }
     public bool KeepsModels { get; init; }
     public bool IsRepeatable { get; init; }
+    public Learning.DitherSource Dither { get; init; }
     public IPEndPoint? Metrics { get; init; }
     public EventLines? Events { get; init; }
+
+    /// <summary>Times the wait for a server; the system's if null.</summary>
+    public TimeProvider? Clock { get; init; }
 
     /// <summary>Receives warnings and refusals.</summary>
     public TextWriter Messages { get; init; } = Console.Error;
@@ -78,9 +82,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
                 keys.Add(KeyOf(NameOf(party)));
                 var options = WithState(OptionsOf(party, keys[party], datasets.First.TrainerFor(party, default), group, incarnation));
                 var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
-                parties.Add(
-                    (new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>()), jobs)
-                );
+                var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
+                parties.Add((node, jobs));
             }
 
             using var export = new OtlpExport("demofl-node", Name);
@@ -132,6 +135,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Policy = Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain },
             AllowedByName = Allowed,
             IsRepeatable = IsRepeatable,
+            Dither = Dither,
         };
         options = Stays || KeepsTrying ? options with { Patience = TimeSpan.MaxValue, AbsencePatience = TimeSpan.MaxValue } : options;
         return options.Errors() is { Count: > 0 } errors ? throw new CliException(string.Join(Environment.NewLine, errors)) : options;
@@ -151,7 +155,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Record = record,
             Books = books,
             SealedModels = (Owner.ModelsOf(options.Name), path => ModelSaved(options.Name, path)),
-            EpsilonLatch = Stays ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
+            EpsilonLatch = Stays || KeepsBook ? EpsilonLatch.In(OwnerFolder.PathOf(Owner.State, options.Name)) : options.EpsilonLatch,
         };
     }
 

@@ -52,11 +52,11 @@ internal static class LocalParties
         }
 
         set = [.. set, .. defaults.Where(d => !given.ContainsKey(d.Key)).Select(d => $"{d.Key}={d.Value}")];
-        var job = LocalJob.Read(path, set);
+        var job = LocalJob.Read(path, set, parties);
         parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(Parse)] : parties;
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
-            : (LocalJob.Read(path, [.. set, $"processes={parties.Length}"]), parties);
+            : (LocalJob.Read(path, [.. set, $"processes={parties.Length}"], parties), parties);
     }
 
     /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
@@ -72,7 +72,7 @@ internal static class LocalParties
             TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);
         bool isExternal = hasTrainer && given.GetValueOrDefault("model", TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
-        if (hasTrainer && !given.ContainsKey(DeadlineKeys.Cap.Key))
+        if (hasTrainer && given.GetValueOrDefault(DeadlineKeys.Cap.Key, "0s") == "0s")
         {
             // Trainers that share a machine are slow without having failed.
             defaults["upload-deadline"] = "24h";

@@ -31,6 +31,9 @@ public abstract record NodeMessage
         internal const string NoKeysYet = "this node has no keys with the leaders yet";
     }
 
+    /// <summary>The start of an outage of a party's trainer or disk, with the reason for which it declines; with null, its end.</summary>
+    public sealed record Availability(string? Outage) : NodeMessage;
+
     /// <summary>A leader's B_j, within B_0.</summary>
     public sealed record HoldingsReported(Round Round, Attempt Attempt, ImmutableArray<NodeId> Holdings) : NodeMessage;
 

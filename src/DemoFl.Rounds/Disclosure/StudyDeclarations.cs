@@ -1,9 +1,11 @@
 namespace DemoFl.Learning;
 
-/// <summary>The declarations of questions about a cohort, each at levels audited and strict.</summary>
+/// <summary>The declarations of questions about a cohort, each at levels audited and strict, and of plans that join several.</summary>
 internal static class StudyDeclarations
 {
     private const string Forgery = "A server that forges coefficients can learn about single rows.";
+
+    private const string Sizes = "the numbers of rows used and left out, and of sites with rows";
 
     public static readonly Declaration[] All =
     [
@@ -19,7 +21,7 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "gradients and X'WX at each step, and numbers of strata and groups, but no site's intercept",
+            "totals and moments, gradients and X'WX at each step, and numbers of strata and groups, but no site's intercept",
             "coefficients, standard errors and tests",
             Forgery
         ),
@@ -39,6 +41,16 @@ internal static class StudyDeclarations
             "coefficients, standard errors and tests",
             Forgery
         ),
+        new("study", "study", Protection.Approved)
+        {
+            Title = "Study plan",
+            Server = "for each question of the plan, as much as at level audited; and which site failed to answer one",
+            Parties = "the same without the cell sizes, also for questions that leave their site out",
+            Result = "each question's result, as at level audited",
+            Caveat =
+                "Questions that differ by a few rows or by one site reveal those rows or that site's figures. "
+                + $"Each owner is shown such differences before approving. {Forgery}",
+        },
     ];
 
     private static Declaration[] Both(string subject, string task, string title, string sums, string result, string strictCaveat) =>
@@ -46,7 +58,7 @@ internal static class StudyDeclarations
             new($"{subject}-audited", task, Protection.Audited)
             {
                 Title = title,
-                Server = $"exact cell sizes, which it does not store, then exact {sums}",
+                Server = $"exact cell sizes, which it does not store, then exact {sums}; also {Sizes}",
                 Parties = "the same without the cell sizes",
                 Result = task == "survival" ? $"{result}, down to single events" : result,
                 Caveat = AnalyticsDeclarations.Differencing,
@@ -54,7 +66,7 @@ internal static class StudyDeclarations
             new($"{subject}-strict", task, Protection.Strict)
             {
                 Title = title,
-                Server = $"noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then exact {sums}",
+                Server = $"noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then exact {sums}; also {Sizes}",
                 Result = result,
                 Caveat = strictCaveat,
             },

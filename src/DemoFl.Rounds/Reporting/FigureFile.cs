@@ -15,6 +15,9 @@ internal static partial class FigureFile
 
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 
+    /// <summary>The <see cref="Name"/> with a prefix, for a run that has several figures.</summary>
+    public static string NameOf(string prefix) => $"result-{prefix}figure.svg";
+
     /// <param name="figure">An svg element with a viewBox.</param>
     /// <exception cref="System.Xml.XmlException">The markup is not well-formed.</exception>
     public static string Of(string figure)

@@ -89,7 +89,7 @@ public sealed class ClusterServer : IAsyncDisposable
 
         _host = new PeerHost(place, greeting, Reached, loggers);
         (_journal, var progress) = ConsensusJournal.OpenOrCreate(
-            Path.Combine(folder, "agreement"),
+            Intact(Path.Combine(folder, "agreement")),
             new RunCreated
             {
                 SchemaVersion = Journal.SchemaVersion,
@@ -212,6 +212,28 @@ public sealed class ClusterServer : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>Returns the path of the consensus log. A member that repaired its own could vote twice in a Raft term.</summary>
+    /// <exception cref="InvalidDataException">The log is damaged.</exception>
+    private static string Intact(string log)
+    {
+        try
+        {
+            if (File.Exists(log))
+            {
+                Journal.Peek(log);
+            }
+
+            return log;
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InvalidDataException(
+                $"{e.Message} Start this server with its key and an otherwise empty folder, and it copies the state from the others.",
+                e
+            );
+        }
+    }
+
     private static void Require(ClusterSettings settings)
     {
         if (settings.Errors() is { Count: > 0 } errors)
@@ -230,7 +252,7 @@ public sealed class ClusterServer : IAsyncDisposable
         Action<WebApplication>? map = null
     )
     {
-        Directory.CreateDirectory(settings.Server.Folder);
+        PrivateFolder.Create(settings.Server.Folder);
         var serving = settings.Server with { Colleagues = [.. settings.Servers.Members.Select(m => m.PublicKey)] };
         var listener = await Listener.StartAsync(serving, Path.Combine(serving.Folder, RunFiles.Audit), logging, clock, services, map);
         ClusterServer? server = null;

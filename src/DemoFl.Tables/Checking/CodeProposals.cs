@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DemoFl.Tables;
 
-/// <summary>Detects missing-value codes among a numeric field's invalid and out-of-range cells. Zero is never one: it may be a dose.</summary>
+/// <summary>Detects missing-value codes among a numeric field's invalid and out-of-range cells. Zero is never one.</summary>
 internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
 {
     /// <summary>Minimum gap between a code and the other out-of-range values, relative to the code's magnitude.</summary>
@@ -27,9 +27,7 @@ internal sealed class CodeProposals(SchemaField field, MappingDraft draft)
                 .ToArray();
             double[] others = [.. outside.Select(o => o.Value).Where(v => v != 0 && !IsCode(v))];
             foreach (
-                var (value, count) in outside.Where(o =>
-                    IsCode(o.Value) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind))
-                )
+                var (value, count) in outside.Where(o => IsCode(o.Value) && Array.TrueForAll(others, v => IsFartherIn(v, o.Value, kind)))
             )
             {
                 string bound = ColumnFindings.Beyond(field, kind);
