@@ -52,7 +52,7 @@ public static class JobFactory
             {
                 Rounds = rounds,
                 MaxConsecutiveAborts = attempts,
-                IsFinalRefusal = values.Task is QueryTask ? Coordinator.RunBackoff.IsRefusal : null,
+                IsFinalRefusal = values.Task.EndsAtRefusal ? Coordinator.RunBackoff.IsRefusal : null,
                 Training = rules.Training with { Model = title },
             }
         );

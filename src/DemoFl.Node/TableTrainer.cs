@@ -79,28 +79,11 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
     private TrainTest ReadAdmitted(JobTerms job, RunId run, ProtectionLevel level)
     {
-        if (job is not { Noise: null, Table: { IsAgreed: true } task } || Log is not { } log || Source is null)
-        {
-            return job.Filter is null ? read(job) : ReadFiltered(job, run, level);
-        }
+        return job is { Noise: null, Table: { IsAgreed: true } task } && Log is { } log && Source is not null
+            ? log.ReadAdmitted(Source() with { IsAudited = level == ProtectionLevel.Audited }, run, task, ReadRows)
+            : ReadRows();
 
-        var source = Source() with { Author = log.Author, IsAudited = level == ProtectionLevel.Audited };
-        string text = job.Filter is null ? "training" : $"training where {job.Filter}";
-        new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
-        TrainTest? rows = null;
-        TableAdmission.Concealing(
-            () => source,
-            task.Filter,
-            () =>
-                rows = TableAdmission.LoggingRefusal(
-                    () => source,
-                    run,
-                    text,
-                    task.Schema.ToJson(),
-                    () => job.Filter is null ? read(job) : ReadFiltered(job, run, level)
-                )
-        );
-        return rows!;
+        TrainTest ReadRows() => job.Filter is null ? read(job) : ReadFiltered(job, run, level);
     }
 
     /// <summary>Checks a filter here and not in the preparation round, which a job or a late party may skip.</summary>

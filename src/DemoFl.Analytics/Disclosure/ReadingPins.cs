@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using DemoFl.Privacy;
-using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
@@ -65,19 +64,7 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
     public static string AcceptedOf(string book) => $"{book}.accepted";
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static ReadingPins Read(string path)
-    {
-        try
-        {
-            return File.Exists(path)
-                ? JsonSerializer.Deserialize(File.ReadAllBytes(path), ReadingPinsJson.Default.ReadingPins) ?? throw new JsonException()
-                : new ReadingPins([], []);
-        }
-        catch (JsonException e)
-        {
-            throw new InvalidDataException($"{path} is damaged; restore it from a backup.", e);
-        }
-    }
+    public static ReadingPins Read(string path) => JsonLines.ReadWhole(path, ReadingPinsJson.Default.ReadingPins) ?? new([], []);
 
     /// <summary>Changes the node's file under the log's lock.</summary>
     public static void Update(OwnerBook book, string path, Action<ReadingPins> change) =>
@@ -93,7 +80,7 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
                     return false;
                 }
 
-                DurableFile.Write(PinnedOf(path), file => file.Write(after), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+                JsonLines.Replace(PinnedOf(path), after, isShared: false);
                 return true;
             })
         );
@@ -104,7 +91,7 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
         var accepted = Read(AcceptedOf(book));
         if (readings.Count(reading => accepted.Add(new ReadingPin(reading))) > 0)
         {
-            DurableFile.WriteShared(AcceptedOf(book), file => file.Write(accepted.ToBytes()));
+            JsonLines.Replace(AcceptedOf(book), accepted.ToBytes(), isShared: true);
         }
     }
 
@@ -125,7 +112,6 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    WriteIndented = true,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true
 )]

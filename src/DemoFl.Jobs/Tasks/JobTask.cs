@@ -38,6 +38,9 @@ internal abstract class JobTask
     /// <summary>Whether a coordinator runs its rounds. Otherwise the parties agree among themselves.</summary>
     public virtual bool HasServer => true;
 
+    /// <summary>Whether a run ends at once when owners refuse a round that cannot do without them.</summary>
+    public virtual bool EndsAtRefusal => false;
+
     /// <summary>Whether the result is a model. Otherwise it is tables.</summary>
     public virtual bool HasModel => true;
 

@@ -17,6 +17,8 @@ internal abstract class QueryTask : JobTask
         "evaluate=false parties=3"
     );
 
+    public override bool EndsAtRefusal => true;
+
     /// <summary>The task's page in the manual.</summary>
     public virtual string Guide => "guides/statistics.md";
 

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using DemoFl.Storage;
 
 namespace DemoFl.Privacy;
 
-/// <summary>An append-only file of JSON lines that only its user can read.</summary>
+/// <summary>Files of JSON lines beside a disclosure log. Only their user can read them, unless they are shared.</summary>
 internal static class JsonLines
 {
     /// <summary>Ignores a last line that a crash cut short: its answer never left.</summary>
@@ -26,10 +27,33 @@ internal static class JsonLines
         }
         catch (JsonException e)
         {
-            throw new InvalidDataException($"{path} is damaged in line {entries.Count + 1}; restore it from a backup.", e);
+            throw Damaged(path, entries.Count + 1, e);
         }
 
         return entries;
+    }
+
+    /// <summary>Reads a file that <see cref="Replace"/> wrote; null if there is none.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public static T? ReadWhole<T>(string path, JsonTypeInfo<T> type)
+        where T : class =>
+        !File.Exists(path) ? null
+        : Read(path, type, out _) is [var only] ? only
+        : throw Damaged(path, line: 1, cause: null);
+
+    /// <summary>Atomically replaces a file by one line. A shared file needs no lock.</summary>
+    public static void Replace(string path, byte[] json, bool isShared)
+    {
+        if (isShared)
+        {
+            DurableFile.WriteShared(path, Write);
+        }
+        else
+        {
+            DurableFile.Write(path, Write, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        }
+
+        void Write(Stream file) => file.Write([.. json, (byte)'\n']);
     }
 
     /// <summary>Durably writes a line after the complete ones. The caller holds the lock under which it read their length.</summary>
@@ -52,4 +76,7 @@ internal static class JsonLines
         file.Write([.. json, (byte)'\n']);
         file.Flush(flushToDisk: true);
     }
+
+    private static InvalidDataException Damaged(string path, int line, Exception? cause) =>
+        new($"{path} is damaged in line {line}; restore it from a backup.", cause);
 }

@@ -93,6 +93,7 @@ public sealed class AuditedLevelTests : FolderTests
     {
         var (log, order) = (new QueryLog(Sites.SourceOf(0)), Sites.OrderOf(new("any", default, 1)));
         var table = log.Read(order, "", Hospitals.ParsedSchema(), [3], default);
+        int pinned = log.Book.Head().Entries;
         foreach (var rows in (Range[])[0..70, 70..140, 0..80, 0..61])
         {
             log.Record(order, new TableQuery(Protection.Audited, $"{rows}", 10, table, [3], table.All) { Subsets = [table.All[rows]] });
@@ -108,6 +109,6 @@ public sealed class AuditedLevelTests : FolderTests
             ],
             Sites.QuestionsAt(0).Select(question => question.Flags)
         );
-        Assert.Equal(4, log.Book.Head().Entries);
+        Assert.Equal(pinned + 4, log.Book.Head().Entries);
     }
 }

@@ -50,7 +50,7 @@ public sealed class StrictLevelTests : FolderTests
 
         Assert.Contains("query exactly the same parties", await Sites.RefusalAsync(job), StringComparison.Ordinal);
         var log = DisclosureLogFile.Read(Sites.SourceOf(0).Book);
-        Assert.Equal((0, 0), (Sites.Answers, log.Marks.Length));
+        Assert.Equal((0, 0), (Sites.Answers, log.Answers.Length + log.Noised.Length));
     }
 
     [Fact]

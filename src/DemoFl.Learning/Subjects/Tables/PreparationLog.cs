@@ -41,6 +41,19 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         return new ExactAnswer(answer) { Book = isExact ? book : null };
     }
 
+    /// <summary>Reads a task's rows, if the owner accepts its readings and filter. Logs the job or its refusal.</summary>
+    /// <exception cref="NoAnswerException">An approval is missing, or the filter singles out rows.</exception>
+    public TrainTest ReadAdmitted(OwnerTableSource dataset, RunId run, TableTask task, Func<TrainTest> read)
+    {
+        var source = dataset with { Author = Author };
+        string text = task.Filter is null ? "training" : $"training where {task.FilterText}";
+        new TableAdmission(source, run, text).AdmitModel(task.Schema, task.Filter, CancellationToken.None);
+        TrainTest? rows = null;
+        void Read() => rows = TableAdmission.LoggingRefusal(() => source, run, text, task.Schema.ToJson(), read);
+        TableAdmission.Concealing(() => source, task.Filter, Read);
+        return rows!;
+    }
+
     /// <summary>Logs the rows that a task's filter keeps, before any round uses them.</summary>
     /// <param name="run">The run.</param>
     /// <param name="task">A task with a filter.</param>
