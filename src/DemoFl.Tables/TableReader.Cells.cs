@@ -19,6 +19,9 @@ public sealed partial class TableReader
     /// <summary>Whether the file is text with semicolons between its cells.</summary>
     internal bool HasSemicolons => _source.Delimiter == ';';
 
+    /// <summary>Whether the format has nulls of its own, as Parquet and SQL do, so that the text "NA" may be a value.</summary>
+    internal bool HasNulls => _source.HasNames == true;
+
     /// <summary>The current row, including unnamed columns.</summary>
     internal Row Current => _row;
 

@@ -49,7 +49,7 @@ internal sealed class CategoryDraft
             names = [.. _categories.Select(c => c.Text), .. words];
 
         // These are common words, which identify nobody however rare they are.
-        _markers = [.. words, .. column.Markers.Keys.Where(m => MissingCodes.CouldBeCategory(m, names))];
+        _markers = [.. words, .. column.Markers.Keys.Where(m => (column.HasNulls && m != "NaN") || MissingCodes.CouldBeCategory(m, names))];
     }
 
     public SchemaField Field()

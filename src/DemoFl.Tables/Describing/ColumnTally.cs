@@ -43,6 +43,9 @@ internal sealed class ColumnTally
     /// <summary>The categories that the file declares, or null.</summary>
     public DeclaredCategories? Declared { get; private set; }
 
+    /// <inheritdoc cref="TableReader.HasNulls"/>
+    public bool HasNulls { get; private set; }
+
     /// <summary>Whether the file's types mark its numbers as the seconds of durations.</summary>
     public bool HasTypedDurations { get; private set; }
 
@@ -176,9 +179,9 @@ internal sealed class ColumnTally
             }
         }
 
-        foreach (var (index, tally) in tallies.Index().Where(t => t.Item.Cells.Count <= CategoryDraft.MaxCategories))
+        foreach (var (index, tally) in tallies.Index())
         {
-            tally.Declared = table.DeclaredOf(index);
+            (tally.Declared, tally.HasNulls) = (table.DeclaredOf(index), table.HasNulls);
         }
 
         notes?.AddRange(rows.Notes());

@@ -59,8 +59,8 @@ def test_pandas_cells_arrive_unchanged(tmp_path):
 @pytest.mark.parametrize("library", ["pandas", "polars"])
 def test_drafts_and_nodes_see_orders_durations_and_codes(library, tmp_path):
     stays = [datetime.timedelta(days=20 + 7 * i) for i in range(60)]
-    columns = {"ward": ["east", "west", "south"] * 20, "stay": stays, "code": ["007", "120"] * 30, "died": [0, 1] * 30}
-    order = ["west", "east", "south"]
+    columns = {"ward": ["east", "west", "NA"] * 20, "stay": stays, "code": ["007", "120"] * 30, "died": [0, 1] * 30}
+    order = ["west", "NA", "east"]
     if library == "pandas":
         frame = pd.DataFrame(columns).astype({"ward": pd.CategoricalDtype(order, ordered=True)})
     else:
