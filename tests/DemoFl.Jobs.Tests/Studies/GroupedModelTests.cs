@@ -56,11 +56,17 @@ public sealed class GroupedModelTests : FolderTests
     [Theory]
     [InlineData("regression | formula=pain ~ arm + week + (1|patient)")]
     [InlineData("regression | formula=fell ~ arm + week + strata(site)")]
-    public async Task Ask_AtStrict_EqualsAudited(string question) =>
+    public async Task Ask_AtStrict_EqualsAudited(string question)
+    {
+        // The column patient looks like an identifier, so owners must accept its use.
+        var schema = Tables.TableSchema.Read(Sites.ValuesOf(question).Schema);
+        Sites.Rows.Index().ToList().ForEach(site => Learning.ColumnReadings.Accept(Sites.SourceOf(site.Index), schema, [0]));
+
         Assert.Equal(
             (await Sites.AskAsync($"{question} | level=audited")).Column("coefficients", "std. error"),
             (await Sites.AskAsync(question)).Column("coefficients", "std. error")
         );
+    }
 
     [Theory]
     [InlineData("formula=noise ~ week + (1|patient)")]

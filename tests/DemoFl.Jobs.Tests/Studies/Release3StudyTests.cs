@@ -22,6 +22,7 @@ public sealed class Release3StudyTests : FolderTests
     {
         var (sites, stored) = (Trial.In(Folder), new SubjectState(Encoding.UTF8.GetBytes(States[question])));
         sites.HasRelease3Node = true;
+        Folder.Write("schema.json", StudyState.In(stored.Content).Question.Schema);
         var result = await sites.AskAsync($"{question} | level=audited");
         var (expected, actual) = (StudyState.In(stored.Content), StudyState.In(sites.Seen[^1].State.Content));
 

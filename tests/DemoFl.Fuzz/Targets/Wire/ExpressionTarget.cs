@@ -35,6 +35,7 @@ internal sealed class ExpressionTarget() : Target("expressions", InputForm.Text)
                     "a = n >= 2 and not (g in ['a', 'b'] or missing(x)); b = ifelse(a, log(x + 1), -x^2)",
                     "a = cut(d - '2020-01-31', [-inf, 0, 365 / 12], right = false); b = factor(n) == 3",
                     "x ~ (n + x + C(g, Treatment('b')))^2 - 1 + g:I(x / 2) * factor(n) + offset(sqrt(x))",
+                    "x ~ . - d + g/n + scale(x) + ns(x, [0, 1, 5]) + strata(site, g) + cluster(n)",
                 ]
         ).Select(Encoding.UTF8.GetBytes);
 
@@ -47,7 +48,8 @@ internal sealed class ExpressionTarget() : Target("expressions", InputForm.Text)
             scope.Define(text);
         }
 
-        RowExpression[] bound = [.. formula?.Variables.Select(formula.Releveled).Concat(formula.Offsets) ?? scope.Derived];
+        var releveled = formula?.Variables.Select(variable => ModelFormula.Releveled(variable, formula.ReferenceOf(variable)));
+        RowExpression[] bound = [.. releveled?.Concat(formula!.Offsets) ?? scope.Derived];
         foreach (var expression in bound)
         {
             BrokenPromiseException.Unless(!expression.Fields.Contains(0), "the key column is read");
