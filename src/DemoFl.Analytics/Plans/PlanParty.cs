@@ -45,12 +45,15 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         {
             _question = null;
             Offer.Tell($"{Offer.Site} does not answer the question '{planned.Name}': {e.Message}");
-            return Withheld(order, e switch
-            {
-                UnapprovedException => SiteFault.Unapproved,
-                NoAnswerException => SiteFault.Refused,
-                _ => SiteFault.Unfit,
-            });
+            return Withheld(
+                order,
+                e switch
+                {
+                    UnapprovedException => SiteFault.Unapproved,
+                    NoAnswerException => SiteFault.Refused,
+                    _ => SiteFault.Unfit,
+                }
+            );
         }
     }
 
@@ -68,7 +71,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         bool areTheSites =
             sites.Length == ids.Count
             && sites.Contains(Offer.Site)
-            && sites.Zip(state.Parties, (name, id) => name == Offer.Site ? ids[id] == self : Offer.IsListed(name, ids[id])).All(isIt => isIt);
+            && sites
+                .Zip(state.Parties, (name, id) => name == Offer.Site ? ids[id] == self : Offer.IsListed(name, ids[id]))
+                .All(isIt => isIt);
         if (sites is not [] && !areTheSites)
         {
             throw new NoAnswerException($"the round's parties are not the plan's sites, {string.Join(", ", sites)}");
@@ -110,7 +115,10 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             var version = await HeavyWork.OnThreadOfItsOwn(() => TableVersion.Of(Offer, source(), cancellation));
             _question =
                 version.Digest == approved
-                    ? question with { UncheckedVersion = null }
+                    ? question with
+                    {
+                        UncheckedVersion = null,
+                    }
                     : throw new UnapprovedException("the table has changed since its owner approved the plan");
         }
 

@@ -49,7 +49,11 @@ internal static class PlanReport
         public TaskResult Named => Result with { Title = $"{Planned.Name}: {Result.Title}" };
 
         public ResultTable Qualified(ResultTable table) =>
-            table with { Name = $"{Planned.Name}-{table.Name}", Title = $"{Planned.Name}: {table.Title}" };
+            table with
+            {
+                Name = $"{Planned.Name}-{table.Name}",
+                Title = $"{Planned.Name}: {table.Title}",
+            };
 
         public JsonObject ToJson()
         {

@@ -68,7 +68,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
             .. Section("The schema reads your columns like this:", Readings(_plan, version)),
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
-            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty("No single row was found to stand out.")),
+            .. Section(
+                "Together, and with your earlier answers:",
+                Disclosures(offer, version).DefaultIfEmpty("No single row was found to stand out.")
+            ),
         ];
 
     private string[] Changes(TableVersion version, OwnerRequest earlier)
@@ -95,7 +98,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. summary.OfType<string>(),
             .. Section("Questions that are new or changed:", now.Except(old)),
             .. Section("Questions that these replace, or that are dropped:", old.Except(now)),
-            .. Section("The schema now reads your columns like this:", Readings(_plan, version).Except(Readings(before.Plan, versionBefore))),
+            .. Section(
+                "The schema now reads your columns like this:",
+                Readings(_plan, version).Except(Readings(before.Plan, versionBefore))
+            ),
             .. Section("New kinds of exact answer:", PlanWords.Results(offer.Own).Except(PlanWords.Results(before.Own))),
             .. Section("Together, and with your earlier answers:", Disclosures(offer, version).Except(known)),
         ];

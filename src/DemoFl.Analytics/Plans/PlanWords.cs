@@ -10,7 +10,9 @@ internal static class PlanWords
     private static readonly string[] NoKeys = ["task", "schema", "isStrict", "isApproved", "minRows"];
 
     public static string Title(StudyPlan plan) =>
-        TextTable.Printable($"A study plan with {Count(plan.Questions.Length, "question")}{(plan.Purpose is "" ? "" : $": {plan.Purpose}")}");
+        TextTable.Printable(
+            $"A study plan with {Count(plan.Questions.Length, "question")}{(plan.Purpose is "" ? "" : $": {plan.Purpose}")}"
+        );
 
     public static string Count(long number, string unit) => $"{number:N0} {unit}{(number == 1 ? "" : "s")}";
 

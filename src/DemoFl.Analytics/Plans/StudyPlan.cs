@@ -13,7 +13,14 @@ namespace DemoFl.Analytics.Plans;
 /// <param name="MinRows">The minimum row count m of every question.</param>
 /// <param name="Sites">The names of all sites, sorted; empty if every party answers every question, whatever its name.</param>
 /// <param name="Questions">In the order of the report.</param>
-internal sealed record StudyPlan(string Purpose, string Schema, ColumnNotes[] Notes, int MinRows, string[] Sites, PlannedQuestion[] Questions)
+internal sealed record StudyPlan(
+    string Purpose,
+    string Schema,
+    ColumnNotes[] Notes,
+    int MinRows,
+    string[] Sites,
+    PlannedQuestion[] Questions
+)
 {
     /// <summary>The task's name, and the subject of its rounds.</summary>
     public const string Name = "study";
@@ -65,7 +72,8 @@ internal sealed record StudyPlan(string Purpose, string Schema, ColumnNotes[] No
     /// <exception cref="FormatException">The question does not fit the schema.</exception>
     public int MaxWordsOf(PlannedQuestion planned) => new Study(new StudyState(StudyState.Current, QuestionOf(planned), [], [])).MaxWords;
 
-    private static bool AreDistinct(IEnumerable<string?> names) => names.CountBy(name => name ?? "").All(n => n is { Key: not "", Value: 1 });
+    private static bool AreDistinct(IEnumerable<string?> names) =>
+        names.CountBy(name => name ?? "").All(n => n is { Key: not "", Value: 1 });
 
     private bool IsValid() =>
         Questions.Length is > 0 and <= MaxQuestions

@@ -66,7 +66,8 @@ internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, 
     }
 
     /// <summary>Whether the exception says that a table is missing, malformed or does not fit its schema.</summary>
-    public static bool IsUnreadable(Exception e) => e is InvalidDataException or FormatException or IOException or UnauthorizedAccessException;
+    public static bool IsUnreadable(Exception e) =>
+        e is InvalidDataException or FormatException or IOException or UnauthorizedAccessException;
 
     /// <summary>A lower bound on the rows that were added, removed or changed since an earlier <see cref="Sketch"/>.</summary>
     public long RowsChangedSince(string earlier) => Parse(Sketch).ChangedRows(Parse(earlier));

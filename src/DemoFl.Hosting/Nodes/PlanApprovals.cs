@@ -96,8 +96,14 @@ internal sealed class PlanApprovals(NodeHost host, string name, Action<string> t
             var (holdup, reason) =
                 state == RequestState.Denied
                     ? (new Holdup("its owner has denied the plan"), $"its owner has denied the plan {request.Id}")
-                    : (Waiting, $"the plan waits for approval; review it with `demofl approve {request.Id} --show --state {host.Owner.State}`");
-            throw (holdup with { IsLifted = () => lastWrite() != written || HasChanged(requests, request, state) }).ToException(name, reason);
+                    : (
+                        Waiting,
+                        $"the plan waits for approval; review it with `demofl approve {request.Id} --show --state {host.Owner.State}`"
+                    );
+            throw (holdup with { IsLifted = () => lastWrite() != written || HasChanged(requests, request, state) }).ToException(
+                name,
+                reason
+            );
         }
 
         void Evaluate(CancellationToken cancellation)

@@ -73,7 +73,11 @@ public sealed class PlanTests : FolderTests
     public async Task Run_SchemaChangedAfterTheRollCall_IsRefused()
     {
         Sites.Decide(Plan);
-        Sites.Tamper = state => state with { Plan = state.Plan with { Schema = state.Plan.Schema.Replace("120", "60", StringComparison.Ordinal) } };
+        Sites.Tamper = state =>
+            state with
+            {
+                Plan = state.Plan with { Schema = state.Plan.Schema.Replace("120", "60", StringComparison.Ordinal) },
+            };
 
         Assert.Equal(Other, await Sites.RefusalAsync(Plan));
     }
@@ -170,7 +174,10 @@ public sealed class PlanTests : FolderTests
         Assert.Equal((north.Id, "A study plan with 3 questions: Jobs and age"), (west.Id, west.Title));
         Assert.Contains("  'model': Regression by formula of y ~ age; only rows where age >= 25; at east, north, south.", north.Details);
         Assert.Contains(north.Details, line => line.Contains("mayor", StringComparison.Ordinal));
-        Assert.Contains("  'all' differs from 'jobs', 'model' by your site alone; together they can reveal your site's own figures.", west.Details);
+        Assert.Contains(
+            "  'all' differs from 'jobs', 'model' by your site alone; together they can reveal your site's own figures.",
+            west.Details
+        );
         Assert.DoesNotContain(north.Details, line => line.Contains("your site alone", StringComparison.Ordinal));
     }
 
@@ -237,7 +244,10 @@ public sealed class PlanTests : FolderTests
     [InlineData("questions: {a: {task: table-one, schema: x}}", "question 'a': unknown key 'schema'")]
     [InlineData("questions: {a: {task: table-one, by: weight}}", "question 'a': In 'weight'")]
     [InlineData("questions: {a: {task: table-one, sites: [x, y, z]}}", "question 'a' sets sites, and the plan does not.")]
-    [InlineData("questions: {a: {task: table-one}, b: {task: table-one, sites: [x, y]}}\nsites: x,y,z\nk-min: 3", "question 'b' has 2 sites")]
+    [InlineData(
+        "questions: {a: {task: table-one}, b: {task: table-one, sites: [x, y]}}\nsites: x,y,z\nk-min: 3",
+        "question 'b' has 2 sites"
+    )]
     [InlineData("questions: {a: {task: table-one}}\nsites: w,x,y,z\nparties: 3", "parties is 3, and the plan has 4 sites.")]
     [InlineData("questions: {../a: {task: table-one}}", "job:2: questions is 'a map with ../a'; allowed:")]
     [InlineData("questions: {a: {task: table-one}}\nlevel: audited", "task study takes no level")]

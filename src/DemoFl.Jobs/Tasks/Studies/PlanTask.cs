@@ -76,7 +76,10 @@ internal sealed class PlanTask : QueryTask
         int longest = AnswerHeader.LengthOf(plan) + plan.Questions.Max(question => Naming(question.Name, () => plan.MaxWordsOf(question)));
         int rounds = 1 + (plan.Questions.Length * StudyRun.Rounds);
         return plan.Text.Length <= StudyPlan.MaxLength
-            ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with { Plan = plan.Text }
+            ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
+            {
+                Plan = plan.Text,
+            }
             : throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
     }
 
@@ -108,10 +111,16 @@ internal sealed class PlanTask : QueryTask
             keys[CohortKeys.Derive] = string.Join(';', [common, .. JobFile.ListIn(own) ?? [own]]);
         }
 
-        var inherited = plan.Task.SharedKeys.Append(QueueKeys.Sites).Where(plan.Texts.ContainsKey).Select(key => $"{key}={plan.Texts[key]}");
+        var inherited = plan
+            .Task.SharedKeys.Append(QueueKeys.Sites)
+            .Where(plan.Texts.ContainsKey)
+            .Select(key => $"{key}={plan.Texts[key]}");
 
         // A question runs with the plan's leaders, so their number must not limit its sites here.
-        var values = JobFile.Read(null, [.. inherited, $"schema={plan.Schema}", "leaders=1", .. keys.Select(key => $"{key.Key}={key.Value}")]);
+        var values = JobFile.Read(
+            null,
+            [.. inherited, $"schema={plan.Schema}", "leaders=1", .. keys.Select(key => $"{key.Key}={key.Value}")]
+        );
         return new Question(name, task, values, QueueKeys.SitesIn(values.TextOf(QueueKeys.Sites)));
     }
 
@@ -124,7 +133,10 @@ internal sealed class PlanTask : QueryTask
         catch (FormatException e)
         {
             var complaints = (e as SettingsException)?.Errors.Select(error => error.Complaint) ?? [e.Message];
-            throw new SettingsException([.. complaints.Select(complaint => new SettingError(null, $"question '{question}': {complaint}"))], e);
+            throw new SettingsException(
+                [.. complaints.Select(complaint => new SettingError(null, $"question '{question}': {complaint}"))],
+                e
+            );
         }
     }
 

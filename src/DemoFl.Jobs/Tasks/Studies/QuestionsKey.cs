@@ -78,7 +78,8 @@ internal static partial class QuestionsKey
         node switch
         {
             YamlScalarNode scalar => scalar.Value,
-            YamlSequenceNode list when list.Children.All(item => item is YamlScalarNode) && list.Sum(item => (long)$"{item}".Length) <= MaxLength =>
+            YamlSequenceNode list
+                when list.Children.All(item => item is YamlScalarNode) && list.Sum(item => (long)$"{item}".Length) <= MaxLength =>
                 JsonSerializer.Serialize(list.Select(item => $"{item}")),
             YamlMappingNode map => ConfigKey.ToJson(map),
             _ => null,
