@@ -36,6 +36,7 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
         : !Plan.Sites.Contains(Site) ? "it is not among the plan's sites"
         : Own.FirstOrDefault(question => question.Sites.Length < fewestSites) is { } small
             ? $"the plan's question '{small.Name}' has fewer sites than the job's k-min of {fewestSites}"
+        : Plan.MinSites < fewestSites ? "the plan's k-min is below that of its job"
         : null;
 
     /// <summary>The version of the table for which the owner has approved the plan; null without an approval.</summary>

@@ -89,6 +89,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             rows > 0 && rows < _plan.MinRows ? "Comparing the new answers with the earlier ones can reveal those rows." : null,
             before.Plan.Purpose != _plan.Purpose ? $"The purpose was: {before.Plan.Purpose}" : null,
             before.Plan.MinRows != _plan.MinRows ? $"min-rows was {before.Plan.MinRows}, and is now {_plan.MinRows}." : null,
+            before.Plan.MinSites != _plan.MinSites ? $"k-min was {before.Plan.MinSites}, and is now {_plan.MinSites}." : null,
             before.Plan.Schema != _plan.Schema ? "The schema has changed." : null,
             NotesOf(before.Plan) != NotesOf(_plan) ? "The schema's labels or orders of categories have changed." : null,
         ];

@@ -38,7 +38,11 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     public StudyState StateOf(PlannedQuestion planned, double[][] sums)
     {
         var parties = Plan.Sites is [] ? Parties : planned.Sites.Select(site => Parties[Array.IndexOf(Plan.Sites, site)]);
-        return new StudyState(Format, Plan.QuestionOf(planned), [.. parties.Order(StringComparer.Ordinal)], sums) { Notes = Plan.Notes };
+        return new StudyState(Format, Plan.QuestionOf(planned), [.. parties.Order(StringComparer.Ordinal)], sums)
+        {
+            Notes = Plan.Notes,
+            MinSites = Plan.MinSites,
+        };
     }
 
     /// <summary>Ends the current question. One that has failed keeps none of its sums.</summary>

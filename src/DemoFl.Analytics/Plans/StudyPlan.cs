@@ -11,6 +11,7 @@ namespace DemoFl.Analytics.Plans;
 /// <param name="Schema">The schema's canonical JSON.</param>
 /// <param name="Notes">The labels and orders of the schema's fields.</param>
 /// <param name="MinRows">The minimum row count m of every question.</param>
+/// <param name="MinSites">The job's k-min: the fewest sites whose rows are in any sum.</param>
 /// <param name="Sites">The names of all sites, sorted; empty if every party answers every question, whatever its name.</param>
 /// <param name="Questions">In the order of the report.</param>
 internal sealed record StudyPlan(
@@ -18,6 +19,7 @@ internal sealed record StudyPlan(
     string Schema,
     ColumnNotes[] Notes,
     int MinRows,
+    int MinSites,
     string[] Sites,
     PlannedQuestion[] Questions
 )

@@ -211,6 +211,7 @@ public sealed class PlanTests : FolderTests
         Assert.Null(offer.Objection(fewestSites: 3, minRows: 10));
         Assert.Contains("'jobs' has fewer sites", offer.Objection(fewestSites: 4, minRows: 10), StringComparison.Ordinal);
         Assert.Contains("min-rows: 11", offer.Objection(fewestSites: 3, minRows: 11), StringComparison.Ordinal);
+        Assert.Contains("k-min", (offer with { Plan = offer.Plan with { MinSites = 1 } }).Objection(3, 10), StringComparison.Ordinal);
         Assert.Equal("it is not among the plan's sites", (offer with { Site = "other" }).Objection(3, 10));
         Assert.Null(StudyPlan.Find(offer.Plan.Text.Replace("\"by\":", "\"later\":1,\"by\":", StringComparison.Ordinal)));
         Assert.Null(StudyPlan.Find(offer.Plan.Text.Replace("\"model\"", "\"jobs\"", StringComparison.Ordinal)));
