@@ -15,8 +15,6 @@ internal static class RunBackoff
     /// <summary>The queue ends an outage at the job's <c>gather-deadline</c>.</summary>
     public static readonly BackoffRules Queued = new(KindOf, WaitsForOutages: true);
 
-    public static bool IsDiskFault(string reason) => reason.EndsWith(DropReasons.Unrecorded, StringComparison.Ordinal);
-
     /// <summary>Whether a party's reason is its owner's refusal, and neither a fault nor a missed deadline.</summary>
     public static bool IsRefusal(string reason) =>
         KindOf(reason) == DeclineKind.Refusal && Reports.DroppedRow.OfRefusal(reason).Cause == Reports.DroppedRow.Refused;
@@ -26,6 +24,6 @@ internal static class RunBackoff
         {
             DropReasons.Unreachable => DeclineKind.Outage,
             DropReasons.TrainerFailed => DeclineKind.Failure,
-            _ => IsDiskFault(reason) ? DeclineKind.Outage : DeclineKind.Refusal,
+            _ => DropReasons.IsDiskFault(reason) ? DeclineKind.Outage : DeclineKind.Refusal,
         };
 }

@@ -88,6 +88,9 @@ public sealed class SchemaRows : IDisposable
         set => _table.KeepsBlankRows = value;
     }
 
+    /// <summary>With <see cref="KeepsBlankRows"/>, the number of rows so far without any input, and the first one's line.</summary>
+    internal (int Count, int Line) EmptyRows { get; private set; }
+
     /// <summary>The file at the current row.</summary>
     internal TableReader Table => _table;
 
@@ -207,7 +210,13 @@ public sealed class SchemaRows : IDisposable
         : mapped is null ? NameKey.FindColumn(table.Columns, field)
         : throw table.Malformed($"the mapping takes '{field}' from the column '{mapped}', and there is none");
 
-    private static SchemaRows OpenTable(string path, TableSchema schema, TableMapping mapping, TableOptions? options, ImmutableArray<int>? fields)
+    private static SchemaRows OpenTable(
+        string path,
+        TableSchema schema,
+        TableMapping mapping,
+        TableOptions? options,
+        ImmutableArray<int>? fields
+    )
     {
         if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
         {
@@ -261,6 +270,11 @@ public sealed class SchemaRows : IDisposable
                 double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
                 _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
             }
+        }
+
+        if (_table.KeepsBlankRows && Schema.Inputs.All(input => double.IsNaN(_values[input])))
+        {
+            EmptyRows = (EmptyRows.Count + 1, EmptyRows.Count == 0 ? Line : EmptyRows.Line);
         }
 
         if (Filter is not null && Schema.Target is { } target && !double.IsNaN(_values[target]))

@@ -48,7 +48,10 @@ public sealed partial class ResultFilesTests
     {
         var files = FilesOf(Result);
 
-        Assert.Equal(["result-ratios.csv", "result-summary.tex", "result-figure.svg", "result.txt", "result.html", "result.json"], files.Keys);
+        Assert.Equal(
+            ["result-ratios.csv", "result-summary.tex", "result-figure.svg", "result.txt", "result.html", "result.json"],
+            files.Keys
+        );
         Assert.All(files.Keys, name => Assert.True(JobFolder.IsValidName(name)));
     }
 
@@ -73,8 +76,8 @@ public sealed partial class ResultFilesTests
             \begin{table}[htbp]
             \centering\small
             \caption{Terms (Model)}
-            \smallskip
-            \begin{tabular}{llr}
+            \smallskip\setlength{\tabcolsep}{4pt}
+            \makebox[\linewidth]{\begin{tabular}{llr}
             \toprule
             term & kind & ratio \\
             \midrule
@@ -83,7 +86,7 @@ public sealed partial class ResultFilesTests
             \quad II & late & $-$12.5\phantom{00} \\
             age & \textendash{} & \textless{}0.001 \\
             \bottomrule
-            \end{tabular}
+            \end{tabular}}
             \par\smallskip\footnotesize\raggedright
             \textbf{Warning:} \textless{}b\textgreater{}5\%\textless{}/b\textgreater{} are missing.\par
             Three sites.\par
@@ -166,7 +169,8 @@ public sealed partial class ResultFilesTests
         string[] downloads = DownloadsOf(report);
         Assert.Equal(DownloadsOf(Result.ToPage()), downloads[(isIntact ? 2 : 0)..]);
         Assert.Equal(!isIntact, report.Contains(body, StringComparison.Ordinal));
-        Assert.Equal(isIntact, Regex.IsMatch(downloads[1], @"(?s)Means \(A \\& B\).*\\quad \\textless\{\}60 & 61\.2.*Few rows.*Three sites"));
+        const string Latex = @"(?s)Means \(A \\& B\).*\\quad \\textless\{\}60 & 61\.2.*Few rows.*Three sites";
+        Assert.Equal(isIntact, Regex.IsMatch(downloads[1], Latex));
     }
 
     private static Dictionary<string, string> FilesOf(TaskResult result) => RunResults.FilesOf("cox", result).ToDictionary();

@@ -13,7 +13,9 @@ public sealed class ReadingTests : FolderTests
         Load = """{"name": "load", "type": "number"}""",
         Ages = "table-one columns=age";
 
-    private Hospitals Sites => field ??= new(Folder, "{}", [.. Enumerable.Range(0, 3).Select(TableOf)]);
+    public ReadingTests() => Sites = new(Folder, schema: "", [.. Enumerable.Range(0, 3).Select(TableOf)]);
+
+    private Hospitals Sites { get; }
 
     [Theory]
     [InlineData("table-one columns=age")]
@@ -188,7 +190,10 @@ public sealed class ReadingTests : FolderTests
 
     private TableSchema Use(params string[] fields) =>
         TableSchema.Read(
-            Folder.Write("schema.json", $$"""{{{(fields.Contains(Load) ? "\"target\": \"load\", " : "")}}"fields": [{{string.Join(',', fields)}}]}""")
+            Folder.Write(
+                "schema.json",
+                $$"""{{{(fields.Contains(Load) ? "\"target\": \"load\", " : "")}}"fields": [{{string.Join(',', fields)}}]}"""
+            )
         );
 
     /// <summary>The small numbers of all rounds, in any order. Flags are random words.</summary>

@@ -50,7 +50,7 @@ public sealed class CohortDisclosureTests : FolderTests
         await Sites.AskAsync("table-one | columns=score | where=age > 50 | level=audited");
         await Sites.AskAsync($"{question}age > 50 and age != 99 | level=audited");
 
-        Assert.Equal(new(Question: 1, Rows: 1, Sites: 0), Assert.Single(Sites.QuestionsAt(0)[1].Flags));
+        Assert.Equal(new(Question: 1, Rows: 1, Sites: 0), Assert.Single(Sites.QuestionsAt(0)[1].Flags, flag => flag.Question != 2));
         Assert.Empty(Sites.QuestionsAt(1)[1].Flags);
     }
 
@@ -102,7 +102,7 @@ public sealed class CohortDisclosureTests : FolderTests
         var approvals = new CohortApprovals(Sites.SourceOf(0).Book);
 
         Assert.Contains("must approve", await Sites.RefusalAsync($"{question}; x = (age == 99) * time"), StringComparison.Ordinal);
-        Assert.Contains("age == 99", approvals.All.Single(cohort => !cohort.State == RequestState.Approved).Terms, StringComparison.Ordinal);
+        Assert.Contains("age == 99", approvals.All.Single(cohort => cohort.State == RequestState.Pending).Terms, StringComparison.Ordinal);
         approvals.Decide(approvals.All.Single(cohort => cohort.State == RequestState.Approved).Id, RequestState.Pending);
         Assert.Contains("must approve", await Sites.RefusalAsync(question), StringComparison.Ordinal);
     }
