@@ -68,7 +68,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
             .. Section("The schema reads your columns like this:", Readings(_plan, version)),
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
-            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty("No single row was found to stand out.")),
+            .. Section(
+                "Together, and with your earlier answers:",
+                Disclosures(offer, version).DefaultIfEmpty("No single row was found to stand out.")
+            ),
         ];
 
     private string[] Changes(TableVersion version, OwnerRequest earlier)
@@ -86,6 +89,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             rows > 0 && rows < _plan.MinRows ? "Comparing the new answers with the earlier ones can reveal those rows." : null,
             before.Plan.Purpose != _plan.Purpose ? $"The purpose was: {before.Plan.Purpose}" : null,
             before.Plan.MinRows != _plan.MinRows ? $"min-rows was {before.Plan.MinRows}, and is now {_plan.MinRows}." : null,
+            before.Plan.MinSites != _plan.MinSites ? $"k-min was {before.Plan.MinSites}, and is now {_plan.MinSites}." : null,
             before.Plan.Schema != _plan.Schema ? "The schema has changed." : null,
             NotesOf(before.Plan) != NotesOf(_plan) ? "The schema's labels or orders of categories have changed." : null,
         ];
@@ -95,7 +99,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. summary.OfType<string>(),
             .. Section("Questions that are new or changed:", now.Except(old)),
             .. Section("Questions that these replace, or that are dropped:", old.Except(now)),
-            .. Section("The schema now reads your columns like this:", Readings(_plan, version).Except(Readings(before.Plan, versionBefore))),
+            .. Section(
+                "The schema now reads your columns like this:",
+                Readings(_plan, version).Except(Readings(before.Plan, versionBefore))
+            ),
             .. Section("New kinds of exact answer:", PlanWords.Results(offer.Own).Except(PlanWords.Results(before.Own))),
             .. Section("Together, and with your earlier answers:", Disclosures(offer, version).Except(known)),
         ];
