@@ -55,7 +55,10 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         SpendingRule? spending = null;
         return new JobData(
             trainer,
-            TaskRegistry.HandlersFor([.. host.Owner.Subjects, .. host.Allowed, .. view.Plan is null ? [] : (string[])[StudyPlan.Name]], view),
+            TaskRegistry.HandlersFor(
+                [.. host.Owner.Subjects, .. host.Allowed, .. view.Plan is null ? [] : (string[])[StudyPlan.Name]],
+                view
+            ),
             () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? host.Owner.Budget : null),
             () => dataset.LastWrite() != written
         );

@@ -46,7 +46,8 @@ internal sealed class ReadingSurvey
     private static string ValueOf(string cell) => NumberIn(cell) is { } n ? MissingCodes.Text(n) : NameKey.Of(Synonyms.OfAnswer(cell));
 
     private static string Some(string[] cells) =>
-        FieldDraft.Quoted(cells.Order(StringComparer.Ordinal).Take(ValuesShown)) + (cells.Length > ValuesShown ? $" and {cells.Length - ValuesShown} more" : "");
+        FieldDraft.Quoted(cells.Order(StringComparer.Ordinal).Take(ValuesShown))
+        + (cells.Length > ValuesShown ? $" and {cells.Length - ValuesShown} more" : "");
 
     private void Add()
     {
