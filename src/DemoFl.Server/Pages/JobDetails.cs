@@ -11,7 +11,7 @@ namespace DemoFl.Relay.Pages;
 /// <summary>Reads a job's metrics and results from its folder, so that they survive a restart. Thread-safe.</summary>
 internal sealed class JobDetails
 {
-    private const string ResultFile = "result.json";
+    public const string ResultFile = "result.json";
     private const string PageFile = "result.html";
 
     /// <summary>The files that a job's page is read from.</summary>
