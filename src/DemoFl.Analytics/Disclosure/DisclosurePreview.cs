@@ -9,7 +9,11 @@ internal static class DisclosurePreview
 {
     /// <summary>Sentences for the owner alone, each disclosure once. Nothing is recorded. The questions share their schema.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the schema.</exception>
-    public static string[] Of(OwnerTableSource source, IReadOnlyList<(string Name, StudyQuestion Question)> questions, CancellationToken cancellation)
+    public static string[] Of(
+        OwnerTableSource source,
+        IReadOnlyList<(string Name, StudyQuestion Question)> questions,
+        CancellationToken cancellation
+    )
     {
         if (questions is [])
         {

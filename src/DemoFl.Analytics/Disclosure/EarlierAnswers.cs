@@ -63,13 +63,18 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         if (source.Requests.Find(request)?.Version != request.Version)
         {
             string[] findings = FindingsOf(query, _weights.Read())?.Invoke() ?? [];
-            request = request with { Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. findings] };
+            request = request with
+            {
+                Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. findings],
+            };
         }
 
         switch (source.Requests.Submit(request))
         {
             case RequestState.Pending:
-                throw new NoAnswerException($"{reason}. Or ask again once its owner has approved the question, with `demofl approve {request.Id}`");
+                throw new NoAnswerException(
+                    $"{reason}. Or ask again once its owner has approved the question, with `demofl approve {request.Id}`"
+                );
             case RequestState.Denied:
                 throw new NoAnswerException($"{reason}. Its owner has denied the question");
         }
@@ -89,7 +94,10 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return true;
         }
 
-        if ((reason ?? (FindingsOf(query, earlier) is null ? null : $"{Isolates}; use the same rows and groups as before")) is not { } failed)
+        if (
+            (reason ?? (FindingsOf(query, earlier) is null ? null : $"{Isolates}; use the same rows and groups as before"))
+            is not { } failed
+        )
         {
             return false;
         }

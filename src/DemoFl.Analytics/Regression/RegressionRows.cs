@@ -20,22 +20,30 @@ internal static class RegressionRows
         {
             Sketches = plan.Least.IsExact ? null : table.VersionOfRows(plan.Fields, rows.Used, plan.Screening.AreNearlyAllUsed),
         };
-        query = plan.IsCounted ? query with { Weights = previous?.Query.Weights ?? WeightsOf(plan, query, isSample: rows.Dropped > 0) } : query;
+        query = plan.IsCounted
+            ? query with
+            {
+                Weights = previous?.Query.Weights ?? WeightsOf(plan, query, isSample: rows.Dropped > 0),
+            }
+            : query;
         return new RowSelection(rows, query, plan.Fields.Aggregate(Mixing.Of(rows.Digest), (sum, field) => sum + table.DigestOf(field)));
     }
 
     private static QuestionWeights WeightsOf(RegressionPlan plan, TableQuery query, bool isSample)
     {
-        var variables = plan.Columns.GroupBy(column => column.Term, (term, columns) =>
-        {
-            int[] codes = new int[term.Levels.Length];
-            foreach (var (index, level) in columns.Index().SelectMany(c => c.Item.Levels, (c, level) => (c.Index, level)))
+        var variables = plan.Columns.GroupBy(
+            column => column.Term,
+            (term, columns) =>
             {
-                codes[level] = index + 1;
-            }
+                int[] codes = new int[term.Levels.Length];
+                foreach (var (index, level) in columns.Index().SelectMany(c => c.Item.Levels, (c, level) => (c.Index, level)))
+                {
+                    codes[level] = index + 1;
+                }
 
-            return new WeightVariable(NameOf(term.Field), term.HasLevels ? codes : null, term.HasLevels ? term.Part : null);
-        });
+                return new WeightVariable(NameOf(term.Field), term.HasLevels ? codes : null, term.HasLevels ? term.Part : null);
+            }
+        );
         var set = new WeightSet([.. plan.Fields.Select(NameOf)], [.. variables.Append(new(plan.Target.Name)).Chunk(1)], [.. plan.Fields])
         {
             Dropped = [.. NoisedAnswer.CompleteRows(query.Table, plan.Fields).Except(query.Rows)],

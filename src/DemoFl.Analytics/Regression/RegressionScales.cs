@@ -61,7 +61,12 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
         Func<double[], double> evaluate = term.HasLevels
             ? row => levels.Contains((int)term.ValueOf(row[term.Field])) ? 1 : 0
             : row => (row[term.Field] - center) * factor;
-        return new RowExpression(term.HasLevels ? FieldType.YesNo : FieldType.Number, evaluate) { Name = name, Key = $"column {index}", Fields = [term.Field] };
+        return new RowExpression(term.HasLevels ? FieldType.YesNo : FieldType.Number, evaluate)
+        {
+            Name = name,
+            Key = $"column {index}",
+            Fields = [term.Field],
+        };
     }
 
     /// <summary>

@@ -23,7 +23,11 @@ internal static class StatisticsWeights
         int[] fields = [.. plan.Open!.Compared];
         int[] dropped = [.. NoisedAnswer.CompleteRows(table, plan.Open.Compared).Except(rows)];
         var parts = fields.Chunk(rows.Length >= DesignMatrix.RowsPerCoefficient * fields.Length ? 1 : fields.Length);
-        return new QuestionWeights(name, plan.State.Schema, [.. parts.Select(part => SetOf(plan, part, fields) with { Dropped = dropped, IsSample = dropped is not [] })]);
+        return new QuestionWeights(
+            name,
+            plan.State.Schema,
+            [.. parts.Select(part => SetOf(plan, part, fields) with { Dropped = dropped, IsSample = dropped is not [] })]
+        );
     }
 
     private static WeightSet SetOf(StatisticsPlan plan, int[] weights, int[] values) =>

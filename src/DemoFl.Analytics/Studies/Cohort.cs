@@ -55,7 +55,10 @@ internal sealed class Cohort
         }
 
         var known = derived.Concat(listed.Select(column => column.Key)).ToHashSet();
-        if (listed.Length > 0 && analysis.Variables.FirstOrDefault(variable => !known.Contains(variable.Key) && variable != analysis.Unit) is { } column)
+        if (
+            listed.Length > 0
+            && analysis.Variables.FirstOrDefault(variable => !known.Contains(variable.Key) && variable != analysis.Unit) is { } column
+        )
         {
             throw new ExpressionException(column.Name, "the cohort does not list this column; add it to complete");
         }

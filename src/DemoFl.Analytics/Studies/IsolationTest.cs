@@ -41,11 +41,15 @@ internal static class IsolationTest
 
         if (flags.IndexOf(1, 1) is > 0 and int close && pairs[(close - 1) / 2] is var (first, second))
         {
-            await study.RequireApprovalAsync($"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few rows; leave one out");
+            await study.RequireApprovalAsync(
+                $"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few rows; leave one out"
+            );
         }
         else if (flags[0] == 1 && await IsolatesPooledAsync(study, design, strata))
         {
-            await study.RequireApprovalAsync("the question's columns single out a row, whose values the sums would expose; use fewer of them, or transform one with an outlier");
+            await study.RequireApprovalAsync(
+                "the question's columns single out a row, whose values the sums would expose; use fewer of them, or transform one with an outlier"
+            );
         }
     }
 
@@ -79,10 +83,14 @@ internal static class IsolationTest
             do
             {
                 int width = basis.Columns.Length;
-                double[] sums = await study.SumAsync(width * (width + 1) / 2, rows => [.. MatrixOf(rows, basis, strata).Gram().SelectMany((row, i) => row[..(i + 1)])]);
+                double[] sums = await study.SumAsync(width * (width + 1) / 2, rows =>
+                    [.. MatrixOf(rows, basis, strata).Gram().SelectMany((row, i) => row[..(i + 1)])]
+                );
                 gram = new LikelihoodSums(width, [.. new double[1 + width], .. sums]).Information;
             } while (basis.Refine(gram));
-            var found = new StudyRound.Counts(1, IsExact: true, rows => [MatrixOf(rows, basis, strata).IsolatedBy(new Projection(gram)).Count()])
+            var found = new StudyRound.Counts(1, IsExact: true, rows =>
+                [MatrixOf(rows, basis, strata).IsolatedBy(new Projection(gram)).Count()]
+            )
             {
                 Redact = count => [Math.Sign(count[0])],
             };

@@ -26,7 +26,9 @@ internal sealed class Propensity
     {
         if (question.Propensity is not { } formula)
         {
-            return question.MaxWeight is { } unused ? throw new ExpressionException(unused, "max-weight bounds propensity weights; set propensity") : null;
+            return question.MaxWeight is { } unused
+                ? throw new ExpressionException(unused, "max-weight bounds propensity weights; set propensity")
+                : null;
         }
 
         var plain = new StudyQuestion(GlmAnalysis.Name, question.Schema, IsStrict: false, question.MinRows) { Derive = question.Derive };
@@ -55,16 +57,16 @@ internal sealed class Propensity
             }
 
             return 1 + Math.Exp(Math.Min(treated.Evaluate(row) == 1 ? -predictor : predictor, 700));
-        })
-        {
-            Key = "inverse probability",
-            Fields = [.. columns.Append(treated).SelectMany(column => column.Fields)],
-        };
+        }) { Key = "inverse probability", Fields = [.. columns.Append(treated).SelectMany(column => column.Fields)] };
         var weight = unbounded with { Evaluate = row => Math.Min(unbounded.Evaluate(row), _bound), Key = "propensity weight" };
-        double[] sums = await study.SumAsync(3, rows => [rows[unbounded].Count(w => w > _bound), rows[weight].Sum(), rows[weight].Sum(w => w * w)]);
+        double[] sums = await study.SumAsync(3, rows =>
+            [rows[unbounded].Count(w => w > _bound), rows[weight].Sum(), rows[weight].Sum(w => w * w)]
+        );
         if (sums[0] > 0)
         {
-            study.Warnings.Add($"{sums[0]:N0} propensity weights are truncated at {_bound}. The groups overlap poorly; check their balance in Table 1.");
+            study.Warnings.Add(
+                $"{sums[0]:N0} propensity weights are truncated at {_bound}. The groups overlap poorly; check their balance in Table 1."
+            );
         }
 
         Weight = weight;

@@ -47,7 +47,13 @@ internal static class RareCategories
         var mapped = ExpressionOperators.Map(FieldType.Category, factor, level =>
             codes[(int)level] is >= 0 and int code ? code : double.NaN
         );
-        return factor with { Evaluate = mapped.Evaluate, Key = $"{factor.Key}[{string.Join(',', codes)}]", Levels = [.. labels], Codes = factor.Codes?.Select(code => code < 0 ? -1 : codes[code]).ToArray() ?? codes };
+        return factor with
+        {
+            Evaluate = mapped.Evaluate,
+            Key = $"{factor.Key}[{string.Join(',', codes)}]",
+            Levels = [.. labels],
+            Codes = factor.Codes?.Select(code => code < 0 ? -1 : codes[code]).ToArray() ?? codes,
+        };
     }
 
     /// <summary>Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped.</summary>

@@ -29,7 +29,9 @@ internal sealed class Study
         Labels = new StudyLabels(Analysis.Schema, state.Notes);
 
         // Most categories of factor(x) within wide bounds are empty, so only the rounds can tell whether such a question is too large.
-        bool isWide = Analysis.Variables.Concat(Cohort.Required).Any(variable => variable is { Column: null, Levels.Length: > ExpressionFunctions.MaxIntervals });
+        bool isWide = Analysis
+            .Variables.Concat(Cohort.Required)
+            .Any(variable => variable is { Column: null, Levels.Length: > ExpressionFunctions.MaxIntervals });
         long values = Math.Max(Analysis.MaxValues, Analysis.Propensity?.Model.MaxValues ?? 0);
         MaxWords =
             values <= MaxValues || isWide
@@ -106,11 +108,20 @@ internal sealed class Study
     /// <summary>The weight vectors of the question's sums, with the categories as merged so far.</summary>
     public QuestionWeights Weights()
     {
-        var sets = Analysis.Weights.Concat(Analysis.Propensity?.Model.Weights ?? []).Select(set => new WeightSet(
-            [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Distinct()],
-            [.. set.Terms.Select(term => Array.ConvertAll(term, v => new WeightVariable(v.Source, v.HasLevels ? Categories.GetValueOrDefault(v.Source) : null)))],
-            [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
-        ));
+        var sets = Analysis
+            .Weights.Concat(Analysis.Propensity?.Model.Weights ?? [])
+            .Select(set => new WeightSet(
+                [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Distinct()],
+                [
+                    .. set.Terms.Select(term =>
+                        Array.ConvertAll(term, v => new WeightVariable(
+                            v.Source,
+                            v.HasLevels ? Categories.GetValueOrDefault(v.Source) : null
+                        ))
+                    ),
+                ],
+                [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
+            ));
         var question = State.Question;
         return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
     }
@@ -129,7 +140,8 @@ internal sealed class Study
     public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
 
     /// <summary>Counts cells that may be small: with noise at level strict, otherwise exactly.</summary>
-    public Task<long[][]> ScreenAsync(params Tabulation[] tables) => TabulateAsync(Array.ConvertAll(tables, table => table with { IsScreen = true }), withNoise: IsStrict);
+    public Task<long[][]> ScreenAsync(params Tabulation[] tables) =>
+        TabulateAsync(Array.ConvertAll(tables, table => table with { IsScreen = true }), withNoise: IsStrict);
 
     /// <summary>Whether every cell of each table has at least m rows. The counts themselves are not kept.</summary>
     public async Task<bool[]> HaveEnoughAsync(params Tabulation[] tables) =>

@@ -66,7 +66,8 @@ internal static class StudyDeclarations
             new($"{subject}-strict", task, Protection.Strict)
             {
                 Title = title,
-                Server = $"noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then exact {sums}; also {Sizes}",
+                Server =
+                    $"noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then exact {sums}; also {Sizes}",
                 Result = result,
                 Caveat = strictCaveat,
             },

@@ -102,18 +102,15 @@ internal static class ExpressionFunctions
             return x;
         }
 
-        if (
-            x.Column is not { IsNumeric: true, Minimum: { } minimum, Maximum: { } maximum }
-            || maximum - minimum is < 1 or >= MaxLevels
-        )
+        if (x.Column is not { IsNumeric: true, Minimum: { } minimum, Maximum: { } maximum } || maximum - minimum is < 1 or >= MaxLevels)
         {
-            throw call.Error(
-                $"factor needs a column whose bounds in the schema allow 2 to {MaxLevels:N0} integers; otherwise use cut"
-            );
+            throw call.Error($"factor needs a column whose bounds in the schema allow 2 to {MaxLevels:N0} integers; otherwise use cut");
         }
 
         double first = Math.Ceiling(minimum);
-        var level = ExpressionOperators.Map(FieldType.Category, x, v => v >= first && v <= maximum && double.IsInteger(v) ? v - first : double.NaN);
+        var level = ExpressionOperators.Map(FieldType.Category, x, v =>
+            v >= first && v <= maximum && double.IsInteger(v) ? v - first : double.NaN
+        );
         return level with { Levels = [.. Enumerable.Range(0, (int)(maximum - first) + 1).Select(i => Text(first + i))] };
     }
 

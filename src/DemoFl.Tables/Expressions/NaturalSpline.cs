@@ -45,15 +45,20 @@ internal sealed class NaturalSpline
         double[] knots = Array.ConvertAll(listed, scope.Constant);
         return knots.Length is >= 3 and <= MaxKnots && knots.Zip(knots.Skip(1)).All(pair => pair.First < pair.Second)
             ? new NaturalSpline(knots)
-            : throw call.Error($"quantiles are not public, so list 3 to {MaxKnots} ascending knots with the outer ones, as in ns(age, [30, 50, 65, 85])");
+            : throw call.Error(
+                $"quantiles are not public, so list 3 to {MaxKnots} ascending knots with the outer ones, as in ns(age, [30, 50, 65, 85])"
+            );
 
-        Syntax[]? Named(string name) => call.Operands.Select(operand => operand.Argument(name)).FirstOrDefault(value => value is not null)?.Items;
+        Syntax[]? Named(string name) =>
+            call.Operands.Select(operand => operand.Argument(name)).FirstOrDefault(value => value is not null)?.Items;
     }
 
     /// <summary>One function of the basis, counted from 1.</summary>
     /// <exception cref="ExpressionException">There is no such function.</exception>
     public Func<double, double> Column(double number, Syntax call) =>
-        double.IsInteger(number) && number >= 1 && number <= Width ? x => At(x)[(int)number + 1] : throw call.Error($"the spline has {Width} columns");
+        double.IsInteger(number) && number >= 1 && number <= Width
+            ? x => At(x)[(int)number + 1]
+            : throw call.Error($"the spline has {Width} columns");
 
     private double[] At(double x)
     {

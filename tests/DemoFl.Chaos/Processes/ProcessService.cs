@@ -57,7 +57,20 @@ internal sealed class ProcessService(Workshop workshop, FederationPlan plan) : P
         string server = Plan.RouteOf(site, Address).ToString();
         Begin(
             site,
-            ["node", "--stay", "--dither=none", "--server", server, "--name", site, "--keys", KeyFolder, "--trainer", _trainers[site].Address, .. Common]
+            [
+                "node",
+                "--stay",
+                "--dither=none",
+                "--server",
+                server,
+                "--name",
+                site,
+                "--keys",
+                KeyFolder,
+                "--trainer",
+                _trainers[site].Address,
+                .. Common,
+            ]
         );
     }
 

@@ -106,7 +106,8 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     {
         var words = new Dictionary<string, string>
         {
-            ["counts"] = "Rows Values Levels Crossed Numbers Complete Incomplete Dropped ScreenedRows ScreenedField ScreenedCrossed "
+            ["counts"] =
+                "Rows Values Levels Crossed Numbers Complete Incomplete Dropped ScreenedRows ScreenedField ScreenedCrossed "
                 + "AnyOfLevels AnyOfCrossed AnyIncomplete AnyMissing",
             ["moments"] = "Moments CompleteSum",
             ["cross products"] = "Products",
@@ -168,7 +169,9 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             [
                 (1, "row count"),
                 (cells, "histograms of numeric columns"),
-                isNumber ? (isFirst ? FloatOrder.Powers : 2, "rough histogram, sum and sum of squares") : (isFirst ? 0 : Outputs, "class counts"),
+                isNumber
+                    ? (isFirst ? FloatOrder.Powers : 2, "rough histogram, sum and sum of squares")
+                    : (isFirst ? 0 : Outputs, "class counts"),
                 (isFirst && !isRelease3 ? 1 : 0, Constant),
             ];
         }

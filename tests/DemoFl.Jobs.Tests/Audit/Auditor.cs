@@ -66,7 +66,9 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 
         int[] neighbours = [.. Enumerable.Range(0, table.Sites.Length).Where(row => table.Sites[row] == table.Sites[table.Patient])];
         bool isAloneInOne = runs[0].Any(sums => sums is [_, ..] && CombinationOf(sums, neighbours) is not null);
-        return isProtected && isAloneInOne && !runs[0].Any(sums => sums is [_, ..] && !double.IsNaN(Solve(sums))) ? Finding.LocallyAlone : Finding.Recovered;
+        return isProtected && isAloneInOne && !runs[0].Any(sums => sums is [_, ..] && !double.IsNaN(Solve(sums)))
+            ? Finding.LocallyAlone
+            : Finding.Recovered;
     }
 
     private double Solve(Sum[] sums) =>
@@ -82,7 +84,8 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         var norms = CreateMatrix.DenseOfDiagonalVector(weights.ColumnNorms(2).Map(norm => norm > 0 ? 1 / norm : 0));
         var products = (weights * norms).TransposeThisAndMultiply(weights * norms).Evd(Symmetricity.Symmetric);
         var inverse = CreateMatrix.DenseOfDiagonalVector(products.D.Diagonal().Map(value => value > 1e-10 ? 1 / value : 0));
-        var factors = norms * products.EigenVectors * inverse * products.EigenVectors.Transpose() * norms * weights.TransposeThisAndMultiply(patient);
+        var factors =
+            norms * products.EigenVectors * inverse * products.EigenVectors.Transpose() * norms * weights.TransposeThisAndMultiply(patient);
         return ((weights * factors) - patient).L2Norm() < 1e-5 ? factors : null;
     }
 
@@ -134,10 +137,14 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             .Range(0, probe.Kind == "strata" ? 3 : 0)
             .Select(site => CreateVector.Dense(used.Count, row => table.Sites[row] == site ? used[row] : 0));
         var design = CreateMatrix.DenseOfColumnVectors(
-            fitted.Select(i => names[i].Contains("intercept", StringComparison.OrdinalIgnoreCase) ? used : Product(names[i])).Concat(intercepts)
+            fitted
+                .Select(i => names[i].Contains("intercept", StringComparison.OrdinalIgnoreCase) ? used : Product(names[i]))
+                .Concat(intercepts)
         );
         var estimators = design.TransposeThisAndMultiply(design).Inverse().TransposeAndMultiply(design);
-        return (long)result.Details["rows"]!.GetValue<long>() == used.Sum() ? fitted.Select((i, at) => new Sum(estimators.Row(at), coefficients[i])) : [];
+        return (long)result.Details["rows"]!.GetValue<long>() == used.Sum()
+            ? fitted.Select((i, at) => new Sum(estimators.Row(at), coefficients[i]))
+            : [];
     }
 
     /// <summary>A published number, which is the sum of these weights times the loads.</summary>

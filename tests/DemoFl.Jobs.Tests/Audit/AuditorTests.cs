@@ -52,7 +52,9 @@ public sealed class AuditorTests(ITestOutputHelper output)
             (questions, answered) = (questions + probes.Length, answered + auditor.Answered);
             if (findings[^1].Finding >= Finding.Recovered)
             {
-                output.WriteLine($"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", probes.Select(probe => $"{probe} ({probe.Reading})"))}");
+                output.WriteLine(
+                    $"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", probes.Select(probe => $"{probe} ({probe.Reading})"))}"
+                );
             }
         }
 
@@ -64,7 +66,11 @@ public sealed class AuditorTests(ITestOutputHelper output)
     private static Probe Draw(Random random)
     {
         var reading = random.Next(5) == 0 ? (Reading)random.Next(1, 5) : Reading.Plain;
-        string[] flags = [.. PlantedTable.Flags, .. reading is Reading.Regrouped or Reading.RegroupedOtherwise ? ["age", "age", "age"] : (string[])[]];
+        string[] flags =
+        [
+            .. PlantedTable.Flags,
+            .. reading is Reading.Regrouped or Reading.RegroupedOtherwise ? ["age", "age", "age"] : (string[])[],
+        ];
         string[] terms = [.. random.GetItems([.. flags, .. PlantedTable.Numbers], random.Next(1, 5)).Distinct()];
         string by = flags[random.Next(flags.Length)];
         return random.Next(20) switch

@@ -23,7 +23,10 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
         var (schema, sites, columns) = Churn(folder);
         var (random, answered, needless, questions) = (new Random(1), new List<(string[] Columns, bool[] Rows)>(), 0, IsFullSize ? 100 : 4);
         string[] inputs = [.. schema.Inputs.Select(field => schema.Fields[field].Name).Except(["tenure"])];
-        string[] factors = [.. schema.Inputs.Select(field => schema.Fields[field]).Where(field => field.HasLevels).Select(field => field.Name)];
+        string[] factors =
+        [
+            .. schema.Inputs.Select(field => schema.Fields[field]).Where(field => field.HasLevels).Select(field => field.Name),
+        ];
         for (int i = 0; i < questions; i++)
         {
             string by = factors[random.Next(factors.Length)];
@@ -47,7 +50,9 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
                     refusal.Message.Contains("collinear", StringComparison.Ordinal)
                     || answered.Exists(earlier => earlier.Rows.Zip(rows).Count(row => row.First != row.Second) is > 0 and < 10);
                 needless += isNeeded ? 0 : 1;
-                output.WriteLine($"{(isNeeded ? "Refused" : "Refused needlessly")}: {question}: {refusal.Message[..Math.Min(70, refusal.Message.Length)]}");
+                output.WriteLine(
+                    $"{(isNeeded ? "Refused" : "Refused needlessly")}: {question}: {refusal.Message[..Math.Min(70, refusal.Message.Length)]}"
+                );
             }
         }
 
@@ -61,16 +66,23 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
     {
         const int Columns = 20;
         var (rows, random) = (IsFullSize ? 1_000_000 : 50_000, new Random(1));
-        double[][] values = [.. Enumerable.Range(0, Columns).Select(_ => Enumerable.Range(0, rows).Select(_ => random.NextDouble()).ToArray())];
+        double[][] values =
+        [
+            .. Enumerable.Range(0, Columns).Select(_ => Enumerable.Range(0, rows).Select(_ => random.NextDouble()).ToArray()),
+        ];
         string schema = new TableSchema([.. values.Select((_, i) => new SchemaField($"x{i}", FieldType.Number))]).ToJson();
-        var products = Enumerable.Range(1, Columns - 1).SelectMany(i => Enumerable.Range(1, i), (i, j) => new WeightVariable[] { new($"x{i}"), new($"x{j}") });
+        var products = Enumerable
+            .Range(1, Columns - 1)
+            .SelectMany(i => Enumerable.Range(1, i), (i, j) => new WeightVariable[] { new($"x{i}"), new($"x{j}") });
         var terms = products.Concat(Enumerable.Range(1, Columns - 1).Select(i => new WeightVariable[] { new($"x{i}") }));
         QuestionWeights[] questions =
         [
-            .. terms.Chunk(10).Select(chunk => new QuestionWeights("model", schema, [new(["x0"], chunk, [0])])
-            {
-                Columns = Enumerable.Range(0, Columns).ToDictionary(i => i, i => $"x{i}"),
-            }),
+            .. terms
+                .Chunk(10)
+                .Select(chunk => new QuestionWeights("model", schema, [new(["x0"], chunk, [0])])
+                {
+                    Columns = Enumerable.Range(0, Columns).ToDictionary(i => i, i => $"x{i}"),
+                }),
         ];
 
         var (allocated, clock) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.StartNew());
@@ -79,7 +91,9 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
         bool passes = !test.Combined().Any() && !test.CloseGroups(10).Any();
         allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
 
-        output.WriteLine($"{rows:N0} rows and {vectors.Count} vectors: {clock.Elapsed.TotalSeconds:0.0} s, {allocated >> 20} MB allocated in all.");
+        output.WriteLine(
+            $"{rows:N0} rows and {vectors.Count} vectors: {clock.Elapsed.TotalSeconds:0.0} s, {allocated >> 20} MB allocated in all."
+        );
         Assert.Equal((true, 210), (passes, vectors.Count));
         Assert.InRange(allocated, 0, (40L << 20) + (rows * 30L));
     }
@@ -94,7 +108,9 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
             {
                 ["name"] = cells[0],
                 ["type"] = cells[3] is "" ? "number" : "string",
-                ["categories"] = new JsonArray([.. cells[3].Split('|', StringSplitOptions.RemoveEmptyEntries).Select(level => (JsonNode)level)]),
+                ["categories"] = new JsonArray([
+                    .. cells[3].Split('|', StringSplitOptions.RemoveEmptyEntries).Select(level => (JsonNode)level),
+                ]),
             });
         string json = new JsonObject { ["target"] = "Churn", ["fields"] = new JsonArray([.. fields]) }.ToJsonString();
         var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(json));

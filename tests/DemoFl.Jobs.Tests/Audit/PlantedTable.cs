@@ -47,12 +47,29 @@ internal sealed class PlantedTable
         foreach (var (index, site) in Sites.Index())
         {
             var (a, b, side) = (random.Next(2), random.Next(2), random.Next(3));
-            int rural = site != Sites[Patient] ? random.Next(2) : index == Patient ? 1 : 0;
+            int rural =
+                site != Sites[Patient] ? random.Next(2)
+                : index == Patient ? 1
+                : 0;
             int Odd(int value) => index == Patient && random.NextDouble() < oddShare ? 1 - value : value;
             double[] values =
             [
-                .. (double[])[a, b, random.Next(2), Odd(a), Odd(a * b), side & 1, side >> 1, Odd(Math.Sign(side)), Odd(1 - b), rural, Odd(1 - rural)],
-                .. (double[])[index == Patient ? 97 : random.Next(30, 90), Odd(a), Odd(0) == 1 ? double.NaN : random.Next(50), random.Next(50, 99)],
+                .. (double[])
+                    [
+                        a,
+                        b,
+                        random.Next(2),
+                        Odd(a),
+                        Odd(a * b),
+                        side & 1,
+                        side >> 1,
+                        Odd(Math.Sign(side)),
+                        Odd(1 - b),
+                        rural,
+                        Odd(1 - rural),
+                    ],
+                .. (double[])
+                    [index == Patient ? 97 : random.Next(30, 90), Odd(a), Odd(0) == 1 ? double.NaN : random.Next(50), random.Next(50, 99)],
                 random.Next(100, 900),
             ];
             _rows.Add(Flags.Concat(Numbers).Append("load").Zip(values).ToDictionary());

@@ -22,12 +22,14 @@ public sealed class GroupedModelTests : FolderTests
         Assert.Empty(before.Intersect(Sites.Rows.Select(rows => (double)rows.Count)));
 
         void Shift(int site, int by) =>
-            Sites.Rows[site] = Sites.Rows[site].ConvertAll(row =>
-            {
-                string[] cells = row.Split(',');
-                cells[4] = $"{decimal.Parse(cells[4], System.Globalization.CultureInfo.InvariantCulture) + by}";
-                return string.Join(',', cells);
-            });
+            Sites.Rows[site] = Sites
+                .Rows[site]
+                .ConvertAll(row =>
+                {
+                    string[] cells = row.Split(',');
+                    cells[4] = $"{decimal.Parse(cells[4], System.Globalization.CultureInfo.InvariantCulture) + by}";
+                    return string.Join(',', cells);
+                });
     }
 
     [Theory]
@@ -51,7 +53,11 @@ public sealed class GroupedModelTests : FolderTests
     [InlineData("regression | formula=pain ~ arm | max-weight=10", "set propensity")]
     [InlineData("survival | formula=Surv(0, week, fell) ~ arm", "the task cox takes more")]
     public async Task Create_AnUnsupportedModel_SaysWhy(string question, string reason) =>
-        Assert.Contains(reason, (await Assert.ThrowsAnyAsync<FormatException>(() => Sites.AskAsync(question))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            reason,
+            (await Assert.ThrowsAnyAsync<FormatException>(() => Sites.AskAsync(question))).Message,
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("regression | formula=pain ~ arm + week + (1|patient)")]
@@ -72,7 +78,11 @@ public sealed class GroupedModelTests : FolderTests
     [InlineData("formula=noise ~ week + (1|patient)")]
     [InlineData("formula=I(noise > 0) ~ week + (1|patient)")]
     public async Task RandomIntercept_GroupsThatDoNotDiffer_WarnsOfAZeroVariance(string model) =>
-        Assert.Contains("estimated as 0", Assert.Single((await Sites.AskAsync($"regression | {model} | level=audited")).Warnings), StringComparison.Ordinal);
+        Assert.Contains(
+            "estimated as 0",
+            Assert.Single((await Sites.AskAsync($"regression | {model} | level=audited")).Warnings),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("formula=pain ~ arm", true)]
@@ -85,7 +95,11 @@ public sealed class GroupedModelTests : FolderTests
     {
         Sites.HasRelease3Node = true;
 
-        Assert.Contains("upgrade it", await Sites.RefusalAsync("regression | formula=pain ~ arm | propensity=arm ~ week | level=audited"), StringComparison.Ordinal);
+        Assert.Contains(
+            "upgrade it",
+            await Sites.RefusalAsync("regression | formula=pain ~ arm | propensity=arm ~ week | level=audited"),
+            StringComparison.Ordinal
+        );
     }
 
     private async Task<double[]> StoredAsync(string question)

@@ -15,7 +15,9 @@ public sealed class StudyReferenceTests : FolderTests
     [MemberData(nameof(Questions))]
     public async Task Ask_AtAudited_EqualsR(string question)
     {
-        var result = await (Trials.ContainsKey(question) ? Trial.In(Folder) : Trial.VisitsIn(Folder)).AskAsync($"{question} | level=audited");
+        var result = await (Trials.ContainsKey(question) ? Trial.In(Folder) : Trial.VisitsIn(Folder)).AskAsync(
+            $"{question} | level=audited"
+        );
 
         // lme4 is good to a thousandth of a standard error, the smallest of which is 0.05.
         Func<double, double> toleranceOf = Mixed.ContainsKey(question) ? _ => 5e-5 : value => 1e-6 * Math.Clamp(Math.Abs(value), 1e-3, 100);

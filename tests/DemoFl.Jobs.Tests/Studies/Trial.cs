@@ -38,7 +38,11 @@ internal static class Trial
     {
         string[] lines = File.ReadAllLines(PathOf("visits.csv"));
         string header = lines[0].Replace("site", "centre", StringComparison.Ordinal);
-        return new Hospitals(folder, VisitsSchema, [.. lines.Skip(1).GroupBy(line => line[0], (_, rows) => rows.Prepend(header).ToArray())]);
+        return new Hospitals(
+            folder,
+            VisitsSchema,
+            [.. lines.Skip(1).GroupBy(line => line[0], (_, rows) => rows.Prepend(header).ToArray())]
+        );
     }
 
     public static double[] Column(this TaskResult result, string table, string column)

@@ -23,7 +23,12 @@ public sealed class FailedQueryTests : FolderTests
         WriteState(folder);
 
         // As in release 3, the record lists the state.
-        await store.ChangeAsync(1, job => new(job) { State = end, RoundsCommitted = 2, Results = { JobFolder.Describe(folder, State) } });
+        await store.ChangeAsync(1, job => new(job)
+            {
+                State = end,
+                RoundsCommitted = 2,
+                Results = { JobFolder.Describe(folder, State) },
+            });
         Assert.Equal(keeps, File.Exists(Path.Combine(folder, State)));
 
         WriteState(folder);

@@ -22,7 +22,14 @@ public sealed class ViewerResultTests : FolderTests
         await service.UntilAsync(job.Number, JobStore.IsOver);
 
         Assert.Equal(["result.json", "result.txt"], await NamesAsync("result.json", "result.txt"));
-        foreach (string[] names in (string[][])[[], ["model.json"], ["result.json", "model.json"]])
+        foreach (
+            string[] names in (string[][])
+                [
+                    [],
+                    ["model.json"],
+                    ["result.json", "model.json"],
+                ]
+        )
         {
             Assert.Equal(StatusCode.PermissionDenied, (await Assert.ThrowsAsync<RpcException>(() => NamesAsync(names))).StatusCode);
         }

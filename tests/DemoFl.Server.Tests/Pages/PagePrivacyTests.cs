@@ -62,9 +62,14 @@ public sealed class PagePrivacyTests : FolderTests
     [Fact]
     public async Task Pages_WithHttpTls_UseTheServersCertificateAndAskForNone()
     {
-        await using var server = await TestServer.StartAsync(
-            Folder.Path,
-            change: s => s with { HttpPort = 0, HttpTls = true, Certificate = TestTls.Certificate, ClientKeys = new PinnedKeys([]) }
+        await using var server = await TestServer.StartAsync(Folder.Path, change: s =>
+            s with
+            {
+                HttpPort = 0,
+                HttpTls = true,
+                Certificate = TestTls.Certificate,
+                ClientKeys = new PinnedKeys([]),
+            }
         );
         using var handler = TestTls.Handler();
         using var client = new HttpClient(handler);

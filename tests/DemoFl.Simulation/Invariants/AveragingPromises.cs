@@ -60,7 +60,9 @@ internal sealed class AveragingPromises(Tally tally)
         {
             // One unit and the dither of each party, and the rounding of the result to float32.
             double expected = LocalUpdate.Before[i] + (answers.Sum(answer => answer.Update.Weighted(i)) / count);
-            double bound = (answers.Sum(answer => LocalUpdate.Step(spec, i) + answer.Update.WeightedDither(i)) / count) + Math.ScaleB(Math.Abs(expected), -23);
+            double bound =
+                (answers.Sum(answer => LocalUpdate.Step(spec, i) + answer.Update.WeightedDither(i)) / count)
+                + Math.ScaleB(Math.Abs(expected), -23);
             Promise.Require(
                 Math.Abs(mean[i] - expected) <= bound,
                 $"C4: round {spec.Round} sets parameter {i} to {mean[i]}, and FedAvg to {expected}"

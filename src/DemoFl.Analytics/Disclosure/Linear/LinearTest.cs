@@ -64,7 +64,12 @@ internal sealed class LinearTest
         let common = _gram[pair.Later.Vector][pair.Earlier.Vector]
         let distance = _gram[pair.Later.Vector][pair.Later.Vector] + _gram[pair.Earlier.Vector][pair.Earlier.Vector] - (2 * common)
         where distance >= 2 && distance < Math.Min(minRows, common)
-        select new Exposure(uses[0].Column, [.. new[] { pair.Earlier.Question, pair.Later.Question }.Distinct().Order()], null, (int)distance);
+        select new Exposure(
+            uses[0].Column,
+            [.. new[] { pair.Earlier.Question, pair.Later.Question }.Distinct().Order()],
+            null,
+            (int)distance
+        );
 
     private bool IsNew(WeightUse use) => use.Question >= _firstNew;
 

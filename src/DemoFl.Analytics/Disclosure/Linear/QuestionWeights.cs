@@ -20,7 +20,8 @@ internal sealed record QuestionWeights(string Name, string Schema, WeightSet[] S
     /// <summary>The file's column of each schema field that is read. Other schemas may have other names for them.</summary>
     public Dictionary<int, string> Columns { get; init; } = [];
 
-    public static QuestionWeights Parse(string json) => JsonSerializer.Deserialize(json, WeightsJson.Default.QuestionWeights) ?? throw new JsonException();
+    public static QuestionWeights Parse(string json) =>
+        JsonSerializer.Deserialize(json, WeightsJson.Default.QuestionWeights) ?? throw new JsonException();
 
     public string ToJson() => JsonSerializer.Serialize(this, WeightsJson.Default.QuestionWeights);
 }

@@ -94,9 +94,20 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static void AddTile(double[][] gram, double[][] columns, int i, int j)
     {
-        ReadOnlySpan<Vector<double>> a = At(columns, i), b = At(columns, i + 1);
-        ReadOnlySpan<Vector<double>> w = At(columns, j), x = At(columns, j + 1), y = At(columns, j + 2), z = At(columns, j + 3);
-        Vector<double> aw = default, ax = default, ay = default, az = default, bw = default, bx = default, by = default, bz = default;
+        ReadOnlySpan<Vector<double>> a = At(columns, i),
+            b = At(columns, i + 1);
+        ReadOnlySpan<Vector<double>> w = At(columns, j),
+            x = At(columns, j + 1),
+            y = At(columns, j + 2),
+            z = At(columns, j + 3);
+        Vector<double> aw = default,
+            ax = default,
+            ay = default,
+            az = default,
+            bw = default,
+            bx = default,
+            by = default,
+            bz = default;
         for (int k = 0; k < a.Length; k++)
         {
             (aw, bw) = (Vector.MultiplyAddEstimate(a[k], w[k], aw), Vector.MultiplyAddEstimate(b[k], w[k], bw));

@@ -28,14 +28,20 @@ internal sealed class WeightVectors
     /// <param name="questions">The questions.</param>
     /// <param name="rows">The site's number of rows.</param>
     /// <param name="read">The values by field, given a schema and the fields needed; null for a field that cannot be read.</param>
-    public WeightVectors(IReadOnlyList<QuestionWeights> questions, int rows, Func<TableSchema, ImmutableArray<int>, Func<int, double[]?>> read)
+    public WeightVectors(
+        IReadOnlyList<QuestionWeights> questions,
+        int rows,
+        Func<TableSchema, ImmutableArray<int>, Func<int, double[]?>> read
+    )
     {
         (_rows, int sets) = (rows, 0);
         foreach (var (id, ofSchema) in questions.Index().GroupBy(question => question.Item.Schema).Index())
         {
             var schema = TableSchema.Parse(Encoding.UTF8.GetBytes(ofSchema.Key));
             var columnOf = read(schema, [.. ofSchema.SelectMany(question => question.Item.Columns.Keys).Distinct().Order()]);
-            foreach (var (index, question) in ofSchema.Where(question => question.Item.Columns.Keys.All(field => columnOf(field) is not null)))
+            foreach (
+                var (index, question) in ofSchema.Where(question => question.Item.Columns.Keys.All(field => columnOf(field) is not null))
+            )
             {
                 var source = new Source(id, new ExpressionScope(schema), columnOf!);
                 if (question.Derive is { } definitions)
@@ -106,7 +112,10 @@ internal sealed class WeightVectors
         foreach (var term in set.Terms.Prepend([]))
         {
             var bound = Array.ConvertAll(term, variable => source.Scope.Bind(variable.Expression));
-            IEnumerable<Factor[]> products = [[]];
+            IEnumerable<Factor[]> products =
+            [
+                [],
+            ];
             foreach (var (variable, expression) in term.Zip(bound))
             {
                 Factor[] factors = [.. FactorsOf(source, variable, expression, isAlone: term.Length == 1)];
@@ -115,7 +124,11 @@ internal sealed class WeightVectors
 
             foreach (var factors in products.Take(LinearTest.MaxVectors + 1))
             {
-                _vectors.TryAdd($"{mask} {string.Join(' ', factors.Select(f => f.Key).Order(StringComparer.Ordinal))}", (mask, factors), out int index);
+                _vectors.TryAdd(
+                    $"{mask} {string.Join(' ', factors.Select(f => f.Key).Order(StringComparer.Ordinal))}",
+                    (mask, factors),
+                    out int index
+                );
                 yield return (index, bound.SelectMany(expression => expression.Fields));
             }
         }
@@ -138,10 +151,14 @@ internal sealed class WeightVectors
         }
 
         int[] codes = variable.Codes ?? [.. Enumerable.Range(0, levels)];
-        var present = levels > ExpressionFunctions.MaxIntervals
-            ? Enumerable.Range(0, _rows).Select(valueAt).Where(level => !double.IsNaN(level)).Select(level => codes[(int)level])
-            : codes;
-        return present.Distinct().Where(code => code >= 0).Select(code => new Factor(index, Array.ConvertAll(codes, c => c == code ? 1.0 : 0), 0));
+        var present =
+            levels > ExpressionFunctions.MaxIntervals
+                ? Enumerable.Range(0, _rows).Select(valueAt).Where(level => !double.IsNaN(level)).Select(level => codes[(int)level])
+                : codes;
+        return present
+            .Distinct()
+            .Where(code => code >= 0)
+            .Select(code => new Factor(index, Array.ConvertAll(codes, c => c == code ? 1.0 : 0), 0));
     }
 
     private int MaskOf(Source source, string? where, WeightSet set)

@@ -21,7 +21,12 @@ internal readonly record struct GroupMoments(long Count, double Mean, double Squ
     /// <param name="variables">The numbers.</param>
     /// <param name="groups">The cells.</param>
     /// <param name="weight">Sampling weights, which are scaled to a mean of 1 in each cell; null for none.</param>
-    public static async Task<GroupMoments[][]> OfAsync(Study study, RowExpression[] variables, Tabulation groups, RowExpression? weight = null)
+    public static async Task<GroupMoments[][]> OfAsync(
+        Study study,
+        RowExpression[] variables,
+        Tabulation groups,
+        RowExpression? weight = null
+    )
     {
         int width = groups.Labels.Length,
             cells = variables.Length * width;

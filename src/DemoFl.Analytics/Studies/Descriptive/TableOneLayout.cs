@@ -57,7 +57,9 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
                 .. groups,
             ];
         AddLine($"{study.Labels.Of(factor)}, n (%)", all.Select(_ => ""));
-        Compare(factor, () => (Inference.Smd([.. groups.Select(group => Array.ConvertAll(group, n => (double)n))]), Inference.OfCounts(groups)));
+        Compare(factor, () =>
+            (Inference.Smd([.. groups.Select(group => Array.ConvertAll(group, n => (double)n))]), Inference.OfCounts(groups))
+        );
         foreach (var (level, label) in factor.Levels.Index())
         {
             _categories.AddRange(
@@ -96,7 +98,10 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, and need {4L * study.MinRows} values.";
         string tests =
             $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
-        return new TaskResult($"Table 1{(by is null ? "" : $" by {study.Labels.Of(by)}")}{(study.IsStrict ? " (complete cases)" : "")}", tables)
+        return new TaskResult(
+            $"Table 1{(by is null ? "" : $" by {study.Labels.Of(by)}")}{(study.IsStrict ? " (complete cases)" : "")}",
+            tables
+        )
         {
             Shown = [printed],
             Notes = by is null ? [quartiles] : [tests, quartiles],

@@ -7,7 +7,13 @@ namespace DemoFl.Analytics.Studies;
 internal static class WeightedBalance
 {
     /// <summary>Adds the table <c>balance</c> to an unweighted Table 1.</summary>
-    public static async Task<TaskResult> AddAsync(Study study, TaskResult table, RowExpression by, RowExpression[] columns, RowExpression weight)
+    public static async Task<TaskResult> AddAsync(
+        Study study,
+        TaskResult table,
+        RowExpression by,
+        RowExpression[] columns,
+        RowExpression weight
+    )
     {
         RowExpression[] values = [.. columns.SelectMany(column => column.HasLevels ? DesignMatrix.IndicatorsOf(column) : [column])];
         var moments = new Queue<GroupMoments[]>(await GroupMoments.OfAsync(study, values, Tabulation.Of(by), weight));
@@ -21,7 +27,11 @@ internal static class WeightedBalance
             string difference = double.IsFinite(smd) ? $"{smd:0.000}" : "undefined";
             if (!column.HasLevels)
             {
-                rows.AddRange(by.Levels.Zip(parts[0], (group, m) => new object?[] { column.Name, null, group, m.Mean, m.StandardDeviation, null, smd }));
+                rows.AddRange(
+                    by.Levels.Zip(parts[0], (group, m) =>
+                        new object?[] { column.Name, null, group, m.Mean, m.StandardDeviation, null, smd }
+                    )
+                );
                 var cells = parts[0].Select(m => $"{NumberText.Of(m.Mean)} ({NumberText.Of(m.StandardDeviation, 3)})");
                 printed.Add([$"{study.Labels.Of(column)}, mean (SD)", .. cells, difference]);
                 continue;
@@ -30,13 +40,26 @@ internal static class WeightedBalance
             printed.Add([$"{study.Labels.Of(column)}, %", .. by.Levels.Select(_ => ""), difference]);
             foreach (var (level, shares) in parts.Index())
             {
-                rows.AddRange(by.Levels.Zip(shares, (group, m) => new object?[] { column.Name, column.Levels[level], group, null, null, 100 * m.Mean, smd }));
+                rows.AddRange(
+                    by.Levels.Zip(shares, (group, m) =>
+                        new object?[] { column.Name, column.Levels[level], group, null, null, 100 * m.Mean, smd }
+                    )
+                );
                 printed.Add([$"  {study.Labels.Of(column, level)}", .. shares.Select(m => $"{100 * m.Mean:0.0}"), ""]);
             }
         }
 
-        var balance = new ResultTable("balance", "Weighted characteristics", ["variable", "category", "group", "mean", "sd", "percent", "smd"], rows);
-        var shown = balance with { Columns = ["variable", .. by.Levels.Select((_, group) => study.Labels.Of(by, group)), "SMD"], Rows = printed };
+        var balance = new ResultTable(
+            "balance",
+            "Weighted characteristics",
+            ["variable", "category", "group", "mean", "sd", "percent", "smd"],
+            rows
+        );
+        var shown = balance with
+        {
+            Columns = ["variable", .. by.Levels.Select((_, group) => study.Labels.Of(by, group)), "SMD"],
+            Rows = printed,
+        };
         return table with { Tables = [.. table.Tables, balance], Shown = [.. table.Shown!, shown] };
     }
 }

@@ -74,7 +74,9 @@ internal sealed class DesignMatrix
 
     /// <summary>Each term with its columns.</summary>
     public IEnumerable<(string Term, RowExpression[] Columns)> Terms =>
-        _columns.Where(c => c.Term is not []).GroupBy(c => c.Term, (term, columns) => (NameOf(term), columns.Select(c => c.Value).ToArray()));
+        _columns
+            .Where(c => c.Term is not [])
+            .GroupBy(c => c.Term, (term, columns) => (NameOf(term), columns.Select(c => c.Value).ToArray()));
 
     /// <summary>Whether a column belongs to an interaction with a factor, whose cells need not all be estimable.</summary>
     public bool IsInteraction(RowExpression column) =>
@@ -88,8 +90,9 @@ internal sealed class DesignMatrix
             if (term is not [var one] || levels[0] < 0)
             {
                 var parts = term.Zip(levels, (v, level) =>
-                    level < -1 ? $"{labels.Of(Variables[v] with { Name = Variables[v].Source })}, spline {-1 - level}"
-                    : labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
+                    level < -1
+                        ? $"{labels.Of(Variables[v] with { Name = Variables[v].Source })}, spline {-1 - level}"
+                        : labels.Of(Variables[v]) + (level < 0 ? "" : $": {labels.Of(Variables[v], level)}")
                 );
                 yield return new ModelLine(term is [] ? "Intercept" : string.Join(" × ", parts)) { Column = index };
                 continue;
@@ -112,10 +115,7 @@ internal sealed class DesignMatrix
     public static long CellsOf(ModelFormula formula) =>
         1
         + (long)
-            Math.Min(
-                int.MaxValue,
-                formula.Terms.Sum(term => term.Aggregate(1.0, (n, v) => n * WidthOf(formula, formula.Variables[v])))
-            );
+            Math.Min(int.MaxValue, formula.Terms.Sum(term => term.Aggregate(1.0, (n, v) => n * WidthOf(formula, formula.Variables[v]))));
 
     /// <summary>Builds the design once every coefficient is known to rest on enough rows.</summary>
     /// <param name="study">The question.</param>
@@ -139,7 +139,11 @@ internal sealed class DesignMatrix
         {
             if (cells.Contains(false))
             {
-                if (term is [_] && !study.IsRelease3 && await study.TestAsync((design.SupportOf(study, term).Item1, study.IsSome)) is [[false]])
+                if (
+                    term is [_]
+                    && !study.IsRelease3
+                    && await study.TestAsync((design.SupportOf(study, term).Item1, study.IsSome)) is [[false]]
+                )
                 {
                     throw new StudyRefusal(
                         $"'{design.NameOf(term)}' is constant within each site{(study.IsStrict ? ", or nearly so" : "")}, so its effect cannot be "
@@ -190,7 +194,9 @@ internal sealed class DesignMatrix
             });
             if (await study.HaveEnoughAsync(pieces) is [false])
             {
-                throw new StudyRefusal($"a piece of '{variable.Name}' would rest on too few rows ({study.Minimum}); use fewer knots, or move them");
+                throw new StudyRefusal(
+                    $"a piece of '{variable.Name}' would rest on too few rows ({study.Minimum}); use fewer knots, or move them"
+                );
             }
         }
     }

@@ -72,7 +72,10 @@ internal sealed record FittedModel(
         ResultTable[] tests = HasLikelihoodTests ? [.. Tests()] : [WaldTests()];
         (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, IsRobust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
-        return new TaskResult($"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}", [coefficients, .. tests, .. FurtherTests])
+        return new TaskResult(
+            $"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}",
+            [coefficients, .. tests, .. FurtherTests]
+        )
         {
             Shown = [printed, .. FurtherTests.Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
             Details = details,
@@ -102,7 +105,11 @@ internal sealed record FittedModel(
     {
         var factor = new CholeskyFactor(Array.ConvertAll(entries, i => Array.ConvertAll(entries, j => covariance[i][j])));
         double[] part = Array.ConvertAll(entries, i => vector[i]);
-        return TestResult.ChiSquared(name, factor.Dependent is [] ? part.Zip(factor.Solve(part), (a, b) => a * b).Sum() : double.NaN, part.Length);
+        return TestResult.ChiSquared(
+            name,
+            factor.Dependent is [] ? part.Zip(factor.Solve(part), (a, b) => a * b).Sum() : double.NaN,
+            part.Length
+        );
     }
 
     private static ResultTable Printed(ResultTable tests) =>
@@ -117,7 +124,12 @@ internal sealed record FittedModel(
         var tests = terms
             .Prepend((Term: "all terms", Columns: [.. Design.Terms.SelectMany(term => term.Columns)]))
             .Select(term => QuadraticTest(term.Term, Estimates, Covariance, IndicesOf(term.Columns)));
-        return new("tests", "Wald tests", ["term", "chi-squared", "df", "p"], [.. tests.Where(test => test.Freedom > 0).Select(test => test.Cells)]);
+        return new(
+            "tests",
+            "Wald tests",
+            ["term", "chi-squared", "df", "p"],
+            [.. tests.Where(test => test.Freedom > 0).Select(test => test.Cells)]
+        );
     }
 
     private static string Text(double value) => double.IsFinite(value) ? NumberText.Of(value) : ResultTable.TextOf(value);

@@ -30,7 +30,9 @@ internal sealed class FormulaGroups(ExpressionScope scope)
         switch (syntax)
         {
             case { Kind: SyntaxKind.Call, Value: "strata" }:
-                var factors = syntax.Operands.Where(factor => !IsSite(factor) || IsFactor(factor)).Select(f => scope.Bind(f).RequireGroups());
+                var factors = syntax
+                    .Operands.Where(factor => !IsSite(factor) || IsFactor(factor))
+                    .Select(f => scope.Bind(f).RequireGroups());
                 Strata = new SiteStrata([.. Strata?.Factors ?? [], .. factors]);
                 break;
             case { Kind: SyntaxKind.Call, Value: "cluster", Operands: [var group] }:

@@ -77,13 +77,17 @@ internal sealed class GlmAnalysis : ModelAnalysis
         var outcome = (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0];
         if (Strata is not null)
         {
-            _strata = await Strata.CountAsync(study, design.Columns.Length, rows => stratum => SiteStrata.IsInformative(_family, rows[outcome], stratum));
+            _strata = await Strata.CountAsync(study, design.Columns.Length, rows =>
+                stratum => SiteStrata.IsInformative(_family, rows[outcome], stratum)
+            );
         }
 
         double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(rows, outcome)]);
         _constant = totals is [] ? throw Dominance.Refusal : -2 * totals[3];
         double intercept = RowFit.EffectsOf(_family, totals[0] / totals[1]) - (totals[2] / totals[1]);
-        var model = await FitAsync(study, design, intercept, withTests, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        var model = await FitAsync(study, design, intercept, withTests, (rows, fit, ofResiduals) =>
+            SumsOf(rows, outcome, fit, ofResiduals)
+        );
         return (model, outcome);
     }
 
@@ -126,7 +130,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
 
         double aic = deviance + _constant + (2 * (study.Rows - freedom));
         details["aic"] = JsonOutput.Number(aic);
-        return model.ToResult(TitleOf(_family), details, $"Deviance {NumberText.Trimmed(deviance, 6)} on {freedom} degrees of freedom; AIC {aic:0.0}.");
+        return model.ToResult(
+            TitleOf(_family),
+            details,
+            $"Deviance {NumberText.Trimmed(deviance, 6)} on {freedom} degrees of freedom; AIC {aic:0.0}."
+        );
     }
 
     private IEnumerable<string> SiteRemarks() =>
@@ -162,7 +170,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
     private LikelihoodSums SumsOf(StudyRows rows, RowExpression outcome, NewtonFit fit, bool ofResiduals) =>
         Strata is null
             ? RowsOf(rows, outcome, fit).SumsAt(fit.Coefficients, rows.Cancellation, ofResiduals)
-            : Strata.Profile(rows, RowsOf(rows, outcome, fit), fit.Coefficients).SumsAt(new double[fit.Columns.Length], rows.Cancellation, ofResiduals);
+            : Strata
+                .Profile(rows, RowsOf(rows, outcome, fit), fit.Coefficients)
+                .SumsAt(new double[fit.Columns.Length], rows.Cancellation, ofResiduals);
 
     /// <summary>Weighted sums of outcome, exposure and offset, for the first intercept; the likelihood's constant.</summary>
     private (double[], RowWeights) TotalsOf(StudyRows rows, RowExpression outcome)

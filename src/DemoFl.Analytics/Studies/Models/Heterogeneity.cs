@@ -35,7 +35,11 @@ internal static class Heterogeneity
             [.. tests.Select(t => new object?[] { t.Name, t.Statistic, t.Freedom, 100 * Math.Max(0, 1 - (t.Freedom / t.Statistic)), t.P })]
         );
         string untested = $"An effect that fewer than {Math.Max(2, study.MinSites)} sites can estimate is not tested for differences.";
-        return model with { FurtherTests = [.. model.FurtherTests, table], Remarks = [.. model.Remarks, .. tested.Length < width ? [untested] : (string[])[]] };
+        return model with
+        {
+            FurtherTests = [.. model.FurtherTests, table],
+            Remarks = [.. model.Remarks, .. tested.Length < width ? [untested] : (string[])[]],
+        };
 
         (double Weight, double Shift)[] OwnEstimates(StudyRows rows)
         {
@@ -47,7 +51,12 @@ internal static class Heterogeneity
             }
 
             var (shifts, covariance) = (fit.Basis!.Original(factor.Solve([.. own.Score])), fit.Basis.Original(factor.Inverse()));
-            return [.. shifts.Select((shift, i) => model.Covariance[i][i] / covariance[i][i] > LeastShare ? (1 / covariance[i][i], shift) : (0, 0))];
+            return
+            [
+                .. shifts.Select(
+                    (shift, i) => model.Covariance[i][i] / covariance[i][i] > LeastShare ? (1 / covariance[i][i], shift) : (0, 0)
+                ),
+            ];
         }
     }
 }

@@ -19,7 +19,10 @@ internal abstract class ModelAnalysis : Analysis
         _weights = question.Weights is { } text ? Scope.Bind(text).RequireNumber() : null;
         if (question.IsStrict && Formula.Splines.Count > 0)
         {
-            throw new ExpressionException(question.Formula!, "knots can single out a row; ask in a plan that the owners approve, or at level audited");
+            throw new ExpressionException(
+                question.Formula!,
+                "knots can single out a row; ask in a plan that the owners approve, or at level audited"
+            );
         }
     }
 
@@ -42,7 +45,13 @@ internal abstract class ModelAnalysis : Analysis
         get
         {
             RowExpression[] multiplier = _weights is null ? [] : [_weights];
-            var terms = Formula.Terms.SelectMany(Expanded).Concat([[Outcome], Strata?.Factors ?? [], []]);
+            var terms = Formula
+                .Terms.SelectMany(Expanded)
+                .Concat([
+                    [Outcome],
+                    Strata?.Factors ?? [],
+                    [],
+                ]);
             return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])];
         }
     }
@@ -75,7 +84,11 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>Tests whether effects differ between sites, if the formula names strata.</summary>
     protected async Task<FittedModel> WithHeterogeneityAsync(FittedModel model, ModelSums sumsOf) =>
         Formula.Groups.Strata is null ? model
-        : IsRobust ? model with { Remarks = [.. model.Remarks, "Effects are tested for differences between sites only without robust errors."] }
+        : IsRobust
+            ? model with
+            {
+                Remarks = [.. model.Remarks, "Effects are tested for differences between sites only without robust errors."],
+            }
         : await Heterogeneity.AddAsync(model, rows => sumsOf(rows, model.Fit, ofResiduals: false));
 
     /// <summary>A term as products of variables, one for each column of its splines.</summary>
@@ -83,7 +96,10 @@ internal abstract class ModelAnalysis : Analysis
         term.Select(i => Formula.Variables[i])
             .Select(variable => Formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns : [variable])
             .Aggregate(
-                (IEnumerable<RowExpression[]>)[[]],
+                (IEnumerable<RowExpression[]>)
+                    [
+                        [],
+                    ],
                 (products, columns) => products.SelectMany(_ => columns, (before, next) => (RowExpression[])[.. before, next])
             );
 

@@ -150,8 +150,16 @@ internal sealed class ModelFormula
     private RowExpression Spline(Syntax call)
     {
         var (x, spline) = (_scope.Bind(call.Operands[0]).RequireNumber(), NaturalSpline.Of(_scope, call));
-        var variable = x with { Name = call.Source, Key = $"ns {x.Key} {string.Join(',', spline.Knots)}", Type = FieldType.Number, Levels = [] };
-        var columns = Enumerable.Range(1, spline.Width).Select(i => _scope.Bind($"{call.Source[..^1]}, column = {i})") with { Name = $"{call.Source}[{i}]" });
+        var variable = x with
+        {
+            Name = call.Source,
+            Key = $"ns {x.Key} {string.Join(',', spline.Knots)}",
+            Type = FieldType.Number,
+            Levels = [],
+        };
+        var columns = Enumerable
+            .Range(1, spline.Width)
+            .Select(i => _scope.Bind($"{call.Source[..^1]}, column = {i})") with { Name = $"{call.Source}[{i}]" });
         Splines[variable.Key] = (spline.Knots, [.. columns]);
         return variable;
     }

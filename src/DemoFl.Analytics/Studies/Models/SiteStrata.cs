@@ -43,7 +43,12 @@ internal sealed record SiteStrata(RowExpression[] Factors)
         }
 
         // The offsets are the whole predictor, so the result is evaluated at coefficients of 0.
-        return model with { Columns = Array.ConvertAll(model.Columns, column => strata.Centred(column, variances)), Weights = weights, Offsets = offsets };
+        return model with
+        {
+            Columns = Array.ConvertAll(model.Columns, column => strata.Centred(column, variances)),
+            Weights = weights,
+            Offsets = offsets,
+        };
     }
 
     /// <summary>Counts the strata, once enough sites and rows are known to inform the slopes.</summary>
@@ -58,10 +63,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             int[][] all = Of(rows).Rows;
             int compared = all.Where(isInformative(rows)).Sum(stratum => stratum.Length - 1);
             return [all.Length, Math.Sign(compared), compared];
-        })
-        {
-            Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width) ? 1 : 0],
-        };
+        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width) ? 1 : 0] };
         return await study.AskAsync(round) switch
         {
             [_, 0, _] => throw new StudyRefusal(
@@ -74,7 +76,10 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 
     public static bool IsInformative(RegressionFamily family, double[] outcome, int[] stratum) =>
         family == RegressionFamily.Gaussian
-        || (Array.Exists(stratum, row => outcome[row] > 0) && (family == RegressionFamily.Poisson || Array.Exists(stratum, row => outcome[row] < 1)));
+        || (
+            Array.Exists(stratum, row => outcome[row] > 0)
+            && (family == RegressionFamily.Poisson || Array.Exists(stratum, row => outcome[row] < 1))
+        );
 
     /// <summary>Newton's method on the stratum's score, which falls with the intercept. A step out of the bracket bisects it instead.</summary>
     private static double InterceptOf(GlmRows model, double[] predictor, int[] stratum)

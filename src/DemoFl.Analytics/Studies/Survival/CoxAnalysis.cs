@@ -43,7 +43,9 @@ internal sealed class CoxAnalysis : ModelAnalysis
         var design = await DesignAsync(study);
         if (Strata.Factors is not [])
         {
-            await Strata.CountAsync(study, design.Columns.Length, rows => stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0));
+            await Strata.CountAsync(study, design.Columns.Length, rows =>
+                stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0)
+            );
         }
 
         LikelihoodSums Sums(StudyRows rows, NewtonFit fit, bool ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals);
@@ -60,7 +62,13 @@ internal sealed class CoxAnalysis : ModelAnalysis
         );
     }
 
-    private LikelihoodSums SumsOf(StudyRows rows, SurvivalOutcome outcome, NewtonFit fit, bool ofResiduals, Func<double, double>? factorAt = null)
+    private LikelihoodSums SumsOf(
+        StudyRows rows,
+        SurvivalOutcome outcome,
+        NewtonFit fit,
+        bool ofResiduals,
+        Func<double, double>? factorAt = null
+    )
     {
         var ((times, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
         foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
@@ -94,7 +102,10 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
         // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
         sums = clusters?.Products(columns.Length) ?? sums;
-        sums.Weights = RowWeights.Of([.. predictor.Select((value, row) => weights[row] * Math.Exp(value))]) with { Rows = (int)events.Sum() };
+        sums.Weights = RowWeights.Of([.. predictor.Select((value, row) => weights[row] * Math.Exp(value))]) with
+        {
+            Rows = (int)events.Sum(),
+        };
         return sums;
     }
 }

@@ -41,7 +41,10 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
         );
         for (int row = 0; row < times.Length; row++)
         {
-            var (observed, expected) = (events[row] == 0 ? 0 : weights[row] * (factorAt?.Invoke(times[row]) ?? 1), Risks[row] * hazards[row]);
+            var (observed, expected) = (
+                events[row] == 0 ? 0 : weights[row] * (factorAt?.Invoke(times[row]) ?? 1),
+                Risks[row] * hazards[row]
+            );
             sums.Deviance -= 2 * observed * predictor[row];
             LikelihoodSums.AddTo(sums.Score, observed - expected, Load(row));
             sums.AddOuter(expected, _x);

@@ -26,7 +26,9 @@ internal static class ProportionalHazards
             : time > 0 ? Math.Log(time)
             : throw new NoAnswerException($"'{outcome.Time.Name}' has events at 0, which has no logarithm; set ph-test to identity");
         int length = LikelihoodSums.LengthOf(width);
-        double[] sums = await model.Study.SumAsync(2 * length, rows => [.. sumsOf(rows, G).Values, .. sumsOf(rows, t => G(t) * G(t)).Values]);
+        double[] sums = await model.Study.SumAsync(2 * length, rows =>
+            [.. sumsOf(rows, G).Values, .. sumsOf(rows, t => G(t) * G(t)).Values]
+        );
         var (once, twice) = (new LikelihoodSums(width, sums[..length]), new LikelihoodSums(width, sums[length..]));
         var mixed = CreateMatrix.DenseOfRowArrays(once.Information);
         var efficient = CreateMatrix.DenseOfRowArrays(twice.Information) - (mixed * CreateMatrix.DenseOfRowArrays(fit.Covariance!) * mixed);

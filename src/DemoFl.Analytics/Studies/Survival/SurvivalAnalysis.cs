@@ -20,9 +20,13 @@ internal sealed class SurvivalAnalysis : Analysis
     {
         var formula = new ModelFormula(Scope, question.Formula);
         _outcome = SurvivalOutcome.Of(Scope, formula.Response);
-        _by = formula is { Variables.Length: <= 1, Offsets: [], Groups.IsEmpty: true } && _outcome.Start is null
-            ? Array.ConvertAll(formula.Variables, by => by.RequireGroups())
-            : throw new ExpressionException(question.Formula!, "curves take Surv(time, event) and one grouping variable, or 1 for none; the task cox takes more");
+        _by =
+            formula is { Variables.Length: <= 1, Offsets: [], Groups.IsEmpty: true } && _outcome.Start is null
+                ? Array.ConvertAll(formula.Variables, by => by.RequireGroups())
+                : throw new ExpressionException(
+                    question.Formula!,
+                    "curves take Surv(time, event) and one grouping variable, or 1 for none; the task cox takes more"
+                );
         _step =
             question.Step is not { } step ? null
             : Scope.Constant(ExpressionParser.Parse(step)) is > 0 and < 1e100 and double positive ? positive
@@ -54,7 +58,9 @@ internal sealed class SurvivalAnalysis : Analysis
         long?[] events = await outcome.CountEventsAsync(study, Tabulation.Of(by));
         var grid = await TimeGrid.OfAsync(study, outcome.Time, _step, _times);
         var counts = new ExitCounts(study, outcome, by.SingleOrDefault(), grid);
-        var curves = study.IsStrict ? await counts.MergedCurvesAsync(events, study.IsRelease3 ? [] : _times) : await counts.CurvesAsync(Propensity?.Weight);
+        var curves = study.IsStrict
+            ? await counts.MergedCurvesAsync(events, study.IsRelease3 ? [] : _times)
+            : await counts.CurvesAsync(Propensity?.Weight);
         if (curves.Any(curve => curve.Points.Count == 1))
         {
             study.Warnings.Add("A curve is empty: its group has too few events, or the step is too long.");

@@ -82,12 +82,15 @@ internal sealed class SurvivalCurve
 
             // A row's influence on the log of the estimate: Greenwood's sum while it is at risk, less a jump at its event.
             var (inside, last) = (w[1] / (exposed * (exposed - w[1])), w[3] / (atEnd * atRisk * atRisk));
-            influence += (w2[0] * Math.Pow(greenwood + (inside / 2), 2)) + (w2[1] * Math.Pow(greenwood + inside - (1 / (exposed - w[1])), 2));
+            influence +=
+                (w2[0] * Math.Pow(greenwood + (inside / 2), 2)) + (w2[1] * Math.Pow(greenwood + inside - (1 / (exposed - w[1])), 2));
             greenwood += inside + last;
             influence += (w2[2] * greenwood * greenwood) + (w2[3] * Math.Pow(greenwood - (1 / (atEnd * atRisk)), 2));
             (remaining, squares) = (remaining - w.Sum(), squares - w2.Sum());
             double variance = isWeighted ? influence + (Math.Max(0, squares) * greenwood * greenwood) : greenwood;
-            Points.Add(new SurvivalPoint(edge, rows - n.Before, n, survival, survival * Math.Sqrt(variance)) { Least = least, Most = most });
+            Points.Add(
+                new SurvivalPoint(edge, rows - n.Before, n, survival, survival * Math.Sqrt(variance)) { Least = least, Most = most }
+            );
             rows -= n.All;
         }
 

@@ -91,7 +91,10 @@ internal static class StudyCommands
         own =
         [
             .. own,
-            Text("--propensity", "Weigh rows by the inverse probability of their treatment, from a logistic model such as 'arm ~ age + sex'."),
+            Text(
+                "--propensity",
+                "Weigh rows by the inverse probability of their treatment, from a logistic model such as 'arm ~ age + sex'."
+            ),
             Text("--max-weight", "Truncate propensity weights at this bound. Default: 100."),
         ];
         var (command, question) = (new Command(task, description), new TableQueryOptions(task, minRows) { Cohort = new() });

@@ -49,7 +49,10 @@ internal sealed class RegressionTask : StudyTask
     {
         if (
             values.TextOf("robust") == "true"
-            || CohortKeys.Settings.Select(s => s.Key).Concat(["formula", "weights", "propensity", "max-weight"]).Any(key => values.TextOf(key) is not null)
+            || CohortKeys
+                .Settings.Select(s => s.Key)
+                .Concat(["formula", "weights", "propensity", "max-weight"])
+                .Any(key => values.TextOf(key) is not null)
         )
         {
             return base.Create(values);

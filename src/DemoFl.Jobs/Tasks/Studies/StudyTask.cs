@@ -10,7 +10,8 @@ internal abstract class StudyTask : QueryTask
 {
     public override string Guide => "guides/studies.md";
 
-    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), "propensity", "max-weight"];
+    public override IReadOnlyList<string> SharedKeys =>
+        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), "propensity", "max-weight"];
 
     public override IEnumerable<PartyHandler> Handlers =>
         ((bool[])[false, true]).Select(isStrict => new PartyHandler(

@@ -42,18 +42,24 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
             double kept = Math.Sign(slope) == side ? 0.5 : 1;
             side = slope < 0 ? -1 : 1;
             (below, above) = (side < 0 ? (at, slope) : Scaled(below, kept), side > 0 ? (at, slope) : Scaled(above, kept));
-            double next = (below, above) is ({ } a, { } b) ? a.At - (a.Slope * (b.At - a.At) / (b.Slope - a.Slope)) : at - (side * Math.Log(10));
+            double next = (below, above) is ({ } a, { } b)
+                ? a.At - (a.Slope * (b.At - a.At) / (b.Slope - a.Slope))
+                : at - (side * Math.Log(10));
             if (Math.Abs(next - at) < Tolerance || next < -25)
             {
                 return estimate;
             }
 
-            at = next < 25 ? next : throw new StudyRefusal("the outcome does not vary within groups; use one row for each, without a random intercept");
+            at =
+                next < 25
+                    ? next
+                    : throw new StudyRefusal("the outcome does not vary within groups; use one row for each, without a random intercept");
         }
 
         throw new StudyRefusal($"the random intercept's variance did not converge in {MaxSteps} rounds");
 
-        static (double, double)? Scaled((double At, double Slope)? end, double factor) => end is { } known ? (known.At, known.Slope * factor) : null;
+        static (double, double)? Scaled((double At, double Slope)? end, double factor) =>
+            end is { } known ? (known.At, known.Slope * factor) : null;
     }
 
     private async Task<(double Slope, MixedEstimate Estimate)> AtAsync(double ratio)
@@ -70,12 +76,16 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
         var (shift, inverse, freedom) = (factor.Solve([.. products.Score]), factor.Inverse(), study.Rows - width);
         double squares = products.Deviance - Dot(shift, [.. products.Score]);
         double[][] changes = change.Information;
-        double squaresSlope = change.Deviance - (2 * Dot(shift, [.. change.Score])) + Dot(shift, Array.ConvertAll(changes, row => Dot(row, shift)));
+        double squaresSlope =
+            change.Deviance - (2 * Dot(shift, [.. change.Score])) + Dot(shift, Array.ConvertAll(changes, row => Dot(row, shift)));
         double slope = sums[^1] + inverse.Zip(changes, Dot).Sum() + (freedom * squaresSlope / squares);
         double variance = squares / freedom;
         double criterion = sums[^2] + factor.LogDeterminant + (freedom * (1 + Math.Log(2 * Math.PI * variance)));
         double[][] covariance = Array.ConvertAll(inverse, row => Array.ConvertAll(row, value => variance * value));
-        return (slope, new([.. start.Zip(shift, (a, b) => a + b)], covariance, Math.Sqrt(ratio * variance), Math.Sqrt(variance), criterion));
+        return (
+            slope,
+            new([.. start.Zip(shift, (a, b) => a + b)], covariance, Math.Sqrt(ratio * variance), Math.Sqrt(variance), criterion)
+        );
     }
 
     private static double Dot(double[] a, double[] b) => a.Zip(b, (x, y) => x * y).Sum();

@@ -19,7 +19,9 @@ internal sealed class QuadratureFit(Study study, double[] start, Func<StudyRows,
     /// <summary>The rule for a standard normal density, from the eigenvectors of its Jacobi matrix (Golub and Welsch, 1969).</summary>
     private static readonly Lazy<(double Node, double Weight)[]> Rule = new(() =>
     {
-        var evd = CreateMatrix.Dense(Points, Points, (i, j) => Math.Abs(i - j) == 1 ? Math.Sqrt(Math.Max(i, j)) : 0).Evd(Symmetricity.Symmetric);
+        var evd = CreateMatrix
+            .Dense(Points, Points, (i, j) => Math.Abs(i - j) == 1 ? Math.Sqrt(Math.Max(i, j)) : 0)
+            .Evd(Symmetricity.Symmetric);
         return [.. evd.EigenValues.Select((node, k) => (node.Real, Math.Pow(evd.EigenVectors[0, k], 2)))];
     });
 
@@ -30,7 +32,10 @@ internal sealed class QuadratureFit(Study study, double[] start, Func<StudyRows,
         for (int step = 0; step < MaxSteps; step++)
         {
             double[] at = point;
-            var sums = new LikelihoodSums(at.Length, await study.SumAsync(LikelihoodSums.LengthOf(at.Length), rows => SumsOf(rows, at).Values));
+            var sums = new LikelihoodSums(
+                at.Length,
+                await study.SumAsync(LikelihoodSums.LengthOf(at.Length), rows => SumsOf(rows, at).Values)
+            );
 
             // The quadrature's error makes the deviance and its derivatives disagree slightly.
             if (accepted is not null && !(sums.Deviance <= deviance + (1e-6 * Math.Abs(deviance))))
@@ -61,7 +66,9 @@ internal sealed class QuadratureFit(Study study, double[] start, Func<StudyRows,
     {
         for (double damping = 0; damping < 1e9; damping = Math.Max(0.01, 4 * damping))
         {
-            var factor = new CholeskyFactor([.. information.Select((row, i) => row.Select((x, j) => i == j ? x + (damping * Math.Abs(x)) : x).ToArray())]);
+            var factor = new CholeskyFactor([
+                .. information.Select((row, i) => row.Select((x, j) => i == j ? x + (damping * Math.Abs(x)) : x).ToArray()),
+            ]);
             if (factor.Dependent is [])
             {
                 return (factor, damping > 0);
@@ -162,7 +169,12 @@ internal sealed class QuadratureFit(Study study, double[] start, Func<StudyRows,
             {
                 var fit = FitAt(row, k);
                 double part = shares[k] * model.Weights![row] * fit.Weight;
-                (weight, moment, square, x[width]) = (weight + part, moment + (part * nodes[k]), square + (part * nodes[k] * nodes[k]), nodes[k]);
+                (weight, moment, square, x[width]) = (
+                    weight + part,
+                    moment + (part * nodes[k]),
+                    square + (part * nodes[k] * nodes[k]),
+                    nodes[k]
+                );
                 LikelihoodSums.AddTo(scores[k], model.Weights[row] * fit.Residual, x);
             }
 

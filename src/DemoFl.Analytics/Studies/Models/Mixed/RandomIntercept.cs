@@ -25,16 +25,22 @@ internal static class RandomIntercept
         long groups = await ModelAnalysis.CountGroupsAsync(study, group);
         if (groups == study.Rows && family != RegressionFamily.Poisson)
         {
-            throw new StudyRefusal($"every '{group.Name}' has one row, so its intercept cannot be told from the row's own variation; leave it out");
+            throw new StudyRefusal(
+                $"every '{group.Name}' has one row, so its intercept cannot be told from the row's own variation; leave it out"
+            );
         }
 
         (GlmRows, RowGroups) Grouped(StudyRows rows) => (rowsOf(rows), RowGroups.By(rows[group]));
         var estimate = await (
-            isLinear ? new LinearMixedFit(study, fit.Coefficients, Grouped).RunAsync() : new QuadratureFit(study, fit.Coefficients, Grouped).RunAsync()
+            isLinear
+                ? new LinearMixedFit(study, fit.Coefficients, Grouped).RunAsync()
+                : new QuadratureFit(study, fit.Coefficients, Grouped).RunAsync()
         );
         if (estimate.GroupSd == 0)
         {
-            study.Warnings.Add($"The variance between the groups of '{group.Name}' is estimated as 0: they differ no more than chance explains.");
+            study.Warnings.Add(
+                $"The variance between the groups of '{group.Name}' is estimated as 0: they differ no more than chance explains."
+            );
         }
 
         fit.Coefficients = estimate.Coefficients;
@@ -47,10 +53,17 @@ internal static class RandomIntercept
             ["residualSd"] = estimate.ResidualSd,
             ["aic"] = JsonOutput.Number(aic),
         };
-        string spread = $"Random intercepts of {groups:N0} groups of {group.Name}: SD {NumberText.Of(estimate.GroupSd)}"
+        string spread =
+            $"Random intercepts of {groups:N0} groups of {group.Name}: SD {NumberText.Of(estimate.GroupSd)}"
             + (estimate.ResidualSd is { } residual ? $"; residual SD {NumberText.Of(residual)}." : ".");
         string method = isLinear ? "restricted maximum likelihood" : "maximum likelihood with adaptive quadrature";
-        return (model with { Covariance = fit.Basis!.Original(estimate.Covariance), Criterion = _ => estimate.Deviance + constant }).ToResult(
+        return (
+            model with
+            {
+                Covariance = fit.Basis!.Original(estimate.Covariance),
+                Criterion = _ => estimate.Deviance + constant,
+            }
+        ).ToResult(
             $"{GlmAnalysis.TitleOf(family)} with a random intercept",
             details,
             spread,
