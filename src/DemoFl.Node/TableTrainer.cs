@@ -34,7 +34,9 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
         set;
     }
 
-    /// <summary>The table as the owner's approvals see it; null if its columns and filter need none. Used only with a <see cref="Log"/>.</summary>
+    /// <summary>
+    /// The table as the owner's approvals see it; null if its columns and filter need none. Used only with a <see cref="Log"/>.
+    /// </summary>
     internal Func<OwnerTableSource>? Source { get; init; }
 
     /// <summary>The fewest rows that a filter may keep or leave out.</summary>

@@ -48,10 +48,12 @@ internal static class DisclosurePreview
         return
         [
             .. ByQuestions(test.Combined(), found =>
-                $"{Names(found)} {(found[0].Questions is [_] ? "reveals" : "together reveal")} {Columns(found)} of {Rows(found)} of your rows."
+                $"{Names(found)} {(found[0].Questions is [_] ? "reveals" : "together reveal")} "
+                + $"{Columns(found)} of {Rows(found)} of your rows."
             ),
             .. ByQuestions(test.CloseGroups(minRows), found =>
-                $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by {found.Min(e => e.Rows)} of your rows. "
+                $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by "
+                + $"{found.Min(e => e.Rows)} of your rows. "
                 + $"That reveals their sums of {Columns(found)}."
             ),
             .. ByQuestions(test.Alone(), found =>

@@ -60,7 +60,9 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
     /// <summary>The node's file, which it writes under the log's lock.</summary>
     public static string PinnedOf(string book) => $"{book}.readings";
 
-    /// <summary>The owner's file. It holds only parts of schemas and needs no lock, so that another user than the node's can write it.</summary>
+    /// <summary>
+    /// The owner's file. It holds only parts of schemas and needs no lock, so that another user than the node's can write it.
+    /// </summary>
     public static string AcceptedOf(string book) => $"{book}.accepted";
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
@@ -89,7 +91,8 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
     public static void Accept(string book, IEnumerable<ColumnReading> readings)
     {
         var accepted = Read(AcceptedOf(book));
-        if (readings.Count(reading => accepted.Add(new ReadingPin(reading))) > 0)
+        bool[] added = [.. readings.Select(reading => accepted.Add(new ReadingPin(reading)))];
+        if (added.Contains(true))
         {
             JsonLines.Replace(AcceptedOf(book), accepted.ToBytes(), isShared: true);
         }

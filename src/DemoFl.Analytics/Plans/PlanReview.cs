@@ -6,7 +6,9 @@ using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Plans;
 
-/// <summary>Evaluates a plan on an owner's table, and writes the request that the owner decides on. Nothing of it leaves the site.</summary>
+/// <summary>
+/// Evaluates a plan on an owner's table, and writes the request that the owner decides on. Nothing of it leaves the site.
+/// </summary>
 internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
 {
     private readonly StudyPlan _plan = offer.Plan;
@@ -84,7 +86,8 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         [
             earlier.Terms == _plan.Text
                 ? "You have approved this plan for another version of your table."
-                : $"This amends the plan {earlier.Id}, which you have approved. Unchanged: {PlanWords.Count(now.Intersect(old).Count(), "question")}.",
+                : $"This amends the plan {earlier.Id}, which you have approved. "
+                    + $"Unchanged: {PlanWords.Count(now.Intersect(old).Count(), "question")}.",
             rows > 0 ? $"Your table differs from the approved version in at least {PlanWords.Count(rows, "row")}." : null,
             rows > 0 && rows < _plan.MinRows ? "Comparing the new answers with the earlier ones can reveal those rows." : null,
             before.Plan.Purpose != _plan.Purpose ? $"The purpose was: {before.Plan.Purpose}" : null,

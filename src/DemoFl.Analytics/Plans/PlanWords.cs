@@ -29,7 +29,9 @@ internal static class PlanWords
         from declared in questions.Select(question => question.Declaration).Distinct()
         select $"{declared.Title}: the analyst gets {declared.Result}. The server learns {declared.Server}.";
 
-    /// <summary>One sentence for each question that has this site, while another on some of the same columns has only the other sites.</summary>
+    /// <summary>
+    /// One sentence for each question that has this site, while another on some of the same columns has only the other sites.
+    /// </summary>
     public static IEnumerable<string> SiteDifferences(PlanOffer offer) =>
         from with in offer.Own
         let fields = offer.Plan.FieldsOf(with)
@@ -39,7 +41,8 @@ internal static class PlanWords
             .Select(other => $"'{other.Name}'")
             .ToArray()
         where without is not []
-        select $"'{with.Name}' differs from {string.Join(", ", without)} by your site alone; together they can reveal your site's own figures.";
+        select $"'{with.Name}' differs from {string.Join(", ", without)} by your site alone; "
+            + "together they can reveal your site's own figures.";
 
     private static string PhraseOf(KeyValuePair<string, JsonNode?> key) =>
         (key.Key, Value: key.Value is JsonValue ? $"{key.Value}" : key.Value!.ToJsonString()) switch

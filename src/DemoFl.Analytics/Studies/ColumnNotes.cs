@@ -2,7 +2,9 @@ using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>What a schema file says about a field beyond the canonical form. The coordinator decides it, so that all parties agree.</summary>
+/// <summary>
+/// What a schema file says about a field beyond the canonical form. The coordinator decides it, so that all parties agree.
+/// </summary>
 /// <param name="Title">The label for people, if any.</param>
 /// <param name="Labels">The same for each category, if any has one.</param>
 /// <param name="IsOrdered">Whether the categories form a scale.</param>

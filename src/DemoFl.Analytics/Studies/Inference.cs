@@ -49,7 +49,9 @@ internal static class Inference
     public static double Smd(GroupMoments[] groups) =>
         OverPairs(groups, (a, b) => Math.Abs(a.Mean - b.Mean) / Math.Sqrt((a.Variance + b.Variance) / 2));
 
-    /// <summary>Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335); infinite if two groups share no category.</summary>
+    /// <summary>
+    /// Its multinomial form (Yang and Dalton, SAS Global Forum 2012, paper 335); infinite if two groups share no category.
+    /// </summary>
     public static double Smd(double[][] groups)
     {
         if (groups[0].Length < 2 || groups.Any(group => group.Sum() == 0))

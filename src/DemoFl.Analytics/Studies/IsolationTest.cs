@@ -48,7 +48,8 @@ internal static class IsolationTest
         else if (flags[0] == 1 && await IsolatesPooledAsync(study, design, strata))
         {
             await study.RequireApprovalAsync(
-                "the question's columns single out a row, whose values the sums would expose; use fewer of them, or transform one with an outlier"
+                "the question's columns single out a row, whose values the sums would expose; use fewer of them, or "
+                    + "transform one with an outlier"
             );
         }
     }

@@ -126,7 +126,9 @@ internal sealed class Study
         return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
     }
 
-    /// <summary>Fixes the groups and columns before their sums. At level strict, each site then tests them against its earlier answers.</summary>
+    /// <summary>
+    /// Fixes the groups and columns before their sums. At level strict, each site then tests them against its earlier answers.
+    /// </summary>
     public async Task DeclareWeightsAsync()
     {
         HasDeclaredWeights = true;

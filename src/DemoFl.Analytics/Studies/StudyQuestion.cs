@@ -27,7 +27,9 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     /// <summary>Not a job key: the field indices of a <see cref="TargetRegression"/>'s predictors, separated by commas.</summary>
     public string? Inputs { get; init; }
 
-    /// <summary>Not a job key: whether the question is part of a plan that the owners approved. It is then answered as at audited.</summary>
+    /// <summary>
+    /// Not a job key: whether the question is part of a plan that the owners approved. It is then answered as at audited.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsApproved { get; init; }
 

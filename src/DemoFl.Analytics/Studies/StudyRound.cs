@@ -12,7 +12,9 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>A round of zeros, which finds every owner's refusal before anybody has answered.</summary>
     public static readonly StudyRound DryRun = new Counts(1, IsExact: false, _ => [0]) { Redact = _ => [0] };
 
-    /// <summary>For a round of zeros in which every owner must have approved the question: the rule that it fails. Otherwise null.</summary>
+    /// <summary>
+    /// For a round of zeros in which every owner must have approved the question: the rule that it fails. Otherwise null.
+    /// </summary>
     public string? Objection { get; init; }
 
     /// <summary>The length of an answer in 64-bit words.</summary>

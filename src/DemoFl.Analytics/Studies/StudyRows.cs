@@ -83,7 +83,9 @@ internal sealed class StudyRows
         return index => valueAt(Used[index]);
     }
 
-    /// <summary>The table's rows that the filter does not reject, and in which a variable is missing although none of its cells is.</summary>
+    /// <summary>
+    /// The table's rows that the filter does not reject, and in which a variable is missing although none of its cells is.
+    /// </summary>
     public long CountUndefined(RowExpression variable, RowExpression? filter, bool withNoise)
     {
         var (valueAt, passes, tally) = (TableReaderOf(variable), TableReaderOf(filter ?? RowExpression.One), default(CellTally));

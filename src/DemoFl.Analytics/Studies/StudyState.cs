@@ -13,10 +13,14 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
 {
     public const int Current = 2;
 
-    /// <summary>What the schema file says beyond its canonical form, by field. Null in the first state, whose hash is in the job's text.</summary>
+    /// <summary>
+    /// What the schema file says beyond its canonical form, by field. Null in the first state, whose hash is in the job's text.
+    /// </summary>
     public ColumnNotes[]? Notes { get; init; }
 
-    /// <summary>The job's k-min: the sites that must contribute to a sum which others leave at zero. Null like <see cref="Notes"/>.</summary>
+    /// <summary>
+    /// The job's k-min: the sites that must contribute to a sum which others leave at zero. Null like <see cref="Notes"/>.
+    /// </summary>
     public int? MinSites { get; init; }
 
     /// <summary>The first state. The first round decides the format of the others.</summary>

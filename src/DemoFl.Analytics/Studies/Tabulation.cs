@@ -42,7 +42,9 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
         });
     }
 
-    /// <summary>The cells' keys for a site's noise: the labels, with columns and categories named as its disclosure log knows them.</summary>
+    /// <summary>
+    /// The cells' keys for a site's noise: the labels, with columns and categories named as its disclosure log knows them.
+    /// </summary>
     public IEnumerable<string> KeysIn(OwnerTable table) =>
         Labels.Select(label =>
             Placeholder()

@@ -29,11 +29,13 @@ internal static class UndefinedRows
             if (study.IsSome((long)count))
             {
                 study.Warnings.Add(
-                    $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} {(count == 1 ? "row" : "rows")} without "
+                    $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} "
+                        + $"{(count == 1 ? "row" : "rows")} without "
                         + "a missing cell, which then count as missing. "
                         + (
                             variable.Type == Tables.FieldType.Category
-                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges. factor takes only integers."
+                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges. "
+                                    + "factor takes only integers."
                                 : "Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0."
                         )
                 );

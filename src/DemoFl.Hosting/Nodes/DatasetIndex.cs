@@ -4,7 +4,9 @@ using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Nodes;
 
-/// <summary>The datasets whose disclosure logs the nodes of a state folder have used, so that one command finds all their requests.</summary>
+/// <summary>
+/// The datasets whose disclosure logs the nodes of a state folder have used, so that one command finds all their requests.
+/// </summary>
 /// <param name="state">The state folder.</param>
 internal sealed class DatasetIndex(string state)
 {

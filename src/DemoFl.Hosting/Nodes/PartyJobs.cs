@@ -93,7 +93,8 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
                     ? (new Holdup("its owner has denied the job"), $"its owner has denied {request.Title}")
                     : (
                         new Holdup("it waits for its owner's approval", HoldKind.Approval),
-                        $"{request.Title} waits for approval; review it with `demofl approve {request.Id} --show --state {host.Owner.State}`"
+                        $"{request.Title} waits for approval; review it with `demofl approve {request.Id} --show "
+                            + $"--state {host.Owner.State}`"
                     );
             throw (holdup with { IsLifted = () => _approvals.StateOf(request) != state }).ToException(_name, reason);
         }

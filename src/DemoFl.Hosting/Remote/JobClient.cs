@@ -122,7 +122,9 @@ internal sealed class JobClient(
         );
     }
 
-    /// <summary>One of a job's result files as text; null if it has none of that name, or a server of release 3 withholds it from a viewer.</summary>
+    /// <summary>
+    /// One of a job's result files as text; null if it has none of that name, or a server of release 3 withholds it from a viewer.
+    /// </summary>
     /// <exception cref="CliException">The file differs from its recorded hash, or is JSON that cannot be parsed.</exception>
     public async Task<string?> ReadAsync(JobEntry job, string name) =>
         job.Results.FirstOrDefault(file => file.Name == name) is not { } listed

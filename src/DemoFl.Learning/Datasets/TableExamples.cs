@@ -59,7 +59,8 @@ public static class TableExamples
     {
         if (table.Columns.Count is < 2 or > TableReader.MaxColumns)
             throw table.Malformed(
-                $"there are {table.Columns.Count} columns, 2 to {TableReader.MaxColumns} are needed; separate them by comma, semicolon, tab or bar"
+                $"there are {table.Columns.Count} columns, 2 to {TableReader.MaxColumns} are needed; separate them by "
+                    + "comma, semicolon, tab or bar"
             );
         return label == LastColumn ? table.Columns.Count - 1 : FindColumn(table, label, "Give label=last or one of these");
     }

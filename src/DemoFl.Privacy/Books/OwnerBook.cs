@@ -123,7 +123,8 @@ public sealed partial class OwnerBook
             throw new BookRefusalException(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"its dataset has spent an epsilon of {PrivacyLoss.Of(pages.Spent).EpsilonAt(cap.Delta):G3} of its lifetime privacy budget of {cap.Epsilon:G3}, and this job would make it {epsilon:G3}; ask with a smaller epsilon"
+                    $"its dataset has spent an epsilon of {PrivacyLoss.Of(pages.Spent).EpsilonAt(cap.Delta):G3} of its lifetime privacy "
+                        + $"budget of {cap.Epsilon:G3}, and this job would make it {epsilon:G3}; ask with a smaller epsilon"
                 )
             );
         }

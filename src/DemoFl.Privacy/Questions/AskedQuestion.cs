@@ -3,7 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
-/// <summary>A job's question to a dataset, whether it was answered exactly, with noise or not at all. A refusal is an entry of its own.</summary>
+/// <summary>
+/// A job's question to a dataset, whether it was answered exactly, with noise or not at all. A refusal is an entry of its own.
+/// </summary>
 /// <param name="Run">The run's id.</param>
 /// <param name="Author">The job's author as the server names it; empty if unknown.</param>
 /// <param name="Text">The question, for the owner.</param>

@@ -67,7 +67,8 @@ internal static class StudyDeclarations
             {
                 Title = title,
                 Server =
-                    $"noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then exact {sums}; also {Sizes}",
+                    "noisy cell sizes, what the linear test needs (counts of differing rows up to m, at times X'X), then "
+                    + $"exact {sums}; also {Sizes}",
                 Result = result,
                 Caveat = strictCaveat,
             },

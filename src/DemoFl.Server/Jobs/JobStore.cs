@@ -250,7 +250,9 @@ internal sealed partial class JobStore
 
     private static void Write(string path, string text) => DurableFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(text)));
 
-    /// <summary>Follows the record's write, and is repeated at each start: a crash leaves neither the sums nor a run without them.</summary>
+    /// <summary>
+    /// Follows the record's write, and is repeated at each start: a crash leaves neither the sums nor a run without them.
+    /// </summary>
     private void DiscardSums(JobEntry job, string folder)
     {
         if (JobFolder.DiscardsSums(job))

@@ -10,7 +10,7 @@ public sealed class MisfitList
     private const int Shown = 12;
 
     /// <summary>The largest share of rows that rare values may have: among categories, and among numbers or dates.</summary>
-    internal const double RareCategories = 0.5,
+    internal const double RareCategories = 0.9,
         RareText = 0.1;
 
     private readonly Dictionary<(MisfitKind, string, string), Misfit> _found = [];

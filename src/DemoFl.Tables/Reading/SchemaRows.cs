@@ -221,7 +221,8 @@ public sealed class SchemaRows : IDisposable
         if (mapping.Fields.Keys.FirstOrDefault(name => schema.Fields.All(f => f.Name != name)) is { } unknown)
         {
             throw new InvalidDataException(
-                $"The mapping of {path} has '{unknown}', which is no field of the schema; correct it, or have `demofl data check` write a new one."
+                $"The mapping of {path} has '{unknown}', which is no field of the schema; correct it, or have `demofl "
+                    + "data check` write a new one."
             );
         }
 

@@ -42,8 +42,8 @@ internal enum Finding
 }
 
 /// <summary>
-/// An analyst who knows every column but load, asks a sequence of questions twice with only the planted patient's load changed, and tries to
-/// solve for it. It shares no code with the product's linear test.
+/// An analyst who knows every column but load, asks a sequence of questions twice with only the planted patient's load changed, and tries
+/// to solve for it. It shares no code with the product's linear test.
 /// </summary>
 internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 {
@@ -89,7 +89,9 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         return ((weights * factors) - patient).L2Norm() < 1e-5 ? factors : null;
     }
 
-    /// <summary>Each answer's sums; null for a refusal. One that noisy counts decide has none, since the noise differs between the runs.</summary>
+    /// <summary>
+    /// Each answer's sums; null for a refusal. One that noisy counts decide has none, since the noise differs between the runs.
+    /// </summary>
     private async Task<Sum[]?[]> AskAsync(Probe[] probes, int load)
     {
         using var folder = TemporaryFolder.InMemory();

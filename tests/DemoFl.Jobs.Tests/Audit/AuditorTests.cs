@@ -2,7 +2,9 @@ using Xunit.Abstractions;
 
 namespace DemoFl.Jobs.Tests.Audit;
 
-/// <summary>No sequence of questions at level strict gives a planted patient's value. <c>scripts/differential disclosure</c> draws more.</summary>
+/// <summary>
+/// No sequence of questions at level strict gives a planted patient's value. <c>scripts/differential disclosure</c> draws more.
+/// </summary>
 public sealed class AuditorTests(ITestOutputHelper output)
 {
     private static readonly Dictionary<string, Probe[]> Routes = new()

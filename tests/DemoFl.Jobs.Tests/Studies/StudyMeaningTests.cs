@@ -20,7 +20,9 @@ public sealed class StudyMeaningTests : FolderTests
           {"name": "claim", "type": "number"}]}
         """;
 
-    /// <summary>Yearly visits for five years. Six rows have the worst grade, and six are actors. The first site has small claims but one.</summary>
+    /// <summary>
+    /// Yearly visits for five years. Six rows have the worst grade, and six are actors. The first site has small claims but one.
+    /// </summary>
     private Hospitals Sites =>
         field ??= new Hospitals(
             Folder,

@@ -55,7 +55,9 @@ internal sealed class LinearTest
         from set in uses.Where(IsNew).GroupBy(use => use.Set).Where(set => Isolates(set, row.Values)).Take(1)
         select new Exposure(uses[0].Column, [set.First().Question], row.Row);
 
-    /// <summary>Groups of different sets that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.</summary>
+    /// <summary>
+    /// Groups of different sets that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.
+    /// </summary>
     public IEnumerable<Exposure> CloseGroups(int minRows) =>
         from uses in Columns
         let groups = uses.Where(use => !use.IsSample && _vectors.IsIndicator(use.Vector)).DistinctBy(use => use.Vector).ToArray()

@@ -11,7 +11,9 @@ internal sealed class Projection
     /// <summary>The leverage from which a row counts as isolated.</summary>
     public const double MaxLeverage = 0.9;
 
-    /// <summary>A column whose squared residual on the preceding ones is below this share of its squares adds nothing but rounding.</summary>
+    /// <summary>
+    /// A column whose squared residual on the preceding ones is below this share of its squares adds nothing but rounding.
+    /// </summary>
     private const double MinPivot = 1e-11;
 
     /// <summary>The independent columns, each with its row of the Cholesky factor.</summary>

@@ -5,8 +5,8 @@ using DemoFl.Tables;
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
-/// The definitions of the weight vectors that a question applies to columns. Each exact figure is a sum over rows of a weight times a value:
-/// a group's indicator, or a column of a design, times another column.
+/// The definitions of the weight vectors that a question applies to columns. Each exact figure is a sum over rows of a weight times a
+/// value: a group's indicator, or a column of a design, times another column.
 /// </summary>
 /// <param name="Name">The question, for the owner.</param>
 /// <param name="Schema">The schema's canonical JSON.</param>

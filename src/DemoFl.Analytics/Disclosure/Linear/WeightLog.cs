@@ -5,7 +5,9 @@ using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Disclosure;
 
-/// <summary>The weight vectors of a dataset's answers at level strict and of its approved ones, and the test of new questions against them.</summary>
+/// <summary>
+/// The weight vectors of a dataset's answers at level strict and of its approved ones, and the test of new questions against them.
+/// </summary>
 /// <param name="source">The dataset.</param>
 /// <param name="book">Its disclosure log.</param>
 internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)

@@ -16,7 +16,9 @@ namespace DemoFl.Analytics.Disclosure;
 /// <param name="IsSample">See <see cref="WeightSet.IsSample"/>.</param>
 internal readonly record struct WeightUse(int Question, int Set, int Vector, string Column, bool IsSample);
 
-/// <summary>The weight vectors of several questions over a site's rows, recomputed from their definitions. Equal ones are kept once.</summary>
+/// <summary>
+/// The weight vectors of several questions over a site's rows, recomputed from their definitions. Equal ones are kept once.
+/// </summary>
 internal sealed class WeightVectors
 {
     private readonly int _rows;
@@ -134,7 +136,9 @@ internal sealed class WeightVectors
         }
     }
 
-    /// <summary>An indicator for each category that the site has, or else the number. Centring a main effect leaves the span as it is.</summary>
+    /// <summary>
+    /// An indicator for each category that the site has, or else the number. Centring a main effect leaves the span as it is.
+    /// </summary>
     private IEnumerable<Factor> FactorsOf(Source source, WeightVariable variable, RowExpression expression, bool isAlone)
     {
         var valueAt = OwnerTable.ReaderOf(expression, source.ColumnOf);

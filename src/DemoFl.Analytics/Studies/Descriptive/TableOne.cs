@@ -34,7 +34,9 @@ internal sealed class TableOne : Analysis
 
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
-    /// <summary>The groups weigh every column, and every column weighs the groups. Unless rows must be complete, each has its own rows.</summary>
+    /// <summary>
+    /// The groups weigh every column, and every column weighs the groups. Unless rows must be complete, each has its own rows.
+    /// </summary>
     public override IEnumerable<Products> Weights =>
         from columns in Question.IsStrict ? [_columns] : _columns.Chunk(1)
         from products in (Products[])[new([_by], columns), new([.. columns.Chunk(1)], _by)]

@@ -21,7 +21,9 @@ internal static class BinaryOutcome
     /// <summary>The outcome with its event second. Warns unless the column's words and the schema agree on the event.</summary>
     /// <param name="study">The question.</param>
     /// <param name="outcome">The outcome as the schema orders it.</param>
-    /// <param name="followsWords">Whether clear words overrule the order. A model of survival is as valid as one of death; a curve is not.</param>
+    /// <param name="followsWords">
+    /// Whether clear words overrule the order. A model of survival is as valid as one of death; a curve is not.
+    /// </param>
     public static RowExpression Oriented(Study study, RowExpression outcome, bool followsWords)
     {
         if (outcome is not { Column: not null, Levels: [var first, var second] } || study.Labels.NotesOf(outcome) is not { } notes)

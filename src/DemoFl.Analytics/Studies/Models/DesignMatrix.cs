@@ -11,7 +11,9 @@ internal sealed class DesignMatrix
     /// <summary>The minimum rows per coefficient, so that the sums are too few to reconstruct rows.</summary>
     public const int RowsPerCoefficient = 10;
 
-    /// <summary>Each column with its term, and the category of each of the term's variables; -1 for a number, and -1 - i for a spline's column i.</summary>
+    /// <summary>
+    /// Each column with its term, and the category of each of the term's variables; -1 for a number, and -1 - i for a spline's column i.
+    /// </summary>
     private readonly List<(int[] Term, int[] Levels, RowExpression Value)> _columns = [];
 
     public DesignMatrix(ModelFormula formula, RowExpression[] variables, bool hasBaseline)
@@ -82,7 +84,9 @@ internal sealed class DesignMatrix
     public bool IsInteraction(RowExpression column) =>
         _columns.Find(known => known.Value.Key == column.Key) is { Term.Length: > 1 } found && found.Levels.Any(level => level >= 0);
 
-    /// <summary>The lines of a journal's table: a factor's main effect has a heading, its reference, and a line for each category.</summary>
+    /// <summary>
+    /// The lines of a journal's table: a factor's main effect has a heading, its reference, and a line for each category.
+    /// </summary>
     public IEnumerable<ModelLine> LinesOf(StudyLabels labels)
     {
         foreach (var (index, (term, levels, _)) in _columns.Index())
@@ -146,7 +150,8 @@ internal sealed class DesignMatrix
                 )
                 {
                     throw new StudyRefusal(
-                        $"'{design.NameOf(term)}' is constant within each site{(study.IsStrict ? ", or nearly so" : "")}, so its effect cannot be "
+                        $"'{design.NameOf(term)}' is constant within each site{(study.IsStrict ? ", or nearly so" : "")}, "
+                            + "so its effect cannot be "
                             + "told from the sites', whose own totals it would show; use strata(site) to adjust for it"
                     );
                 }
@@ -267,7 +272,9 @@ internal sealed class DesignMatrix
 
     private string NameOf(int[] term) => string.Join(':', term.Select(variable => Variables[variable].Name));
 
-    /// <summary>The cells that a term's coefficients rest on. One that is known to be empty has no coefficient, and reveals no row.</summary>
+    /// <summary>
+    /// The cells that a term's coefficients rest on. One that is known to be empty has no coefficient, and reveals no row.
+    /// </summary>
     private (Tabulation, Func<long, bool>) SupportOf(Study study, int[] term)
     {
         var kinds = term.Select(variable => Variables[variable]).ToLookup(variable => variable.HasLevels);

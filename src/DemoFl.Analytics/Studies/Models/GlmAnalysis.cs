@@ -39,7 +39,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
         {
             not null when IsRobust => "a random intercept takes neither robust errors nor propensity weights; use cluster() instead",
             { Fields.IsEmpty: true } when !question.IsApproved =>
-                "the sums of a few sites' random intercepts can be solved for each site; use strata(site), or ask in a plan that the owners approve",
+                "the sums of a few sites' random intercepts can be solved for each site; use strata(site), or ask in a "
+                    + "plan that the owners approve",
             _ => null,
         };
         if (problem is not null)

@@ -3,8 +3,8 @@ using DemoFl.Learning;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// Cochran's Q for each coefficient. A site's estimate is one Newton step from the pooled fit on its own rows, and stays there: only the sums
-/// of the weights w, of w b and of w b² leave, and only if enough sites can estimate the coefficient.
+/// Cochran's Q for each coefficient. A site's estimate is one Newton step from the pooled fit on its own rows, and stays there: only the
+/// sums of the weights w, of w b and of w b² leave, and only if enough sites can estimate the coefficient.
 /// </summary>
 internal static class Heterogeneity
 {

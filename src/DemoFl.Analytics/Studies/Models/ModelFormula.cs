@@ -43,7 +43,9 @@ internal sealed class ModelFormula
 
     public FormulaGroups Groups { get; }
 
-    /// <summary>The knots and columns of each variable that is written <c>ns(x, knots)</c>, by its key. Its own values are those of x.</summary>
+    /// <summary>
+    /// The knots and columns of each variable that is written <c>ns(x, knots)</c>, by its key. Its own values are those of x.
+    /// </summary>
     public Dictionary<string, (double[] Knots, RowExpression[] Columns)> Splines { get; } = [];
 
     public List<RowExpression> Offsets { get; } = [];

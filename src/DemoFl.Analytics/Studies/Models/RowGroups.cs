@@ -34,7 +34,9 @@ internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
     }
 }
 
-/// <summary>Adds the scores of each cluster's rows, for errors that allow for their correlation (Liang and Zeger, Biometrika 73, 1986).</summary>
+/// <summary>
+/// Adds the scores of each cluster's rows, for errors that allow for their correlation (Liang and Zeger, Biometrika 73, 1986).
+/// </summary>
 /// <param name="clusters">Each row's cluster.</param>
 internal sealed class ClusterScores(double[] clusters)
 {

@@ -58,16 +58,18 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     /// <exception cref="StudyRefusal">Too few sites or rows do.</exception>
     public async Task<long> CountAsync(Study study, int width, Func<StudyRows, Func<int[], bool>> isInformative)
     {
+        int needed = Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width);
         var round = new StudyRound.Counts(3, IsExact: true, rows =>
         {
             int[][] all = Of(rows).Rows;
             int compared = all.Where(isInformative(rows)).Sum(stratum => stratum.Length - 1);
             return [all.Length, Math.Sign(compared), compared];
-        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= Math.Max(study.MinRows, DesignMatrix.RowsPerCoefficient * width) ? 1 : 0] };
+        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= needed ? 1 : 0] };
         return await study.AskAsync(round) switch
         {
             [_, 0, _] => throw new StudyRefusal(
-                $"the outcome varies at fewer than {study.MinSites} sites (k-min), whose own numbers the answer would show; add sites or leave strata out"
+                $"the outcome varies at fewer than {study.MinSites} sites (k-min), whose own numbers the answer would show; add "
+                    + "sites or leave strata out"
             ),
             [_, _, 0] => throw new StudyRefusal("too few rows are in strata whose outcome varies; use fewer strata or terms"),
             var counts => (long)counts[0],
@@ -81,7 +83,9 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             && (family == RegressionFamily.Poisson || Array.Exists(stratum, row => outcome[row] < 1))
         );
 
-    /// <summary>Newton's method on the stratum's score, which falls with the intercept. A step out of the bracket bisects it instead.</summary>
+    /// <summary>
+    /// Newton's method on the stratum's score, which falls with the intercept. A step out of the bracket bisects it instead.
+    /// </summary>
     private static double InterceptOf(GlmRows model, double[] predictor, int[] stratum)
     {
         var (y, weights) = (model.Outcome, model.Weights!);

@@ -29,7 +29,9 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         return [.. curves];
     }
 
-    /// <summary>Curves whose intervals have enough events, for level strict. The few events at an edge are counted only with noise.</summary>
+    /// <summary>
+    /// Curves whose intervals have enough events, for level strict. The few events at an edge are counted only with noise.
+    /// </summary>
     /// <param name="events">Each group's events; null if they are too few.</param>
     /// <param name="chosen">The edges to keep in preference to others.</param>
     public async Task<SurvivalCurve[]> MergedCurvesAsync(long?[] events, double[] chosen)
@@ -59,7 +61,9 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         return exits with { EventsBefore = all - atEnd, EventsAtEnd = atEnd };
     }
 
-    /// <summary>Keeps the edges with enough events since the last kept one and up to the next: first the chosen ones, then others.</summary>
+    /// <summary>
+    /// Keeps the edges with enough events since the last kept one and up to the next: first the chosen ones, then others.
+    /// </summary>
     private double[] Merged(long[] noisy, long total, double[] chosen)
     {
         var ends = Enumerable.Range(1, grid.Edges.Length);

@@ -64,7 +64,9 @@ internal sealed class SurvivalCurve
     /// <param name="exits">One per interval, and one more for the rows beyond the last edge.</param>
     /// <param name="minAtRisk">The curve ends before fewer rows than this are at risk.</param>
     /// <param name="isNoisy">Whether the events at an edge come from noisy counts.</param>
-    /// <param name="weights">The rows' weights by interval; null for none. Errors then come from the infinitesimal jackknife, as in R.</param>
+    /// <param name="weights">
+    /// The rows' weights by interval; null for none. Errors then come from the infinitesimal jackknife, as in R.
+    /// </param>
     public SurvivalCurve(double[] edges, Exits[] exits, int minAtRisk, bool isNoisy, ExitWeights[]? weights = null)
     {
         bool isWeighted = weights is not null;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using DemoFl.Learning;
-using DemoFl.Protocol;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -122,7 +121,8 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             : "Log-log intervals. Counts are of rows, without weights. For a test, fit a Cox model with the same propensity.";
         yield return IsExact
             ? "The estimate is exact: every time lies on the grid."
-            : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half there, and a median is a range.";
+            : $"The grid has steps of {Text(grid.Step)}. A row censored between two of its times counts half "
+                + "there, and a median is a range.";
         yield return study.IsStrict
             ? $"Intervals are merged to at least {study.MinRows} events, and a curve ends while more than that are still to come. "
                 + "Events exactly at a time shown are counted with noise, so a number at risk can be a few rows off."

@@ -13,7 +13,9 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     /// <summary>The relative error of a grid time, which has 14 digits. A time of 1/12 is on the grid of that step.</summary>
     public const double Error = 1e-13;
 
-    /// <summary>The most intervals of a grid that holds every time: over 30 years in days. They need half as many cells as others.</summary>
+    /// <summary>
+    /// The most intervals of a grid that holds every time: over 30 years in days. They need half as many cells as others.
+    /// </summary>
     private const int MaxExactIntervals = 11_500;
 
     private const int MaxIntervals = MaxExactIntervals / 2;

@@ -11,8 +11,8 @@ namespace DemoFl.Analytics.Studies;
 internal sealed record MixedEstimate(double[] Coefficients, double[][] Covariance, double GroupSd, double? ResidualSd, double Deviance);
 
 /// <summary>
-/// A linear model with a random intercept, by restricted maximum likelihood (Patterson and Thompson, Biometrika 58, 1971). For a given ratio
-/// of the two variances, everything is a sum over groups. The ratio is the root of the criterion's derivative.
+/// A linear model with a random intercept, by restricted maximum likelihood (Patterson and Thompson, Biometrika 58, 1971). For a given
+/// ratio of the two variances, everything is a sum over groups. The ratio is the root of the criterion's derivative.
 /// </summary>
 /// <param name="study">The question.</param>
 /// <param name="start">The least-squares coefficients. Their residuals stand in for the outcome, which avoids cancellation.</param>
@@ -90,7 +90,9 @@ internal sealed class LinearMixedFit(Study study, double[] start, Func<StudyRows
 
     private static double Dot(double[] a, double[] b) => a.Zip(b, (x, y) => x * y).Sum();
 
-    /// <summary>The cross products of residuals and columns under the inverse covariance, their derivatives, and the same of its log-determinant.</summary>
+    /// <summary>
+    /// The cross products of residuals and columns under the inverse covariance, their derivatives, and the same of its log-determinant.
+    /// </summary>
     private double[] SumsOf(StudyRows rows, double ratio)
     {
         var ((model, groups), width) = (rowsOf(rows), start.Length);

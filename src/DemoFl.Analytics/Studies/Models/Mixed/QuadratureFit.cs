@@ -4,9 +4,9 @@ using MathNet.Numerics.LinearAlgebra;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>
-/// A logistic or Poisson model with a random intercept. Each site integrates its groups' intercepts out by adaptive Gauss-Hermite quadrature
-/// (Liu and Pierce, Biometrika 81, 1994). Their standard deviation is the coefficient of a standard normal column, and the information
-/// follows Louis (JRSS B 44, 1982).
+/// A logistic or Poisson model with a random intercept. Each site integrates its groups' intercepts out by adaptive Gauss-Hermite
+/// quadrature (Liu and Pierce, Biometrika 81, 1994). Their standard deviation is the coefficient of a standard normal column, and the
+/// information follows Louis (JRSS B 44, 1982).
 /// </summary>
 /// <param name="study">The question.</param>
 /// <param name="start">The coefficients without the random intercept.</param>
