@@ -46,7 +46,7 @@ public sealed class JobReferenceTests
         switch (property["type"] is JsonArray types ? string.Join(" or ", types) : property["type"]!.GetValue<string>())
         {
             case "object or string":
-                Assert.True(Accepts(key, "{a: [1]}"));
+                Assert.True(Accepts(key, "{a: {b: [1]}}"));
                 Assert.False(Accepts(key, "[1]"));
                 break;
             case "string or array":
