@@ -64,9 +64,8 @@ public sealed class Server : IAsyncDisposable
             var time = clock ?? TimeProvider.System;
             var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var report = new ReportFile(settings.Folder, job.Settings, time);
-            return new Server(
-                listener, folder, new LiveRun(settings, run, new JournaledRun(folder, run), progress, report.And(observer), listener, time), report,
-                job.HasModel);
+            var live = new LiveRun(settings, run, new JournaledRun(folder, run), progress, report.And(observer), listener, time);
+            return new Server(listener, folder, live, report, job.HasModel);
         }
         catch
         {

@@ -61,7 +61,8 @@ internal sealed class FederationView
                 break;
             case CoordinatorInput.HoldRequested m when m.Hold != Holding:
                 Holding = m.Hold;
-                Write("note", m.Hold ? "the operator pauses the run after this round" : "the operator resumes the run", at, isNeutral: true);
+                string action = m.Hold ? "pauses the run after this round" : "resumes the run";
+                Write("note", $"the operator {action}", at, isNeutral: true);
                 break;
         }
     }
