@@ -269,7 +269,8 @@ public sealed class CoordinatorLoop(
                 work.On(m.Event);
                 break;
             case CoordinatorEffect.Finish m:
-                foreach (var row in _dropped.Rows)
+                // A refusal that ends the run is told once, as its reason.
+                foreach (var row in _dropped.Rows.Where(row => m.Succeeded || !row.IsToldBy(m.Reason)))
                 {
                     Report(new CoordinatorEvent.Warning(row.Describe()) { IsSummary = true });
                 }

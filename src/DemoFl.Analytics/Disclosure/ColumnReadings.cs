@@ -48,6 +48,19 @@ internal sealed class ColumnReadings
         ReadingPins.Accept(source.Book, fields.Select(rows.ReadingOf).OfType<ColumnReading>());
     }
 
+    /// <summary>Accepts those readings for as long as a request stays approved.</summary>
+    public static void AcceptWith(OwnerRequest request, OwnerTableSource source, TableSchema schema, IReadOnlyList<int> fields)
+    {
+        using var rows = source.Open(schema, fields);
+        ReadingPins.Update(OwnerBook.Open(source.Book), source.Book, pins =>
+        {
+            foreach (var reading in fields.Select(rows.ReadingOf).OfType<ColumnReading>())
+            {
+                pins.Add(new ReadingPin(reading, request.Id));
+            }
+        });
+    }
+
     /// <summary>Pins the first readings, before any answer or refusal can depend on them.</summary>
     /// <returns>The request for the readings that the owner has not accepted, not yet submitted; null if there are none.</returns>
     public static OwnerRequest? Pin(OwnerTableSource source, SchemaRows rows, IEnumerable<int> fields, CancellationToken cancellation)

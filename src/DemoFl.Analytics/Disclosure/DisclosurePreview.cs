@@ -8,13 +8,23 @@ namespace DemoFl.Learning;
 internal static class DisclosurePreview
 {
     /// <summary>Sentences for the owner alone, each disclosure once. Nothing is recorded. The questions share their schema.</summary>
+    /// <param name="source">The dataset.</param>
+    /// <param name="questions">The questions.</param>
+    /// <param name="cancellation">Ends the work.</param>
+    /// <param name="skipsAnswered">Whether to leave out the questions that have been answered, which reveal nothing new.</param>
     /// <exception cref="InvalidDataException">The table does not fit the schema.</exception>
     public static string[] Of(
         OwnerTableSource source,
         IReadOnlyList<(string Name, StudyQuestion Question)> questions,
-        CancellationToken cancellation
+        CancellationToken cancellation,
+        bool skipsAnswered = false
     )
     {
+        var book = OwnerBook.Open(source.Book);
+        var log = new WeightLog(source, book);
+        var earlier = log.Read();
+        bool IsAnswered(StudyQuestion question) => Array.Exists(earlier, entry => (entry.Name, entry.Schema) == ($"{question}", question.Schema));
+        questions = [.. questions.Where(question => !skipsAnswered || !IsAnswered(question.Question))];
         if (questions is [])
         {
             return [];
@@ -22,7 +32,6 @@ internal static class DisclosurePreview
 
         var studies = questions.Select(question => new Study(StudyState.Of(question.Question))).ToArray();
         int[] fields = [.. studies.SelectMany(study => study.Cohort.Fields).Distinct().Order()];
-        var book = OwnerBook.Open(source.Book);
         using var rows = source.Open(studies[0].Analysis.Schema, fields);
         var table = OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
         var asked = studies.Zip(questions, (study, question) =>
@@ -32,8 +41,7 @@ internal static class DisclosurePreview
                 Columns = study.Cohort.Fields.ToDictionary(field => field, table.NameOf),
             }
         );
-        var log = new WeightLog(source, book);
-        var (test, all) = log.Test(log.Read(), [.. asked], table, cancellation);
+        var (test, all) = log.Test(earlier, [.. asked], table, cancellation);
         return Of(test, all, all.Length - questions.Count, questions.Max(question => question.Question.MinRows));
     }
 
@@ -51,10 +59,10 @@ internal static class DisclosurePreview
                 $"{Names(found)} {(found[0].Questions is [_] ? "reveals" : "together reveal")} "
                 + $"{Columns(found)} of {Rows(found)} of your rows."
             ),
-            .. ByQuestions(test.CloseGroups(minRows), found =>
+            .. ByQuestions(test.CloseGroups(minRows, includesPooled: true), found =>
                 $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by "
                 + $"{found.Min(e => e.Rows)} of your rows. "
-                + $"That reveals their sums of {Columns(found)}."
+                + $"That reveals the totals of {Columns(found)} over those rows. A few missing values are the usual cause."
             ),
             .. ByQuestions(test.Alone(), found =>
                 $"{Names(found)} singles out {Rows(found)} of your rows. That reveals their {Columns(found)}, unless other sites have "
@@ -63,11 +71,7 @@ internal static class DisclosurePreview
         ];
 
         string Names(Exposure[] found) =>
-            Listed(found[0].Questions.Select(i => i < firstNew ? $"the earlier answer to '{questions[i].Name}'" : $"'{questions[i].Name}'"))
-                is var names
-            && names.StartsWith('t')
-                ? $"T{names[1..]}"
-                : names;
+            Listed(found[0].Questions.OrderBy(i => i < firstNew).Select(i => $"{(i < firstNew ? "the earlier answer to " : "")}'{questions[i].Name}'"));
         static string Columns(Exposure[] found) => Listed(found.Select(exposure => exposure.Column).Distinct());
         static int Rows(Exposure[] found) => found.DistinctBy(exposure => exposure.Row).Count();
     }

@@ -12,12 +12,13 @@ namespace DemoFl.Learning;
 /// <param name="book">Its disclosure log.</param>
 internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 {
-    private const string Isolates = "together with earlier answers, its sums would expose a few rows";
-
     private readonly WeightLog _weights = new(source, book);
 
     /// <summary>The last linear test, with the weights and the length of the log that it was made for.</summary>
-    private (string Weights, int Entries, Func<string[]>? Findings)? _tested;
+    private (string Weights, int Entries, string? Objection)? _tested;
+
+    /// <summary>The same for what the owner is told.</summary>
+    private (int Entries, string[] Sentences)? _previewed;
 
     /// <summary>The schema that the job reads with.</summary>
     public string Schema { get; set; } = "";
@@ -43,7 +44,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     }
 
     /// <summary>Whether the linear test lets these weights pass unasked.</summary>
-    public bool Admits(TableQuery query) => FindingsOf(query, _weights.Read()) is null;
+    public bool Admits(TableQuery query) => ObjectionTo(query, _weights.Read()) is null;
 
     /// <summary>Returns if the owner has approved the question; otherwise leaves a request.</summary>
     /// <param name="order">The round request.</param>
@@ -60,15 +61,12 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             Author = source.Author,
             Version = $"{query.Fields.Aggregate(0UL, (digest, field) => Mixing.Of(digest ^ query.Table.DigestOf(field))):x16}",
         };
-        if (source.Requests.Find(request)?.Version != request.Version)
+        string[] disclosures = Disclosures(query);
+        request = request with
         {
-            string[] findings = FindingsOf(query, _weights.Read())?.Invoke() ?? [];
-            request = request with
-            {
-                Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. findings],
-            };
-        }
-
+            Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. disclosures],
+            Disclosures = disclosures,
+        };
         switch (source.Requests.Submit(request))
         {
             case RequestState.Pending:
@@ -83,8 +81,10 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     private static ExactAnswers EntryOf(RoundOrder order, TableQuery query) =>
         new(ExactGroup.Of(order), query.MinRows, query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true));
 
-    private static QuestionWeights? WeightsOf(TableQuery query) =>
-        query.Weights is { } weights ? weights with { Columns = query.Fields.ToDictionary(field => field, query.Table.NameOf) } : null;
+    private static QuestionWeights? WeightsOf(TableQuery query) => Located(query.Weights, query);
+
+    private static QuestionWeights? Located(QuestionWeights? weights, TableQuery query) =>
+        weights is null ? null : weights with { Columns = query.Fields.ToDictionary(field => field, query.Table.NameOf) };
 
     private bool Check(RoundOrder order, TableQuery query, ulong? noisy, QuestionWeights[] earlier)
     {
@@ -94,10 +94,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             return true;
         }
 
-        if (
-            (reason ?? (FindingsOf(query, earlier) is null ? null : $"{Isolates}; use the same rows and groups as before"))
-            is not { } failed
-        )
+        if ((reason ?? ObjectionTo(query, earlier)) is not { } failed)
         {
             return false;
         }
@@ -106,8 +103,8 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         return true;
     }
 
-    /// <summary>Null if the question passes the linear test; otherwise what to tell the owner.</summary>
-    private Func<string[]>? FindingsOf(TableQuery query, QuestionWeights[] earlier)
+    /// <summary>Null if the question passes the linear test.</summary>
+    private string? ObjectionTo(TableQuery query, QuestionWeights[] earlier)
     {
         if (!source.AsksOwner || WeightsOf(query) is not { } weights)
         {
@@ -120,13 +117,35 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             _tested = tested = (json, earlier.Length, Array.Exists(earlier, entry => entry.ToJson() == json) ? null : Test());
         }
 
-        return tested.Findings;
+        return tested.Objection;
 
-        Func<string[]>? Test()
+        string? Test() =>
+            _weights.Test(earlier, [weights], query.Table, Cancellation).Test switch
+            {
+                null => "its columns have been in too many answers to check another; use other columns",
+                var test when test.CloseGroups(query.MinRows).Any() || test.Combined().Any() =>
+                    "together with earlier answers, its sums would expose a few rows; use the same rows and groups as before",
+                _ => null,
+            };
+    }
+
+    /// <summary>
+    /// All that the question reveals, whichever rule it has failed: one approval waives every rule. It is nothing new once it is answered.
+    /// </summary>
+    private string[] Disclosures(TableQuery query)
+    {
+        var earlier = _weights.Read();
+        if (Located(query.Provisional, query) is not { } weights || Array.Exists(earlier, weights.IsOfSameQuestion))
+        {
+            return [];
+        }
+
+        if (_previewed?.Entries != earlier.Length)
         {
             var (test, all) = _weights.Test(earlier, [weights], query.Table, Cancellation);
-            bool passes = test is not null && !test.CloseGroups(query.MinRows).Any() && !test.Combined().Any();
-            return passes ? null : () => DisclosurePreview.Of(test, all, all.Length - 1, query.MinRows);
+            _previewed = (earlier.Length, DisclosurePreview.Of(test, all, all.Length - 1, query.MinRows));
         }
+
+        return _previewed.Value.Sentences;
     }
 }

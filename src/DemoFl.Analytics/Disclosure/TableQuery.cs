@@ -19,6 +19,9 @@ internal sealed record TableQuery(Protection Level, string Text, int MinRows, Ow
     /// <summary>The weight vectors of its sums, for the linear test; null until they are known.</summary>
     public QuestionWeights? Weights { get; init; }
 
+    /// <summary>The same before any category is merged, so that an owner's request can say at once what they reveal; or null.</summary>
+    public QuestionWeights? Provisional { get; init; }
+
     /// <summary>Whether it is part of an approved plan: never refused, but binding for later questions at level strict.</summary>
     public bool IsApproved { get; init; }
 

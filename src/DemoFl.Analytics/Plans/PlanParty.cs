@@ -34,7 +34,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         RequireSites(order, state, self);
         if (state.Parties is [])
         {
-            return RollCall(order, self);
+            return await HeavyWork.OnThreadOfItsOwn(() => RollCall(order, self, cancellation));
         }
 
         try
@@ -80,11 +80,18 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
     }
 
-    private PartyAnswer RollCall(RoundOrder order, NodeId self)
+    private PartyAnswer RollCall(RoundOrder order, NodeId self, CancellationToken cancellation)
     {
         if (Offer.NeedsApproval && Offer.ApprovedVersion(source()) is null)
         {
             throw new NoAnswerException("its owner has not approved the plan");
+        }
+
+        // Other questions may have been answered since the owner read what this plan reveals.
+        if (Offer.NeedsApproval && new PlanReview(Offer, source(), cancellation).RevealsMore() is { } request)
+        {
+            source().Requests.Submit(request);
+            throw new NoAnswerException($"after other answers, the plan needs approval again; {request.HowToApprove}");
         }
 
         if (Offer.Plan.Sites is [])
@@ -142,7 +149,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
 
         string approved = Offer.ApprovedVersion(source()) ?? throw new UnapprovedException("its owner has not approved the plan");
-        ColumnReadings.Accept(source(), Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema, Offer.Plan.FieldsOf(planned));
+        ColumnReadings.AcceptWith(Offer.Request, source(), Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema, Offer.Plan.FieldsOf(planned));
         return question with { UncheckedVersion = approved };
     }
 

@@ -11,6 +11,8 @@ namespace DemoFl.Analytics.Plans;
 /// </summary>
 internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
 {
+    private const string Harmless = "No single row was found to stand out.";
+
     private readonly StudyPlan _plan = offer.Plan;
 
     /// <summary>The request for the table as it is now. If the owner has approved a similar plan, it has only what is new.</summary>
@@ -20,7 +22,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         var known = source.Requests.Find(offer.Request);
         if (known?.Version == version.Digest)
         {
-            return known;
+            return WithNewDisclosures(known, version) ?? known;
         }
 
         var earlier = SketchOfApproval(known) is "" ? source.Requests.All.LastOrDefault(IsAmended) : known;
@@ -34,9 +36,23 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             Version = version.Digest,
             Author = source.Author,
             Details = Array.ConvertAll(lines, TextTable.Printable),
+            Disclosures = Disclosures(offer, version, skipsAnswered: true),
             Sketch = version.Sketch,
             ApprovedSketch = SketchOfApproval(known),
         };
+    }
+
+    /// <summary>The request again if the plan now reveals more than its owner was told; otherwise null.</summary>
+    public OwnerRequest? RevealsMore() =>
+        TableVersion.Of(offer, source, cancellation) is var version && source.Requests.Find(offer.Request) is { } known && known.Version == version.Digest
+            ? WithNewDisclosures(known, version)
+            : null;
+
+    private OwnerRequest? WithNewDisclosures(OwnerRequest known, TableVersion version)
+    {
+        string[] added = [.. Disclosures(offer, version, skipsAnswered: true).Except(known.Disclosures ?? [])];
+        var lines = known.Details.Where(line => line.Trim() != Harmless).Concat(Section("New, after other answers:", added));
+        return added is [] ? null : known with { Details = [.. lines.Select(TextTable.Printable)], Disclosures = [.. known.Disclosures ?? [], .. added] };
     }
 
     /// <summary>The sketch of the table for which a request was last approved; empty if it never was, or is denied.</summary>
@@ -72,7 +88,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
             .. Section(
                 "Together, and with your earlier answers:",
-                Disclosures(offer, version).DefaultIfEmpty("No single row was found to stand out.")
+                Disclosures(offer, version).DefaultIfEmpty(Harmless)
             ),
         ];
 
@@ -115,7 +131,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         OrProblem(() => ColumnReadings.Describe(source, SchemaOf(plan), version.Fields));
 
     /// <summary>A question that cannot be read will reveal nothing, and must not hide what the others do.</summary>
-    private string[] Disclosures(PlanOffer of, TableVersion version)
+    private string[] Disclosures(PlanOffer of, TableVersion version, bool skipsAnswered = false)
     {
         var readable = of.Own.ToArray();
         if (version.Problems is not [])
@@ -127,7 +143,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
         return
         [
-            .. OrProblem(() => DisclosurePreview.Of(source, [.. readable.Select(q => (q.Name, of.Plan.QuestionOf(q)))], cancellation)),
+            .. OrProblem(() => DisclosurePreview.Of(source, [.. readable.Select(q => (q.Name, of.Plan.QuestionOf(q)))], cancellation, skipsAnswered)),
             .. PlanWords.SiteDifferences(of),
         ];
     }

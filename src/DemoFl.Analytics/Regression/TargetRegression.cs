@@ -85,6 +85,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         var target = Scope.Bind(_plan.Target.Name);
         RowExpression[] design = [.. fit.Columns, .. target.HasLevels ? [target] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, design, Variables.Where(variable => !variable.HasLevels));
+        await study.DeclareWeightsAsync();
         await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
         return RegressionResult.Of(Fitted, _plan, study.IsStrict ? Protection.Strict : Protection.Audited, _plan.Screening.Sites);

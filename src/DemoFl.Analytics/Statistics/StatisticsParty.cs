@@ -130,13 +130,14 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             var log = new QueryLog(source());
             var table = log.Read(order, TextOf(plan), plan.Schema, plan.Fields, cancellation);
             var query = new TableQuery(plan.State.Level.ToProtection(), TextOf(plan), plan.State.Least, table, plan.Fields, table.All);
+            var totals = StatisticsWeights.OfTotals(plan, query.Text);
             _read = new Snapshot(
                 plan.State.Schema,
                 log,
                 query with
                 {
                     Sketches = table.VersionOf(plan.Fields),
-                    Weights = StatisticsWeights.OfTotals(plan, query.Text),
+                    Weights = totals, Provisional = totals,
                 }
             );
         }

@@ -11,7 +11,7 @@ internal static class IsolationTest
 {
     /// <param name="study">The question.</param>
     /// <param name="design">The columns whose span must isolate no row. A constant is added.</param>
-    /// <param name="others">Further columns, which are only compared in pairs: an outlier in an outcome is no obstacle.</param>
+    /// <param name="others">Further columns. They may isolate a row nearly, as an outlier in an outcome does, but not exactly.</param>
     /// <param name="strata">The groups that have intercepts of their own, if any.</param>
     public static async Task RequireAsync(Study study, RowExpression[] design, IEnumerable<RowExpression> others, SiteStrata? strata = null)
     {
@@ -23,13 +23,22 @@ internal static class IsolationTest
 
         (RowExpression A, RowExpression B)[] pairs = [.. paired.SelectMany((_, i) => paired.Take(i), (a, b) => (b, a))];
         design = [RowExpression.One, .. design.Where(column => !column.Fields.IsEmpty)];
+
+        // The indicators come first, because the cross products of all columns would show an isolated row's other values.
+        (RowExpression[] Columns, double Limit)[] spans =
+        [
+            (Array.FindAll(design, column => column.Fields.IsEmpty || column.IsIndicator), Projection.MaxLeverage),
+            (design, Projection.MaxLeverage),
+            ([.. design.UnionBy(paired.Where(column => !column.IsIndicator), column => column.Key)], Projection.Exact),
+        ];
+        spans = [.. spans.DistinctBy(span => span.Columns.Length).Where(span => span.Columns.Length > 1)];
         List<double> flags = [];
         foreach (var chunk in pairs.Chunk((study.MaxWords - 1) / 2))
         {
             int local = flags is [] ? 1 : 0;
             var round = new StudyRound.Counts(local + (2 * chunk.Length), IsExact: true, rows =>
                 [
-                    .. Enumerable.Range(0, local).Select(_ => IsolatesLocally(rows, design, strata) ? 1L : 0),
+                    .. Enumerable.Range(0, local).Select(_ => Array.Exists(spans, span => IsolatesLocally(rows, span.Columns, span.Limit, strata)) ? 1L : 0),
                     .. chunk.SelectMany(pair => Differences(rows, pair.A, pair.B, study.MinRows)),
                 ]
             )
@@ -45,7 +54,7 @@ internal static class IsolationTest
                 $"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few rows; leave one out"
             );
         }
-        else if (flags[0] == 1 && await IsolatesPooledAsync(study, design, strata))
+        else if (flags[0] == 1 && await IsolatesPooledAsync(study, spans, strata))
         {
             await study.RequireApprovalAsync(
                 "the question's columns single out a row, whose values the sums would expose; use fewer of them, or "
@@ -62,7 +71,7 @@ internal static class IsolationTest
     }
 
     /// <summary>Other sites' rows only lower a leverage. If no site finds a row among its own, no cross product needs to leave.</summary>
-    private static bool IsolatesLocally(StudyRows rows, RowExpression[] design, SiteStrata? strata)
+    private static bool IsolatesLocally(StudyRows rows, RowExpression[] design, double limit, SiteStrata? strata)
     {
         var basis = new ColumnBasis(design, _ => true);
         double[][] gram;
@@ -70,14 +79,15 @@ internal static class IsolationTest
         {
             gram = MatrixOf(rows, basis, strata).Gram();
         } while (basis.Refine(gram));
-        return MatrixOf(rows, basis, strata).IsolatedBy(new Projection(gram)).Any();
+        return Isolates(MatrixOf(rows, basis, strata), new Projection(gram), limit);
     }
 
-    /// <summary>The indicators come first, because the cross products of all columns would show an isolated row's other values.</summary>
-    private static async Task<bool> IsolatesPooledAsync(Study study, RowExpression[] design, SiteStrata? strata)
+    private static bool Isolates(RowMatrix matrix, Projection projection, double limit) =>
+        matrix.IsolatedBy(projection).Any(row => projection.Isolates(row.Values, limit));
+
+    private static async Task<bool> IsolatesPooledAsync(Study study, (RowExpression[] Columns, double Limit)[] spans, SiteStrata? strata)
     {
-        var indicators = Array.FindAll(design, column => column.Fields.IsEmpty || column.IsIndicator);
-        foreach (var columns in new[] { indicators, design }.DistinctBy(columns => columns.Length).Where(columns => columns.Length > 1))
+        foreach (var (columns, limit) in spans)
         {
             var basis = new ColumnBasis(columns, _ => true);
             double[][] gram;
@@ -90,7 +100,7 @@ internal static class IsolationTest
                 gram = new LikelihoodSums(width, [.. new double[1 + width], .. sums]).Information;
             } while (basis.Refine(gram));
             var found = new StudyRound.Counts(1, IsExact: true, rows =>
-                [MatrixOf(rows, basis, strata).IsolatedBy(new Projection(gram)).Count()]
+                [Isolates(MatrixOf(rows, basis, strata), new Projection(gram), limit) ? 1 : 0]
             )
             {
                 Redact = count => [Math.Sign(count[0])],

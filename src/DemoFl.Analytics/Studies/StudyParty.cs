@@ -69,7 +69,17 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var (_, log, table, previous) = _snapshot?.Question == question ? _snapshot : Read(order, study, cancellation);
         var selection = study.Analysis.Select(study, table, log, order, previous);
         var weights = selection.Query.Weights ?? (study.HasDeclaredWeights ? study.Weights() : null);
-        selection = selection with { Query = selection.Query with { Weights = weights, IsApproved = question.IsApproved } };
+        var provisional = previous?.Query.Provisional ?? (new Study(StudyState.Of(question)).Weights() with { Name = selection.Query.Text });
+        selection = selection with
+        {
+            Query = selection.Query with
+            {
+                // Sites skip rows that a logged question isolates, so its weights are logged only once they have passed the pooled test.
+                Weights = question.IsStrict && !study.HasDeclaredWeights ? null : weights,
+                Provisional = provisional,
+                IsApproved = question.IsApproved,
+            },
+        };
         _snapshot = new Snapshot(question, log, table, selection);
         return selection.Answer(order, round, log, cancellation);
     }

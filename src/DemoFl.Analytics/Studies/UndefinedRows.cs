@@ -28,6 +28,11 @@ internal static class UndefinedRows
         {
             if (study.IsSome((long)count))
             {
+                if (variable.Source.Split('(')[0].Trim() is "factor" or "as.factor" or "C")
+                {
+                    throw new StudyRefusal($"'{variable.Name}' has values that are not integers; use cut, or list them as categories in the schema");
+                }
+
                 study.Warnings.Add(
                     $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} "
                         + $"{(count == 1 ? "row" : "rows")} without "

@@ -49,6 +49,10 @@ internal sealed record DroppedRow(
         return (cause, reason);
     }
 
+    /// <summary>Whether this is a single refusal that a run's reason for failing repeats.</summary>
+    public bool IsToldBy(string reason) =>
+        (Cause, Rounds.Count) is (Refused, 1) && reason.Contains(Reason.TrimEnd('.'), StringComparison.Ordinal);
+
     /// <summary>A sentence such as "north was dropped from rounds 1 to 3, 7: its trainer failed", without a full stop.</summary>
     public string Describe()
     {

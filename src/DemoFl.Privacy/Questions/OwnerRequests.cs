@@ -39,9 +39,15 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>What the owner reads before deciding. It may describe their rows, and never leaves the site.</summary>
     public string[] Details { get; init; } = [];
 
+    /// <summary>What the owner is told that the answers reveal. An approval does not cover more.</summary>
+    public string[]? Disclosures { get; init; }
+
     public RequestState State { get; init; }
 
     public DateTimeOffset Time { get; init; }
+
+    /// <summary>Whether a decision on this request also holds for a later one with the same terms.</summary>
+    public bool Covers(OwnerRequest later) => Version == later.Version && !(later.Disclosures ?? []).Except(Disclosures ?? []).Any();
 }
 
 /// <summary>A dataset's requests and its owner's decisions: one file each, beside the disclosure log. Safe across processes.</summary>
@@ -66,12 +72,12 @@ internal sealed class OwnerRequests(string disclosureLog)
     /// <summary>The state of the request with this ID; null if there is none.</summary>
     public RequestState? StateOf(string id) => Read(PathOf(id))?.State;
 
-    /// <summary>The owner's decision. A request that is new, or is for another version of the data, is kept as pending.</summary>
+    /// <summary>The owner's decision. A request that no earlier one covers is kept as pending.</summary>
     public RequestState Submit(OwnerRequest request)
     {
         using (OwnerBook.AcquireLock(_folder))
         {
-            if (Find(request) is { } known && known.Version == request.Version)
+            if (Find(request) is { } known && known.Covers(request))
             {
                 return known.State;
             }

@@ -34,6 +34,15 @@ internal static class EventWords
         // Registries put a code first, as in "1:DECEASED".
         string[] one = [.. NameWords.Of(first).SkipWhile(w => w.All(char.IsDigit))],
             other = [.. NameWords.Of(second).SkipWhile(w => w.All(char.IsDigit))];
+
+        // "No live birth" and "no remission" negate a good outcome, which may itself be the event. "Non-survivor" is clear.
+        string[] plain = one.Length < other.Length ? one : other;
+        bool isGood = Outcomes.SignOf(plain) < 0 || (plain.Length > 1 && Vital.SignOf(plain) < 0);
+        if (isGood && !plain.Contains("censored") && (Negates(one, other) || Negates(other, one)))
+        {
+            return null;
+        }
+
         (int One, int Other) vital = (Vital.SignOf(one), Vital.SignOf(other)),
             outcome = (Outcomes.SignOf(one), Outcomes.SignOf(other));
         if (vital.One != vital.Other)

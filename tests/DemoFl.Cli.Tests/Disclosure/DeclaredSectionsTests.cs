@@ -140,6 +140,13 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["SurvivalOutcome"] = ("survival cox", "cell sizes"),
             ["TimeGrid"] = ("survival", "cell sizes"),
             ["ExitCounts"] = ("survival", "events and censored rows"),
+            ["SiteStrata"] = ("glm cox", "strata"),
+            ["Heterogeneity"] = ("glm cox", "heterogeneity"),
+            ["LinearMixedFit"] = ("glm", "at each step"),
+            ["QuadratureFit"] = ("glm", "at each step"),
+            ["ProportionalHazards"] = ("cox", "weighted by time"),
+            ["Propensity"] = (All, "propensity"),
+            ["IsolationTest"] = (All, "cell sizes"),
             ["LogRankTest"] = ("survival", "log-rank sums"),
         };
         var files = Directory

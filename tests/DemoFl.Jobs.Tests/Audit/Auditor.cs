@@ -6,7 +6,7 @@ using MathNet.Numerics.LinearAlgebra;
 namespace DemoFl.Jobs.Tests.Audit;
 
 /// <summary>A question about load at level strict.</summary>
-/// <param name="Kind">table, formula, strata, target or statistics.</param>
+/// <param name="Kind">table, formula, strata, target or statistics; or survival or predictor, whose answers are not used.</param>
 /// <param name="Terms">The grouping column and further columns of a table, or a model's terms.</param>
 /// <param name="Reading">The schema.</param>
 internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Reading.Plain)
@@ -19,6 +19,8 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
             "table" => $"table-one | by={Terms[0]} | columns={string.Join(',', Terms[1..].Prepend("load"))}",
             "formula" => $"regression | formula=load ~ {string.Join(" + ", Terms)}",
             "strata" => $"regression | formula=load ~ {string.Join(" + ", Terms)} + strata(site)",
+            "survival" => $"survival | formula=Surv(load, {Terms[0]}) ~ {Terms[1]}",
+            "predictor" => $"regression | formula={Terms[0]} ~ {string.Join(" + ", Terms[1..].Prepend("load"))} | family=gaussian",
             "target" => $"regression | columns={string.Join(',', Terms)}",
             _ => "statistics",
         };
@@ -119,6 +121,11 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         var used = CreateVector.Dense(table.Sites.Length, row => columns.Values.All(column => !double.IsNaN(column[row])) ? 1.0 : 0);
         Vector<double> Product(string term) =>
             CreateVector.Dense(used.Count, row => used[row] == 0 ? 0 : term.Split(':').Aggregate(1.0, (x, name) => x * columns[name][row]));
+        if (probe.Kind is "survival" or "predictor")
+        {
+            return [];
+        }
+
         if (probe.Kind == "statistics")
         {
             return [new(used, result.Column("numbers", "mean")[^1] * used.Count)];

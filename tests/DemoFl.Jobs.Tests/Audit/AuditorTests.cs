@@ -14,6 +14,8 @@ public sealed class AuditorTests(ITestOutputHelper output)
         ["an interaction"] = [new("formula", ["a", "b", "both", "a:b"])],
         ["two tables"] = [new("table", ["a"]), new("table", ["near"])],
         ["three tables"] = [new("table", ["left"]), new("table", ["right"]), new("table", ["either"])],
+        ["a refused model first"] = [new("target", ["a", "near"]), new("table", ["a"]), new("table", ["near"])],
+        ["curves first"] = [new("survival", ["a", "near"]), new("table", ["a"]), new("table", ["near"])],
         ["one gap"] = [new("table", ["c"]), new("formula", ["gap"])],
         ["regrouping"] = [new("table", ["age"], Reading.Regrouped), new("table", ["age"], Reading.RegroupedOtherwise)],
         ["a missing marker"] = [new("formula", ["age"]), new("formula", ["age"], Reading.AgeMissing)],
@@ -75,13 +77,15 @@ public sealed class AuditorTests(ITestOutputHelper output)
         ];
         string[] terms = [.. random.GetItems([.. flags, .. PlantedTable.Numbers], random.Next(1, 5)).Distinct()];
         string by = flags[random.Next(flags.Length)];
-        return random.Next(20) switch
+        return random.Next(23) switch
         {
             < 8 => new("table", [by, .. terms.Except([by]).Take(random.Next(3))], reading),
             < 11 when terms is [var a, var b, ..] => new("formula", [.. terms, $"{a}:{b}"], reading),
             < 14 => new("formula", terms, reading),
             < 16 => new("strata", terms, reading),
             < 19 => new("target", terms, reading),
+            19 => new("survival", [by, random.GetItems(PlantedTable.Flags.Except([by]).ToArray(), 1)[0]], reading),
+            < 22 => new("predictor", [.. terms.Prepend(random.Next(2) == 0 ? "count" : by).Distinct()], reading),
             _ => new("statistics", [], reading),
         };
     }

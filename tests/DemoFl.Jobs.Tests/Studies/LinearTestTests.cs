@@ -15,7 +15,8 @@ public sealed class LinearTestTests : FolderTests
           {"name": "infected", "type": "boolean"}, {"name": "treated", "type": "boolean"}, {"name": "twice", "type": "boolean"},
           {"name": "sick", "type": "integer"}, {"name": "cured", "type": "integer"},
           {"name": "left", "type": "boolean"}, {"name": "right", "type": "boolean"}, {"name": "either", "type": "boolean"},
-          {"name": "rural", "type": "boolean"}, {"name": "sex", "type": "string", "categories": ["f", "m"]}, {"name": "load", "type": "number"}]}
+          {"name": "rural", "type": "boolean"}, {"name": "sex", "type": "string", "categories": ["f", "m"]},
+          {"name": "load", "type": "number"}, {"name": "dose", "type": "number"}]}
         """;
 
     /// <summary>
@@ -29,7 +30,7 @@ public sealed class LinearTestTests : FolderTests
             [
                 .. Enumerable
                     .Range(0, 3)
-                    .Select(site => (string[])["infected,treated,twice,sick,cured,left,right,either,rural,sex,load", .. RowsOf(site)]),
+                    .Select(site => (string[])["infected,treated,twice,sick,cured,left,right,either,rural,sex,load,dose", .. RowsOf(site)]),
             ]
         );
 
@@ -98,6 +99,48 @@ public sealed class LinearTestTests : FolderTests
         Assert.All(Sites.Rows.Index(), site => Assert.Empty(Sites.SourceOf(site.Index).Requests.All));
     }
 
+    /// <summary>Sites skip a row that a logged question isolates, so no such question may be logged without the pooled test.</summary>
+    [Theory]
+    [InlineData("regression | columns=infected,treated")]
+    [InlineData("survival | formula=Surv(load, infected) ~ treated")]
+    [InlineData("regression | formula=dose ~ treated + load")]
+    [InlineData("regression | formula=load ~ sex + strata(infected, treated)")]
+    [InlineData("table-one | by=sex | columns=dose,treated")]
+    public async Task Ask_AfterAQuestionThatIsolatesTheRow_IsStillRefused(string decoy)
+    {
+        await Sites.RefusalAsync(decoy);
+        await Sites.AskAsync("table-one | by=infected | columns=load");
+
+        Assert.Contains("together with earlier", await Sites.RefusalAsync("table-one | by=treated | columns=load"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Request_ForAnotherRule_ShowsAllThatItsApprovalWaives()
+    {
+        await Sites.AskAsync("regression | formula=load ~ sex | min-rows=20");
+
+        Assert.Contains("--min-rows 20", await Sites.RefusalAsync("regression | formula=load ~ infected + treated"), StringComparison.Ordinal);
+        Assert.Contains("singles out 1 of your rows", Assert.Single(Sites.SourceOf(1).Requests.All).Details[^1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Approval_AfterAnotherAnswerMakesItRevealMore_IsAskedAgain()
+    {
+        const string Question = "table-one | by=treated | columns=load";
+        await Sites.AskAsync("table-one | by=sex | columns=load | min-rows=20");
+        for (int site = 0; site < 3; site++)
+        {
+            await Sites.RefusalAsync(Question);
+            Approve(site);
+        }
+
+        await Sites.AskAsync("table-one | by=infected | columns=load | min-rows=20");
+        await Sites.RefusalAsync(Question);
+
+        Assert.Contains("reveal load of 1 of your rows", Approve(site: 1).Details[1], StringComparison.Ordinal);
+        await Sites.AskAsync(Question);
+    }
+
     [Fact]
     public async Task Ask_AfterTheTableChangedOrADenial_IsRefusedAgain()
     {
@@ -125,7 +168,7 @@ public sealed class LinearTestTests : FolderTests
     [Fact]
     public async Task TableOne_AtStrictWithGaps_WarnsOfCompleteCases()
     {
-        Sites.Rows[0].AddRange(Enumerable.Repeat("no,no,no,0,0,no,no,no,no,f,", 40));
+        Sites.Rows[0].AddRange(Enumerable.Repeat("no,no,no,0,0,no,no,no,no,f,,0", 40));
 
         Assert.Contains(
             "complete cases",
@@ -137,7 +180,7 @@ public sealed class LinearTestTests : FolderTests
     [Fact]
     public void Preview_ModelsOneRowApart_NamesTheQuestionsAndColumns()
     {
-        Sites.Rows[0].Add("no,no,no,0,0,no,no,no,no,f,");
+        Sites.Rows[0].Add("no,no,no,0,0,no,no,no,no,f,,0");
         (string, StudyQuestion)[] plan =
         [
             ("baseline", QuestionOf("table-one | by=left | columns=sex,rural,load | level=audited")),
@@ -179,7 +222,7 @@ public sealed class LinearTestTests : FolderTests
             bool either = (side > 0) ^ (site == 1 && i == 7),
                 rural = site == 1 ? i == 9 : random.Next(2) == 0;
             yield return $"{Word(infected)},{Word(treated)},{Word(twice)},{(infected ? 1 : 0)},{(treated ? 1 : 0)},{Word(side == 1)},"
-                + $"{Word(side == 2)},{Word(either)},{Word(rural)},{"fm"[random.Next(2)]},{random.Next(100, 900)}";
+                + $"{Word(side == 2)},{Word(either)},{Word(rural)},{"fm"[random.Next(2)]},{random.Next(100, 900)},{(infected ? 5 : 0)}";
         }
 
         static string Word(bool holds) => holds ? "yes" : "no";

@@ -128,8 +128,8 @@ public sealed class TargetRegressionTests : FolderTests
     {
         var result = await sites.AskAsync(job);
 
-        // Release 3 lacked the round of the linear test.
-        int added = StudyState.Find(sites.Seen[^1].State.Content) is { Question.IsStrict: true } ? 1 : 0;
+        // Release 3 lacked the two rounds of the linear test.
+        int added = StudyState.Find(sites.Seen[^1].State.Content) is { Question.IsStrict: true } ? 2 : 0;
         return new JsonObject
         {
             ["job"] = $"{Hash256.Of(Encoding.UTF8.GetBytes(JobFactory.Make(sites.ValuesOf(job)).Text))}",

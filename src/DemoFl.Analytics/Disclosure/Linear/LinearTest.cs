@@ -42,27 +42,33 @@ internal sealed class LinearTest
     /// The rows that only a combination of sets isolates. One set does so for a site's only patient in a common category, whom the other
     /// sites' rows hide; the test within the question has checked that.
     /// </summary>
+    /// <remarks>An outlier is nearly isolated from the start, so the step from there to its exact value is tested too.</remarks>
     public IEnumerable<Exposure> Combined() =>
         from uses in Columns
-        from row in Isolated(uses)
-        where !uses.GroupBy(use => use.Set).Any(set => Isolates(set, row.Values))
-        select new Exposure(uses[0].Column, Needed(uses, row.Values), row.Row);
+        from limit in (double[])[Projection.MaxLeverage, Projection.Exact]
+        from row in Isolated(uses, limit)
+        where !uses.GroupBy(use => use.Set).Any(set => Isolates(set, row.Values, limit))
+        select new Exposure(uses[0].Column, Needed(uses, row.Values, limit), row.Row);
 
     /// <summary>The rows that a new set isolates on its own.</summary>
     public IEnumerable<Exposure> Alone() =>
         from uses in Columns
-        from row in Isolated(uses)
-        from set in uses.Where(IsNew).GroupBy(use => use.Set).Where(set => Isolates(set, row.Values)).Take(1)
+        from row in Isolated(uses, Projection.MaxLeverage)
+        from set in uses.Where(IsNew).GroupBy(use => use.Set).Where(set => Isolates(set, row.Values, Projection.MaxLeverage)).Take(1)
         select new Exposure(uses[0].Column, [set.First().Question], row.Row);
 
-    /// <summary>
-    /// Groups of different sets that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.
-    /// </summary>
-    public IEnumerable<Exposure> CloseGroups(int minRows) =>
+    /// <summary>Groups that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.</summary>
+    /// <param name="minRows">The minimum row count m.</param>
+    /// <param name="includesPooled">
+    /// Whether to include the pairs that other rules judge by pooled counts: those within a set, and those of two sets' whole rows.
+    /// </param>
+    public IEnumerable<Exposure> CloseGroups(int minRows, bool includesPooled = false) =>
         from uses in Columns
         let groups = uses.Where(use => !use.IsSample && _vectors.IsIndicator(use.Vector)).DistinctBy(use => use.Vector).ToArray()
         from pair in groups.SelectMany((_, i) => groups.Take(i), (later, earlier) => (Later: later, Earlier: earlier))
-        where (IsNew(pair.Later) || IsNew(pair.Earlier)) && pair.Later.Set != pair.Earlier.Set
+        where IsNew(pair.Later) || IsNew(pair.Earlier)
+        let areWhole = _vectors.IsWhole(pair.Later.Vector) && _vectors.IsWhole(pair.Earlier.Vector)
+        where includesPooled || !(areWhole || pair.Later.Set == pair.Earlier.Set)
         let common = _gram[pair.Later.Vector][pair.Earlier.Vector]
         let distance = _gram[pair.Later.Vector][pair.Later.Vector] + _gram[pair.Earlier.Vector][pair.Earlier.Vector] - (2 * common)
         where distance >= 2 && distance < Math.Min(minRows, common)
@@ -76,16 +82,16 @@ internal sealed class LinearTest
     private bool IsNew(WeightUse use) => use.Question >= _firstNew;
 
     /// <summary>The rows that the vectors isolate, and that the earlier ones did not.</summary>
-    private IEnumerable<(int Row, double[] Values)> Isolated(WeightUse[] uses) =>
-        _candidates.Where(row => Isolates(uses, row.Values) && !Isolates(uses.Where(use => !IsNew(use)), row.Values));
+    private IEnumerable<(int Row, double[] Values)> Isolated(WeightUse[] uses, double limit) =>
+        _candidates.Where(row => Isolates(uses, row.Values, limit) && !Isolates(uses.Where(use => !IsNew(use)), row.Values, limit));
 
     /// <summary>Questions that isolate a row, none of which can be spared. The earliest are preferred.</summary>
-    private int[] Needed(WeightUse[] uses, double[] row)
+    private int[] Needed(WeightUse[] uses, double[] row, double limit)
     {
         var needed = uses.Select(use => use.Question).ToHashSet();
         foreach (int spared in needed.OrderDescending().ToArray())
         {
-            if (Isolates(uses.Where(use => use.Question != spared && needed.Contains(use.Question)), row))
+            if (Isolates(uses.Where(use => use.Question != spared && needed.Contains(use.Question)), row, limit))
             {
                 needed.Remove(spared);
             }
@@ -94,10 +100,10 @@ internal sealed class LinearTest
         return [.. needed.Order()];
     }
 
-    private bool Isolates(IEnumerable<WeightUse> uses, double[] row)
+    private bool Isolates(IEnumerable<WeightUse> uses, double[] row, double limit)
     {
         int[] columns = [.. uses.Select(use => use.Vector).Distinct().Order()];
         string key = string.Join(',', columns);
-        return (_projections.TryGetValue(key, out var known) ? known : _projections[key] = new Projection(_gram, columns)).Isolates(row);
+        return (_projections.TryGetValue(key, out var known) ? known : _projections[key] = new Projection(_gram, columns)).Isolates(row, limit);
     }
 }

@@ -11,6 +11,9 @@ internal sealed class Projection
     /// <summary>The leverage from which a row counts as isolated.</summary>
     public const double MaxLeverage = 0.9;
 
+    /// <summary>The leverage from which a row's value follows almost exactly. An outlier needs thirty times the spread of all others.</summary>
+    public const double Exact = 0.999;
+
     /// <summary>
     /// A column whose squared residual on the preceding ones is below this share of its squares adds nothing but rounding.
     /// </summary>
@@ -35,7 +38,7 @@ internal sealed class Projection
     }
 
     /// <summary>Whether a row, given by its values in all columns, is isolated.</summary>
-    public bool Isolates(double[] row) => Coordinates(row).Sum(x => x * x) >= MaxLeverage;
+    public bool Isolates(double[] row, double limit = MaxLeverage) => Coordinates(row).Sum(x => x * x) >= limit;
 
     /// <summary>The combination of the columns that has these coordinates in an orthonormal basis.</summary>
     public double[] Direction(double[] coordinates, int width)

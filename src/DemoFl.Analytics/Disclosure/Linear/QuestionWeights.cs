@@ -20,6 +20,9 @@ internal sealed record QuestionWeights(string Name, string Schema, WeightSet[] S
     /// <summary>The file's column of each schema field that is read. Other schemas may have other names for them.</summary>
     public Dictionary<int, string> Columns { get; init; } = [];
 
+    /// <summary>Whether both are of the same question, whatever its categories were merged into.</summary>
+    public bool IsOfSameQuestion(QuestionWeights other) => (Name, Schema) == (other.Name, other.Schema);
+
     public static QuestionWeights Parse(string json) =>
         JsonSerializer.Deserialize(json, WeightsJson.Default.QuestionWeights) ?? throw new JsonException();
 

@@ -71,6 +71,9 @@ internal sealed class WeightVectors
     /// <summary>Whether a vector has only zeros and ones.</summary>
     public bool IsIndicator(int vector) => Array.TrueForAll(_vectors.GetAt(vector).Value.Factors, factor => factor.Holds is not null);
 
+    /// <summary>Whether a vector is the indicator of all rows of a set.</summary>
+    public bool IsWhole(int vector) => _vectors.GetAt(vector).Value.Factors is [];
+
     /// <summary>The vectors as columns.</summary>
     public RowMatrix ToMatrix(CancellationToken cancellation)
     {

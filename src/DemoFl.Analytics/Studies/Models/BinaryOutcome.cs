@@ -32,6 +32,9 @@ internal static class BinaryOutcome
         }
 
         bool isCategory = outcome.Type == FieldType.Category;
+
+        // Codes such as 1 and 2 are a scale, but do not say which is the event.
+        bool isDeclared = notes.IsOrdered && !first.Concat(second).All(char.IsAsciiDigit);
         if (notes.Event == 0 && followsWords && isCategory && !study.IsRelease3)
         {
             study.Warnings.Add(
@@ -41,7 +44,7 @@ internal static class BinaryOutcome
             return RareCategories.Recode(outcome, level => 1 - level, [second, first]);
         }
 
-        if (notes.Event == 0 ? followsWords || (isCategory && !notes.IsOrdered) : notes.Event is null && isCategory && !notes.IsOrdered)
+        if (notes.Event == 0 ? followsWords || (isCategory && !notes.IsOrdered) : notes.Event is null && isCategory && !isDeclared)
         {
             study.Warnings.Add(
                 $"The event is {EventOf(outcome)}, only because the schema lists it second. "

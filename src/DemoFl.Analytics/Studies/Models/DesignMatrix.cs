@@ -248,7 +248,7 @@ internal sealed class DesignMatrix
         return variable.HasLevels ? [.. indicators.Index().Skip(dropsReference ? 1 : 0)] : [(-1, variable)];
     }
 
-    private static RowExpression Product(RowExpression[] factors)
+    public static RowExpression Product(RowExpression[] factors)
     {
         return new(Array.TrueForAll(factors, f => f.IsIndicator) ? FieldType.YesNo : FieldType.Number, Multiply)
         {

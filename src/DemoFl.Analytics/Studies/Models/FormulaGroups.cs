@@ -19,6 +19,9 @@ internal sealed class FormulaGroups(ExpressionScope scope)
     /// <summary>The groups within sites, if any.</summary>
     public RowExpression? Unit => (Random ?? Cluster) is { Fields.IsEmpty: false } group ? group : null;
 
+    /// <summary>Whether the word site is taken for the owners although the schema has such a column.</summary>
+    public bool IgnoresSiteColumn { get; private set; }
+
     public bool IsEmpty => (Strata, Random, Cluster) is (null, null, null);
 
     public IEnumerable<RowExpression> Variables => (Strata?.Factors ?? []).Append(Unit).OfType<RowExpression>();
@@ -30,6 +33,7 @@ internal sealed class FormulaGroups(ExpressionScope scope)
         switch (syntax)
         {
             case { Kind: SyntaxKind.Call, Value: "strata" }:
+                IgnoresSiteColumn |= scope.Has(Site) && syntax.Operands.Any(factor => IsSite(factor) && !IsFactor(factor));
                 var factors = syntax
                     .Operands.Where(factor => !IsSite(factor) || IsFactor(factor))
                     .Select(f => scope.Bind(f).RequireGroups());
@@ -77,6 +81,7 @@ internal sealed class FormulaGroups(ExpressionScope scope)
             throw term.Error("a model takes one column as its groups; nested and crossed groups are not supported");
         }
 
+        IgnoresSiteColumn |= IsSite(group) && scope.Has(Site);
         return IsSite(group) ? RowExpression.One with { Name = Site } : scope.BindGroup(group.Value);
     }
 }

@@ -111,6 +111,17 @@ internal abstract class ModelAnalysis : Analysis
         var outcome = Outcome.HasLevels ? Outcome with { Type = Tables.FieldType.YesNo } : Outcome;
         RowExpression[] columns = [.. design.Columns, .. outcome.IsIndicator ? [outcome] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, columns, design.Variables.SelectMany(DesignMatrix.IndicatorsOf).Append(outcome), Strata);
+        if (study.IsStrict && Strata is { Factors: not [] })
+        {
+            // Centring within strata hides a row that is alone in one, but the logged weights have the strata's indicators.
+            await IsolationTest.RequireAsync(study, [.. columns, .. Strata.Indicators()], [outcome]);
+        }
+
+        if (Formula.Groups.IgnoresSiteColumn)
+        {
+            study.Warnings.Add("In this formula, site stands for the data owners, and not for the column of that name. To use the column, give it another name in derive.");
+        }
+
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await DesignMatrix.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }

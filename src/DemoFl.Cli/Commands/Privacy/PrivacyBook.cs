@@ -80,7 +80,7 @@ internal static class PrivacyBook
                     $"Privacy budget spent per row: epsilon at most {NumberText.Trimmed(epsilon)}, at delta {delta}."
                 )
             );
-            QuestionLines.Write(questions, output);
+            QuestionLines.Write(questions, asked, output);
             QuestionLines.Write(asked, output);
         });
         return ExitCode.Success;
