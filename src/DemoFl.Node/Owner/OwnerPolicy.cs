@@ -94,7 +94,7 @@ public sealed record OwnerPolicy
         }
 
         // The tasks of a plan's questions are compared with the subjects when the node reads the plan.
-        if (job is { Subject: { } subject, Protection: not Protection.Approved } && Subjects is not null && !Subjects.Contains(subject))
+        if (job.Subject is { } subject && job.Protection != Protection.Approved && Subjects is not null && !Subjects.Contains(subject))
         {
             yield return new PolicyRefusal("subjects", $"the task is {subject}, accepted are {string.Join(", ", Subjects)}");
         }

@@ -26,6 +26,7 @@ public sealed class PolicyReaderTests : FolderTests
         { "max-rounds", ["1", "1000000000"], ["0", "many"] },
         { "max-rounds-a-day", ["1", "1000000000"], ["0", "-1"] },
         { "standardize", ["true", "false", "False"], ["yes", ""] },
+        { "plans", ["true", "false", "False"], ["yes", ""] },
         { "hybrid-keys", ["true", "True", "false"], ["yes", ""] },
         { "max-epsilon", ["0.5", "1000"], ["0", "1001", "-1", "low"] },
         { "max-delta", ["1e-9", "0.01"], ["0", "0.1"] },

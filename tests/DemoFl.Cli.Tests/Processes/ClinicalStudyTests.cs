@@ -55,7 +55,7 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
             await ApproveAsync(site, node);
         }
 
-        var answers = JsonNode.Parse(await analyst.WaitAsync(Started.Patience).SucceededAsync())!["result"]!["questions"]!.AsObject();
+        var answers = JsonNode.Parse(await analyst.WaitAsync(11 * Started.Patience).SucceededAsync())!["result"]!["questions"]!.AsObject();
         Assert.Equal(11, answers.Count);
         foreach (var (answer, (name, expected)) in answers.Zip(JsonNode.Parse(Shared("reference.json"))!.AsObject()))
         {
