@@ -23,7 +23,8 @@ internal static class DisclosurePreview
         var book = OwnerBook.Open(source.Book);
         var log = new WeightLog(source, book);
         var earlier = log.Read();
-        bool IsAnswered(StudyQuestion question) => Array.Exists(earlier, entry => (entry.Name, entry.Schema) == ($"{question}", question.Schema));
+        bool IsAnswered(StudyQuestion question) =>
+            Array.Exists(earlier, entry => (entry.Name, entry.Schema) == ($"{question}", question.Schema));
         questions = [.. questions.Where(question => !skipsAnswered || !IsAnswered(question.Question))];
         if (questions is [])
         {
@@ -71,7 +72,11 @@ internal static class DisclosurePreview
         ];
 
         string Names(Exposure[] found) =>
-            Listed(found[0].Questions.OrderBy(i => i < firstNew).Select(i => $"{(i < firstNew ? "the earlier answer to " : "")}'{questions[i].Name}'"));
+            Listed(
+                found[0]
+                    .Questions.OrderBy(i => i < firstNew)
+                    .Select(i => $"{(i < firstNew ? "the earlier answer to " : "")}'{questions[i].Name}'")
+            );
         static string Columns(Exposure[] found) => Listed(found.Select(exposure => exposure.Column).Distinct());
         static int Rows(Exposure[] found) => found.DistinctBy(exposure => exposure.Row).Count();
     }

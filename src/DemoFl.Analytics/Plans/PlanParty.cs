@@ -149,7 +149,12 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         }
 
         string approved = Offer.ApprovedVersion(source()) ?? throw new UnapprovedException("its owner has not approved the plan");
-        ColumnReadings.AcceptWith(Offer.Request, source(), Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema, Offer.Plan.FieldsOf(planned));
+        ColumnReadings.AcceptWith(
+            Offer.Request,
+            source(),
+            Analysis.Of(Offer.Plan.QuestionOf(planned)).Schema,
+            Offer.Plan.FieldsOf(planned)
+        );
         return question with { UncheckedVersion = approved };
     }
 

@@ -44,7 +44,9 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     /// <summary>The request again if the plan now reveals more than its owner was told; otherwise null.</summary>
     public OwnerRequest? RevealsMore() =>
-        TableVersion.Of(offer, source, cancellation) is var version && source.Requests.Find(offer.Request) is { } known && known.Version == version.Digest
+        TableVersion.Of(offer, source, cancellation) is var version
+        && source.Requests.Find(offer.Request) is { } known
+        && known.Version == version.Digest
             ? WithNewDisclosures(known, version)
             : null;
 
@@ -52,7 +54,13 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     {
         string[] added = [.. Disclosures(offer, version, skipsAnswered: true).Except(known.Disclosures ?? [])];
         var lines = known.Details.Where(line => line.Trim() != Harmless).Concat(Section("New, after other answers:", added));
-        return added is [] ? null : known with { Details = [.. lines.Select(TextTable.Printable)], Disclosures = [.. known.Disclosures ?? [], .. added] };
+        return added is []
+            ? null
+            : known with
+            {
+                Details = [.. lines.Select(TextTable.Printable)],
+                Disclosures = [.. known.Disclosures ?? [], .. added],
+            };
     }
 
     /// <summary>The sketch of the table for which a request was last approved; empty if it never was, or is denied.</summary>
@@ -86,10 +94,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
             .. Section("The schema reads your columns like this:", Readings(_plan, version)),
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
-            .. Section(
-                "Together, and with your earlier answers:",
-                Disclosures(offer, version).DefaultIfEmpty(Harmless)
-            ),
+            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty(Harmless)),
         ];
 
     private string[] Changes(TableVersion version, OwnerRequest earlier)
@@ -143,7 +148,9 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
         return
         [
-            .. OrProblem(() => DisclosurePreview.Of(source, [.. readable.Select(q => (q.Name, of.Plan.QuestionOf(q)))], cancellation, skipsAnswered)),
+            .. OrProblem(() =>
+                DisclosurePreview.Of(source, [.. readable.Select(q => (q.Name, of.Plan.QuestionOf(q)))], cancellation, skipsAnswered)
+            ),
             .. PlanWords.SiteDifferences(of),
         ];
     }

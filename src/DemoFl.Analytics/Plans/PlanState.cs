@@ -41,7 +41,7 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
         return new StudyState(Format, Plan.QuestionOf(planned), [.. parties.Order(StringComparer.Ordinal)], sums)
         {
             Notes = Plan.Notes,
-            MinSites = Plan.MinSites,
+            MinSites = Plan.NamedKMin,
         };
     }
 

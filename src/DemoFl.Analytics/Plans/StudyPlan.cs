@@ -24,6 +24,9 @@ internal sealed record StudyPlan(
     PlannedQuestion[] Questions
 )
 {
+    /// <summary>The same if the job sets it; otherwise null. See <see cref="StudyState.MinSites"/>.</summary>
+    public int? NamedKMin { get; init; }
+
     /// <summary>The task's name, and the subject of its rounds.</summary>
     public const string Name = "study";
 

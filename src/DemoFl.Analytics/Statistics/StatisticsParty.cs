@@ -137,7 +137,8 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
                 query with
                 {
                     Sketches = table.VersionOf(plan.Fields),
-                    Weights = totals, Provisional = totals,
+                    Weights = totals,
+                    Provisional = totals,
                 }
             );
         }

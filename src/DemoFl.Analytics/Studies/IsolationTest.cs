@@ -38,7 +38,9 @@ internal static class IsolationTest
             int local = flags is [] ? 1 : 0;
             var round = new StudyRound.Counts(local + (2 * chunk.Length), IsExact: true, rows =>
                 [
-                    .. Enumerable.Range(0, local).Select(_ => Array.Exists(spans, span => IsolatesLocally(rows, span.Columns, span.Limit, strata)) ? 1L : 0),
+                    .. Enumerable
+                        .Range(0, local)
+                        .Select(_ => Array.Exists(spans, span => IsolatesLocally(rows, span.Columns, span.Limit, strata)) ? 1L : 0),
                     .. chunk.SelectMany(pair => Differences(rows, pair.A, pair.B, study.MinRows)),
                 ]
             )

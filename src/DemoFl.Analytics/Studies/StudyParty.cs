@@ -69,7 +69,8 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         var (_, log, table, previous) = _snapshot?.Question == question ? _snapshot : Read(order, study, cancellation);
         var selection = study.Analysis.Select(study, table, log, order, previous);
         var weights = selection.Query.Weights ?? (study.HasDeclaredWeights ? study.Weights() : null);
-        var provisional = previous?.Query.Provisional ?? (new Study(StudyState.Of(question)).Weights() with { Name = selection.Query.Text });
+        var provisional = previous?.Query.Provisional
+            ?? (new Study(StudyState.Of(question)).Weights() with { Name = selection.Query.Text });
         selection = selection with
         {
             Query = selection.Query with

@@ -50,7 +50,10 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     {
         (string Key, string? Value)[] parts =
         [
-            (Task == GlmAnalysis.Name ? "regression" : Task, Formula ?? Columns ?? (Inputs is null ? "of all columns" : "of the schema's target")),
+            (
+                Task == GlmAnalysis.Name ? "regression" : Task,
+                Formula ?? Columns ?? (Inputs is null ? "of all columns" : "of the schema's target")
+            ),
             ("by", By),
             ("weights", Weights),
             ("step", Step),

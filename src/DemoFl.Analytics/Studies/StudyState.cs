@@ -19,7 +19,7 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
     public ColumnNotes[]? Notes { get; init; }
 
     /// <summary>
-    /// The job's k-min: the sites that must contribute to a sum which others leave at zero. Null like <see cref="Notes"/>.
+    /// The job's k-min, if it sets one: the sites that must contribute to a sum which others leave at zero.
     /// </summary>
     public int? MinSites { get; init; }
 

@@ -30,7 +30,9 @@ internal static class UndefinedRows
             {
                 if (variable.Source.Split('(')[0].Trim() is "factor" or "as.factor" or "C")
                 {
-                    throw new StudyRefusal($"'{variable.Name}' has values that are not integers; use cut, or list them as categories in the schema");
+                    throw new StudyRefusal(
+                        $"'{variable.Name}' has values that are not integers; use cut, or list them as categories in the schema"
+                    );
                 }
 
                 study.Warnings.Add(
@@ -39,8 +41,7 @@ internal static class UndefinedRows
                         + "a missing cell, which then count as missing. "
                         + (
                             variable.Type == Tables.FieldType.Category
-                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges. "
-                                    + "factor takes only integers."
+                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges."
                                 : "Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0."
                         )
                 );

@@ -43,7 +43,7 @@ public sealed partial class OwnerBook
     /// <summary>The file with the definitions of the weight vectors that exact answers have used, one question a line.</summary>
     internal static string WeightsPathOf(string book) => $"{book}.weights";
 
-    internal string[] ReadWeights() =>
+    private string[] ReadWeights() =>
         _transient is null && File.Exists(WeightsPathOf(_path)) ? File.ReadAllLines(WeightsPathOf(_path)) : [];
 
     /// <summary>Adds a line unless it is there; false if others were added since the caller read this many.</summary>

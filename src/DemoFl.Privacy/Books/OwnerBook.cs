@@ -38,8 +38,6 @@ public sealed partial class OwnerBook
     /// <summary>The dataset's secret 32-byte key for salts and noise.</summary>
     public byte[] Key { get; }
 
-    private string Name => Path.GetFileName(_path);
-
     private static string Outdated =>
         "its disclosure log is a stale copy, as after a restored backup: other nodes have seen answers that it lacks; its owner must put "
         + "the newest copy back (without one, remove the file, which allows all that was refused)";

@@ -5,7 +5,8 @@ internal static class StudyDeclarations
 {
     private const string Forgery = "A server that forges coefficients can learn about single rows.";
 
-    private const string Sizes = "the numbers of rows used and left out, and of sites with rows";
+    private const string Sizes =
+        "the numbers of rows used and left out, and of sites with rows, and the sums of a propensity model if there is one";
 
     public static readonly Declaration[] All =
     [
@@ -13,7 +14,7 @@ internal static class StudyDeclarations
             "table-one",
             "table-one",
             "Table 1",
-            "counts and moments by group, also with propensity weights",
+            "counts and moments by group",
             "the table, with quartiles on a public grid",
             "An extreme outlier shows in the standard deviation."
         ),
@@ -21,7 +22,7 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "totals and moments, gradients and X'WX at each step, and numbers of strata and groups, but no site's intercept",
+            "totals and moments, gradients and X'WX at each step, and for strata or groups their number and heterogeneity",
             "coefficients, standard errors and tests",
             Forgery
         ),
@@ -29,7 +30,7 @@ internal static class StudyDeclarations
             "survival",
             "survival",
             "Survival curves",
-            "events and censored rows per interval, their propensity weights if any, and log-rank sums",
+            "events and censored rows per interval, and log-rank sums",
             "the curves and numbers at risk",
             "Intervals are merged to enough events, but the number of censored rows in one can be small."
         ),
@@ -37,7 +38,7 @@ internal static class StudyDeclarations
             "cox",
             "cox",
             "Cox regression",
-            "scores and information at each step, but no risk set",
+            "scores and information at each step, also weighted by time, and the number and heterogeneity of strata, but no risk set",
             "coefficients, standard errors and tests",
             Forgery
         ),

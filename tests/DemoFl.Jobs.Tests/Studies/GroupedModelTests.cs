@@ -34,6 +34,7 @@ public sealed class GroupedModelTests : FolderTests
 
     [Theory]
     [InlineData("regression | formula=fell ~ arm + strata(site) | where=centre > 0", "fewer than 3 sites")]
+    [InlineData("regression | formula=fell ~ arm + strata(site) | parties=4 | k-min=4", "fewer than 4 sites")]
     [InlineData("regression | formula=pain ~ centre + arm + strata(site)", "'centre' is constant within each site")]
     [InlineData("regression | formula=pain ~ arm + (1|patient) | where=week == 1", "has one row")]
     [InlineData("regression | formula=pain ~ arm + cluster(patient) | min-rows=100", "counting each 'patient' once")]
@@ -61,7 +62,7 @@ public sealed class GroupedModelTests : FolderTests
 
     [Theory]
     [InlineData("regression | formula=pain ~ arm + week + (1|patient)")]
-    [InlineData("regression | formula=fell ~ arm + week + strata(site)")]
+    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4")]
     public async Task Ask_AtStrict_EqualsAudited(string question)
     {
         // The column patient looks like an identifier, so owners must accept its use.

@@ -111,7 +111,11 @@ public sealed class LinearTestTests : FolderTests
         await Sites.RefusalAsync(decoy);
         await Sites.AskAsync("table-one | by=infected | columns=load");
 
-        Assert.Contains("together with earlier", await Sites.RefusalAsync("table-one | by=treated | columns=load"), StringComparison.Ordinal);
+        Assert.Contains(
+            "together with earlier",
+            await Sites.RefusalAsync("table-one | by=treated | columns=load"),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -119,7 +123,11 @@ public sealed class LinearTestTests : FolderTests
     {
         await Sites.AskAsync("regression | formula=load ~ sex | min-rows=20");
 
-        Assert.Contains("--min-rows 20", await Sites.RefusalAsync("regression | formula=load ~ infected + treated"), StringComparison.Ordinal);
+        Assert.Contains(
+            "--min-rows 20",
+            await Sites.RefusalAsync("regression | formula=load ~ infected + treated"),
+            StringComparison.Ordinal
+        );
         Assert.Contains("singles out 1 of your rows", Assert.Single(Sites.SourceOf(1).Requests.All).Details[^1], StringComparison.Ordinal);
     }
 

@@ -104,6 +104,9 @@ internal sealed class LinearTest
     {
         int[] columns = [.. uses.Select(use => use.Vector).Distinct().Order()];
         string key = string.Join(',', columns);
-        return (_projections.TryGetValue(key, out var known) ? known : _projections[key] = new Projection(_gram, columns)).Isolates(row, limit);
+        return (_projections.TryGetValue(key, out var known) ? known : _projections[key] = new Projection(_gram, columns)).Isolates(
+            row,
+            limit
+        );
     }
 }

@@ -11,7 +11,9 @@ internal sealed class Projection
     /// <summary>The leverage from which a row counts as isolated.</summary>
     public const double MaxLeverage = 0.9;
 
-    /// <summary>The leverage from which a row's value follows almost exactly. An outlier needs thirty times the spread of all others.</summary>
+    /// <summary>
+    /// The leverage from which a row's value follows almost exactly. An outlier needs thirty times the spread of all others.
+    /// </summary>
     public const double Exact = 0.999;
 
     /// <summary>

@@ -23,9 +23,6 @@ internal sealed record QuestionWeights(string Name, string Schema, WeightSet[] S
     /// <summary>Whether both are of the same question, whatever its categories were merged into.</summary>
     public bool IsOfSameQuestion(QuestionWeights other) => (Name, Schema) == (other.Name, other.Schema);
 
-    public static QuestionWeights Parse(string json) =>
-        JsonSerializer.Deserialize(json, WeightsJson.Default.QuestionWeights) ?? throw new JsonException();
-
     public string ToJson() => JsonSerializer.Serialize(this, WeightsJson.Default.QuestionWeights);
 }
 

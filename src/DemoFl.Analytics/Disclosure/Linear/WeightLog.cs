@@ -1,4 +1,3 @@
-using System.Text.Json;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
@@ -14,17 +13,8 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
 {
     /// <summary>The entries, oldest first.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public QuestionWeights[] Read()
-    {
-        try
-        {
-            return Array.ConvertAll(book.ReadWeights(), QuestionWeights.Parse);
-        }
-        catch (JsonException e)
-        {
-            throw new InvalidDataException($"{OwnerBook.WeightsPathOf(source.Book)} is damaged; restore it from a backup.", e);
-        }
-    }
+    public QuestionWeights[] Read() =>
+        [.. JsonLines.Read(OwnerBook.WeightsPathOf(source.Book), WeightsJson.Default.QuestionWeights, out _)];
 
     /// <summary>Tests new questions against the earlier ones that share a column; null if there are too many vectors.</summary>
     /// <param name="earlier">The log's entries.</param>

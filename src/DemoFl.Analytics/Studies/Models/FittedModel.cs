@@ -112,10 +112,20 @@ internal sealed record FittedModel(
         );
     }
 
+    private static string StatisticOf(double value) =>
+        double.IsFinite(value) ? $"{value:0.00}"
+        : double.IsNaN(value) ? "undefined"
+        : NumberText.Of(value);
+
     private static ResultTable Printed(ResultTable tests) =>
         tests with
         {
-            Rows = [.. tests.Rows.Select(row => (object?[])[row[0], $"{row[1]:0.00}", .. row[2..^1], TestResult.TextOf((double?)row[^1])])],
+            Rows =
+            [
+                .. tests.Rows.Select(row =>
+                    (object?[])[row[0], StatisticOf((double)row[1]!), .. row[2..^1], TestResult.TextOf((double?)row[^1])]
+                ),
+            ],
         };
 
     private ResultTable WaldTests()

@@ -141,7 +141,12 @@ internal sealed class GlmAnalysis : ModelAnalysis
     private IEnumerable<string> SiteRemarks() =>
         Strata is not null ? [$"Each {Strata.Name} has an intercept of its own, which stays at the site."]
         : Formula.Groups.Random is { Fields.IsEmpty: true } ? []
-        : [Formula.Groups.Random is null ? SiteStrata.Unadjusted : "Not adjusted for site: differences between sites count as those of groups."];
+        :
+        [
+            Formula.Groups.Random is null
+                ? SiteStrata.Unadjusted
+                : "Not adjusted for site: differences between sites count as those of groups.",
+        ];
 
     private TaskResult LinearResult(FittedModel model, JsonObject details, long freedom)
     {

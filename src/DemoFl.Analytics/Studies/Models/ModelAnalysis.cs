@@ -119,7 +119,10 @@ internal abstract class ModelAnalysis : Analysis
 
         if (Formula.Groups.IgnoresSiteColumn)
         {
-            study.Warnings.Add("In this formula, site stands for the data owners, and not for the column of that name. To use the column, give it another name in derive.");
+            study.Warnings.Add(
+                "In this formula, site stands for the data owners, and not for the column of that name. To use the column, give "
+                    + "it another name in derive."
+            );
         }
 
         await study.DeclareWeightsAsync();

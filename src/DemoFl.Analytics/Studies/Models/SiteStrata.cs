@@ -16,8 +16,12 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     /// <exception cref="StudyRefusal">They are too many for the linear test.</exception>
     public IEnumerable<RowExpression> Indicators() =>
         Factors.Aggregate(1.0, (cells, factor) => cells * factor.Levels.Length) > DesignMatrix.MaxColumns
-            ? throw new StudyRefusal($"level strict allows {DesignMatrix.MaxColumns} strata at a site; ask in a plan that the owners approve")
-            : Factors.Select(DesignMatrix.IndicatorsOf).Aggregate((cells, next) => cells.SelectMany(_ => next, (a, b) => DesignMatrix.Product([a, b])));
+            ? throw new StudyRefusal(
+                $"level strict allows {DesignMatrix.MaxColumns} strata at a site; ask in a plan that the owners approve"
+            )
+            : Factors
+                .Select(DesignMatrix.IndicatorsOf)
+                .Aggregate((cells, next) => cells.SelectMany(_ => next, (a, b) => DesignMatrix.Product([a, b])));
 
     public RowGroups Of(StudyRows rows)
     {

@@ -45,7 +45,16 @@ internal sealed class SurvivalAnalysis : Analysis
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
     /// <summary>Two sets, since no pooled test covers the groups and the event together.</summary>
-    public override IEnumerable<Products> Weights => [new([_by], [.. Variables]), new([[_outcome.Event]], [.. Variables])];
+    public override IEnumerable<Products> Weights =>
+        [
+            new([_by], [.. Variables]),
+            new(
+                [
+                    [_outcome.Event],
+                ],
+                [.. Variables]
+            ),
+        ];
 
     /// <summary>A count needs one word, and not the six of a real number, so <see cref="TimeGrid"/> has room for more intervals.</summary>
     public override long MaxValues => (long)Exits.Cells * (Release3Study.MaxIntervals + 1) * Tabulation.Of(_by).Labels.Length;

@@ -24,7 +24,10 @@ internal static class QuestionLines
             [
                 $"{q.Number, 4}  {q.Time:u}  {author}, level {q.Level}, {sites}, {q.Subsets[0].Rows:N0} of your rows",
                 $"      {q.Text}",
-                .. asked.Where(a => a.Run == q.Run && a.Text == q.Text && a.Refusal is not "").Take(1).Select(_ => "      Refused after its rows were counted."),
+                .. asked
+                    .Where(a => a.Run == q.Run && a.Text == q.Text && a.Refusal is not "")
+                    .Take(1)
+                    .Select(_ => "      Refused after its rows were counted."),
                 .. q.Flags.Select(flag => $"      FLAGGED: {TextOf(flag, q.Number)}"),
             ];
             Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));

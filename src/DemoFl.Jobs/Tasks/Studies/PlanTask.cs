@@ -68,7 +68,10 @@ internal sealed class PlanTask : QueryTask
             values.KMin,
             [.. SitesOf(values).Order(StringComparer.Ordinal)],
             [.. QuestionsOf(values).Select(q => Naming(q.Name, () => PlannedQuestion.Of(q.Name, q.Sites, q.Task.QuestionOf(q.Values))))]
-        );
+        )
+        {
+            NamedKMin = StudyTask.NamedKMin(values),
+        };
     }
 
     public override Job Create(JobValues values)

@@ -42,9 +42,12 @@ internal abstract class StudyTask : QueryTask
             MaxWeight = values.TextOf("max-weight"),
         };
 
+    /// <summary>Null unless the job sets k-min. Its default for a query is every party, since all must answer.</summary>
+    public static int? NamedKMin(JobValues values) => values.IsGiven("k-min") ? values.KMin : null;
+
     public override Job Create(JobValues values)
     {
-        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], values.KMin);
+        var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values));
         return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name, Attempts);
     }
 
