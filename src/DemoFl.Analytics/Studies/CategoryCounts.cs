@@ -80,7 +80,9 @@ internal sealed class CategoryCounts(Study study, long[][] cells)
                 return [];
             }
 
-            rare.Add(Present.Except(rare).MinBy(RowsOf));
+            // The first category is the reference, and joins last.
+            int[] rest = [.. Present.Except(rare)];
+            rare.Add(rest.Skip(1).DefaultIfEmpty(rest[0]).MinBy(RowsOf));
         }
 
         return [.. Present.Except(rare).Select(level => new List<int> { level }).Append(rare).Where(group => group.Count > 0)];

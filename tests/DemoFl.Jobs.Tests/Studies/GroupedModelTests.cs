@@ -92,6 +92,16 @@ public sealed class GroupedModelTests : FolderTests
         Assert.Equal(isUnadjusted, (await Sites.AskAsync($"regression | {model}")).Notes.Contains(SiteStrata.Unadjusted));
 
     [Fact]
+    public async Task Strata_ANumericColumnNamedSite_DividesEachOwner() =>
+        Assert.Equal(
+            (await Sites.AskAsync("regression | formula=pain ~ arm + strata(I(week > 3)) | level=audited")).Column("coefficients", "p"),
+            (await Sites.AskAsync("regression | formula=pain ~ arm + strata(site) | derive=site = 7 * (week > 3) | level=audited")).Column(
+                "coefficients",
+                "p"
+            )
+        );
+
+    [Fact]
     public async Task Propensity_WithANodeOfRelease3_IsRefused()
     {
         Sites.HasRelease3Node = true;

@@ -66,7 +66,11 @@ internal sealed class DesignMatrix
 
     public bool HasIntercept => _columns is [{ Term: [] }, ..];
 
-    public IEnumerable<string> References => Variables.Where(v => v.HasLevels).Select(v => $"{v.Name} = {v.Levels[0]}");
+    /// <summary>The first category of each factor that some term leaves out.</summary>
+    public IEnumerable<string> References =>
+        from v in Enumerable.Range(0, Variables.Length)
+        where _columns.GroupBy(c => c.Term).Any(term => term.Key.IndexOf(v) is >= 0 and int at && term.All(c => c.Levels[at] > 0))
+        select $"{Variables[v].Name} = {Variables[v].Levels[0]}";
 
     /// <summary>Each term that no interaction contains, with the columns that remain without it, as in R's <c>drop1</c>.</summary>
     public IEnumerable<(string Term, int[] Remaining)> Droppable =>

@@ -19,12 +19,12 @@ internal sealed class FormulaGroups(ExpressionScope scope)
     /// <summary>The groups within sites, if any.</summary>
     public RowExpression? Unit => (Random ?? Cluster) is { Fields.IsEmpty: false } group ? group : null;
 
-    /// <summary>Whether the word site is taken for the owners although the schema has such a column.</summary>
+    /// <summary>Whether the groups named site are taken for the owners although the schema has such a column.</summary>
     public bool IgnoresSiteColumn { get; private set; }
 
     public bool IsEmpty => (Strata, Random, Cluster) is (null, null, null);
 
-    public IEnumerable<RowExpression> Variables => (Strata?.Factors ?? []).Append(Unit).OfType<RowExpression>();
+    public IEnumerable<RowExpression> Variables => (Strata?.Factors ?? []).Append(Strata?.Centre).Append(Unit).OfType<RowExpression>();
 
     /// <summary>Takes a part of the formula if it is one of these.</summary>
     /// <exception cref="ExpressionException">It is malformed, or contradicts another.</exception>
@@ -33,11 +33,12 @@ internal sealed class FormulaGroups(ExpressionScope scope)
         switch (syntax)
         {
             case { Kind: SyntaxKind.Call, Value: "strata" }:
-                IgnoresSiteColumn |= scope.Has(Site) && syntax.Operands.Any(factor => IsSite(factor) && !IsFactor(factor));
-                var factors = syntax
-                    .Operands.Where(factor => !IsSite(factor) || IsFactor(factor))
-                    .Select(f => scope.Bind(f).RequireGroups());
-                Strata = new SiteStrata([.. Strata?.Factors ?? [], .. factors]);
+                var factors = syntax.Operands.Where(factor => !IsSite(factor)).Select(factor => scope.Bind(factor).RequireGroups());
+
+                // A column named site may list several centres of one owner.
+                bool hasCentres = syntax.Operands.Any(IsSite) && scope.Has(Site);
+                var centre = hasCentres ? scope.BindGroup(Site) : Strata?.Centre;
+                Strata = new SiteStrata([.. Strata?.Factors ?? [], .. factors]) { Centre = centre };
                 break;
             case { Kind: SyntaxKind.Call, Value: "cluster", Operands: [var group] }:
                 Cluster = GroupOf(syntax, group) is { Fields.IsEmpty: false } within
@@ -70,9 +71,6 @@ internal sealed class FormulaGroups(ExpressionScope scope)
             return true;
         }
     }
-
-    /// <summary>A column named site may list several centres of one owner.</summary>
-    private bool IsFactor(Syntax name) => scope.Has(name.Value) && scope.BindGroup(name.Value).HasLevels;
 
     private RowExpression GroupOf(Syntax term, Syntax group)
     {

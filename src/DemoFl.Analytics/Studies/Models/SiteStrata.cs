@@ -9,6 +9,9 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 {
     public const string Unadjusted = "Not adjusted for site. If sites differ in outcome and exposure, add strata(site) to a formula.";
 
+    /// <summary>The schema's column named site, of any type; null if it has none.</summary>
+    public RowExpression? Centre { get; init; }
+
     /// <summary>The strata in words, such as "site and sex".</summary>
     public string Name => string.Join(" and ", Factors.Select(factor => factor.Name).Prepend("site"));
 
@@ -26,10 +29,10 @@ internal sealed record SiteStrata(RowExpression[] Factors)
     public RowGroups Of(StudyRows rows)
     {
         double[] keys = new double[rows.Count];
-        foreach (var factor in Factors)
+        foreach (var factor in Factors.Append(Centre).OfType<RowExpression>())
         {
-            // Renumbering after each factor keeps the keys small.
-            keys = [.. RowGroups.By(keys).IndexOf.Zip(rows[factor], (before, level) => ((double)before * factor.Levels.Length) + level)];
+            // Renumbering both keeps the keys small.
+            keys = [.. RowGroups.By(keys).IndexOf.Zip(RowGroups.By(rows[factor]).IndexOf, (a, b) => ((double)a * rows.Count) + b)];
         }
 
         return RowGroups.By(keys);

@@ -41,7 +41,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         var outcome = _outcome.Oriented(study);
         long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
         var design = await DesignAsync(study);
-        if (Strata.Factors is not [])
+        if (Strata is not { Factors: [], Centre: null })
         {
             await Strata.CountAsync(study, design.Columns.Length, rows =>
                 stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0)
@@ -79,7 +79,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
         LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
         var (sums, weights, starts) = (new LikelihoodSums(columns.Length), WeightsOf(rows), outcome.StartsOf(rows));
         var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids) : null;
-        foreach (int[]? stratum in Strata.Factors is [] ? [null] : (int[]?[])Strata.Of(rows).Rows)
+        foreach (int[]? stratum in Strata is { Factors: [], Centre: null } ? [null] : (int[]?[])Strata.Of(rows).Rows)
         {
             double[] Part(double[] values) => stratum is null ? values : Array.ConvertAll(stratum, row => values[row]);
             var likelihood = new EfronLikelihood(Part(times), Part(events), Part(weights), Part(predictor), Array.ConvertAll(columns, Part))
