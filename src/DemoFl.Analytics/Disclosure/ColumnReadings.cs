@@ -97,6 +97,11 @@ internal sealed class ColumnReadings
             {
                 pins.Add(new ReadingPin(reading));
             }
+            else if (!pins.Pins.Exists(pin => pin.Reading.Column == reading.Column) && Array.Exists(_accepted, reading.Widens))
+            {
+                // Only once, because a series of wider bounds could find a value that has been added since.
+                pins.Add(new ReadingPin(reading));
+            }
             else if (Holds(request.Id))
             {
                 pins.Add(new ReadingPin(reading, request.Id));

@@ -61,9 +61,9 @@ internal static class DisclosurePreview
                 + $"{Columns(found)} of {Rows(found)} of your rows."
             ),
             .. ByQuestions(test.CloseGroups(minRows, includesPooled: true), found =>
-                $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by "
+                $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by as few as "
                 + $"{found.Min(e => e.Rows)} of your rows. "
-                + $"That reveals the totals of {Columns(found)} over those rows. A few missing values are the usual cause."
+                + $"That reveals the totals of {Columns(found)} over them."
             ),
             .. ByQuestions(test.Alone(), found =>
                 $"{Names(found)} singles out {Rows(found)} of your rows. That reveals their {Columns(found)}, unless other sites have "

@@ -71,6 +71,6 @@ internal sealed class Propensity
 
         Weight = weight;
         return $"Weighted by the inverse probability of treatment, from {Model.Question.Formula}; the effective sample size is "
-            + $"{sums[1] * sums[1] / sums[2]:N0}. Errors are robust, and take the weights as known.";
+            + $"{sums[1] * sums[1] / sums[2]:N0}. Any weighted errors are robust, and take the weights as known.";
     }
 }

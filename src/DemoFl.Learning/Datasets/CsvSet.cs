@@ -122,19 +122,29 @@ internal sealed class CsvSet
     public SchemaRows OpenRows(TableTask task) => SchemaRows.Open(_path, task.Schema, MappingTo(task), _options);
 
     /// <summary>The data source for statistics, restricted to the columns that the owner allows.</summary>
-    public OwnerTableSource Source(DatasetLimits limits) => new(_path, (schema, fields) =>
+    public OwnerTableSource Source(DatasetLimits limits)
+    {
+        return new OwnerTableSource(_path, Open) { OpenUnmapped = OpenUnmapped };
+
+        SchemaRows Open(TableSchema schema, IReadOnlyList<int> fields)
         {
             var mapping = MappingTo(schema);
-            return
-                limits.Columns is { } allowed
-                && fields
-                    .Select(f => schema.Fields[f].Name)
-                    .Select(f => mapping.Of(f).Column ?? f)
-                    .FirstOrDefault(c => !allowed.Contains(c))
-                    is { } barred
-                ? throw new NoAnswerException($"its owner does not let the column '{barred}' be read")
-                : SchemaRows.Open(_path, schema, mapping, _options, [.. fields]);
-        }) { OpenUnmapped = schema => schema.Fields.FirstOrDefault(f => limits.Columns?.Contains(f.Name) == false) is { } barred ? throw new NoAnswerException($"its owner does not let the column '{barred.Name}' be read") : SchemaRows.Open(_path, schema, options: MappedOptions()) };
+            Require(fields.Select(f => schema.Fields[f].Name).Select(f => mapping.Of(f).Column ?? f));
+            return SchemaRows.Open(_path, schema, mapping, _options, [.. fields]);
+        }
+
+        SchemaRows OpenUnmapped(TableSchema schema)
+        {
+            Require(schema.Fields.Select(f => f.Name));
+            return SchemaRows.Open(_path, schema, options: MappedOptions());
+        }
+
+        void Require(IEnumerable<string> columns)
+        {
+            if (columns.FirstOrDefault(c => limits.Columns?.Contains(c) == false) is { } barred)
+                throw new NoAnswerException($"its owner does not let the column '{barred}' be read");
+        }
+    }
 
     /// <summary>The format options, completed by those saved in the mapping.</summary>
     private TableOptions MappedOptions() => _mapping.Length == 0 ? _options : TableMapping.Read(_mapping).Complete(_options);

@@ -37,8 +37,8 @@ internal static class EventWords
 
         // "No live birth" and "no remission" negate a good outcome, which may itself be the event. "Non-survivor" is clear.
         string[] plain = one.Length < other.Length ? one : other;
-        bool isGood = Outcomes.SignOf(plain) < 0 || (plain.Length > 1 && Vital.SignOf(plain) < 0);
-        if (isGood && !plain.Contains("censored") && (Negates(one, other) || Negates(other, one)))
+        bool isGood = plain.Contains("remission") || (plain.Length > 1 && Vital.SignOf(plain) < 0);
+        if (isGood && (Negates(one, other) || Negates(other, one)))
         {
             return null;
         }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace DemoFl.Tables;
@@ -38,6 +39,13 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
 
     public bool IsSameAs(ColumnReading other) => Column == other.Column && !ChangesFrom(other).Any();
 
+    /// <summary>Whether it only admits more than another, as a draft does once other owners have extended it.</summary>
+    public bool Widens(ColumnReading other) =>
+        Column == other.Column
+        && Properties
+            .Keys.Union(other.Properties.Keys)
+            .All(name => IsWider(name, other.Properties.GetValueOrDefault(name, []), Properties.GetValueOrDefault(name, [])));
+
     /// <summary>The properties in one line.</summary>
     public string Describe() => string.Join("; ", Properties.Select(p => $"{p.Key} {Shown(p.Value)}"));
 
@@ -48,6 +56,20 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
         let now = Properties.GetValueOrDefault(name, [])
         where !before.SequenceEqual(now)
         select Change(name, before, now);
+
+    private static bool IsWider(string name, string[] before, string[] now) =>
+        before.SequenceEqual(now)
+        || (name, before, now) switch
+        {
+            ("minimum" or "maximum", _, []) or ("rareAs", [], _) or ("type", ["integer"], ["number"]) => true,
+            ("minimum", [var a], [var b]) => NumberOf(b) < NumberOf(a),
+            ("maximum", [var a], [var b]) => NumberOf(b) > NumberOf(a),
+            ("categories", [_, ..], _) => !before.Except(now).Any(),
+            ("missingValues", _, _) => !before.Except(now).Any() && now.Except(before).All(MissingCodes.IsWord),
+            _ => false,
+        };
+
+    private static double NumberOf(string bound) => double.Parse(bound, CultureInfo.InvariantCulture);
 
     private static string Change(string name, string[] before, string[] now)
     {

@@ -66,7 +66,7 @@ internal sealed class ReadingSurvey
 
     private IEnumerable<string> Concerns()
     {
-        if (IdentifierFinder.IsLikeOne(_tally, isFirst: _rows.PositionOf(_field) == 0))
+        if (IdentifierFinder.IsLikeOne(_tally, isFirst: _rows.PositionOf(_field) == 0 && Field.Type != FieldType.Number))
         {
             yield return "The column looks like an identifier.";
         }

@@ -115,6 +115,9 @@ class Node:
         while not event.wait(POLL_SECONDS):
             if time.monotonic() >= deadline:
                 raise TimeoutError(f"node {self.name} is still running after {timeout} s")
+        # The thread frees the trainer last. PyTorch aborts the process if that coincides with the interpreter's exit.
+        if self._ended.is_set() and threading.current_thread() is not self._thread:
+            self._thread.join()
         if self._error is not None:
             raise self._error
 

@@ -2,8 +2,9 @@
 
     python3 fedavg_check.py [CASE ...] [--parties 3] [--rounds 20]
 
-The error is the largest in any tensor and round, beyond float32 rounding, relative to the weighted mean of the parties' largest changes
-in that round or the one before. The exit code is 1 if it exceeds 1e-5, or 1e-4 with more than ten parties.
+The error is the largest in any tensor and round, beyond float32 rounding and the parties' dither of half a float32 step. It is relative
+to the weighted mean of the parties' largest changes in that round or the one before. The exit code is 1 if it exceeds 1e-5, or 1e-4 with
+more than ten parties.
 """
 
 import argparse
@@ -40,12 +41,13 @@ class RecordingTrainer(PyTorchTrainer):
 
 
 def compare(before: Parameters, after: Parameters, updates: List[Update]) -> Dict[str, Tuple[float, float]]:
-    """For each tensor: the error beyond float32 rounding, and the weighted mean of the parties' largest changes."""
+    """For each tensor: the error beyond float32 rounding and dither, and the weighted mean of the parties' largest changes."""
     counts, result = [update.sample_count for update in updates], {}
     for name, start in before.items():
         changes = np.array([update.parameters[name].astype(np.float64) - start for update in updates])
         expected = start + np.average(changes, axis=0, weights=counts)
-        error = np.abs(after[name] - expected) - np.spacing(np.abs(after[name])) / 2
+        dither = np.average([np.spacing(np.abs(update.parameters[name])) / 2 for update in updates], axis=0, weights=counts)
+        error = np.abs(after[name] - expected) - np.spacing(np.abs(after[name])) / 2 - dither
         result[name] = float(error.max()), float(np.average([np.abs(change).max() for change in changes], weights=counts))
     return result
 

@@ -21,7 +21,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     [Fact]
     public void Declarations_OfExactSumsThatAreRevealed_HaveATestHere() =>
         Assert.Equal(
-            ["cox", "histogram", "regression", "statistics", "survival", "table-one", "training", "trees"],
+            ["cox", "histogram", "regression", "statistics", "study", "survival", "table-one", "training", "trees"],
             Declarations.All.Where(d => d is { SumsStaySecret: false, OwnLayout: null }).Select(d => d.Task).Distinct().Order()
         );
 
@@ -140,6 +140,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["SurvivalOutcome"] = ("survival cox", "cell sizes"),
             ["TimeGrid"] = ("survival", "cell sizes"),
             ["ExitCounts"] = ("survival", "events and censored rows"),
+            ["CoxAnalysis"] = ("cox", "strata"),
             ["SiteStrata"] = ("glm cox", "strata"),
             ["Heterogeneity"] = ("glm cox", "heterogeneity"),
             ["LinearMixedFit"] = ("glm", "at each step"),

@@ -39,7 +39,8 @@ public sealed class EveryHostTests : IDisposable
             string[] job = [.. common.Concat(own).Append(data).SelectMany(setting => new[] { "--set", setting })];
             using var local = Demofl.Start(["run", "--folder", _folder[$"run-{number}"], .. job]);
             string[][] folders = await Task.WhenAll(
-                ServerAsync(console, $"server-{number}", job),
+                // A node with a disclosure log would wait for its owner to approve a plan.
+                ServerAsync(console, $"server-{number}", job, sample.Task == "study" ? ["--no-book"] : []),
                 SubmitAsync(console, service, "service", number + 1, job),
                 SubmitAsync(console, cluster, "cluster", number + 1, job),
                 InstitutionsAsync(console, institutions, $"institution-{number}", job)
@@ -133,12 +134,12 @@ public sealed class EveryHostTests : IDisposable
         return [Directory.GetDirectories(_folder[$"{host}-{server}/jobs"], "0*").Order().ElementAt(number - 1)];
     }
 
-    private async Task<string[]> ServerAsync(SharedConsole console, string host, string[] job)
+    private async Task<string[]> ServerAsync(SharedConsole console, string host, string[] job, string[] nodeOptions)
     {
         int port = ReservedPorts.ForRestarts();
         var server = console.Start(["server", "--port", $"{port}", "--folder", _folder[host], .. job]);
         await console.LineAsync($"http://127.0.0.1:{port}");
-        await console.SucceedAsync([server, .. Nodes(console, host, $"http://127.0.0.1:{port}")]);
+        await console.SucceedAsync([server, .. Nodes(console, host, $"http://127.0.0.1:{port}", nodeOptions)]);
         return [_folder[host]];
     }
 

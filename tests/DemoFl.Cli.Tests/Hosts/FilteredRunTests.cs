@@ -56,7 +56,7 @@ public sealed class FilteredRunTests : FolderTests
         {
             string data = Folder.Write($"{name}-{i}.csv", string.Join('\n', rows.Where(keeps).Prepend(lines[0])));
             string[] own = ["--name", $"p{i}", "--keys", Folder[$"{name}-keys"], "--data", data, "--policy", Folder["policy.yaml"]];
-            string[] allowed = ["--allow", "trees", "--allow", "joint-trees"];
+            string[] allowed = ["--allow", "trees", "--allow", "joint-trees", "--dither=none"];
             running.Add(console.Start(["node", "--server", $"http://127.0.0.1:{port}", .. own, .. allowed]));
         }
 

@@ -44,7 +44,7 @@ public sealed class PolicyReaderTests : FolderTests
     {
         foreach (string value in good)
         {
-            Assert.Equal((key, value) is ("standardize", "true") or ("hybrid-keys", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
+            Assert.Equal((key, value) is ("standardize" or "plans", "true") or ("hybrid-keys", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 
         foreach (string value in bad)

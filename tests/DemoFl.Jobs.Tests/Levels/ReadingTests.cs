@@ -164,6 +164,19 @@ public sealed class ReadingTests : FolderTests
         Assert.Contains(Request, await Sites.RefusalAsync("table-one columns=load"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(120, true)]
+    [InlineData(99, false)]
+    public async Task Ask_AfterTheOwnersDraftWasChanged_IsAnsweredOnlyIfItIsWiderAndOnlyOnce(int maximum, bool isAnswered)
+    {
+        ColumnReadings.Accept(Sites.SourceOf(0), Use(Bounded(100), Load), [0]);
+        Use(Bounded(maximum), Load);
+
+        Assert.Equal(isAnswered, await Record.ExceptionAsync(() => Sites.AskAsync(Ages)) is null);
+        Use(Bounded(130), Load);
+        Assert.Equal(!isAnswered, await Record.ExceptionAsync(() => Sites.AskAsync(Ages)) is null);
+    }
+
     [Fact]
     public void Read_InARunOfAnEarlierRelease_NeedsNoApproval()
     {

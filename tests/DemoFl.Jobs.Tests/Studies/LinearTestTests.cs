@@ -121,13 +121,14 @@ public sealed class LinearTestTests : FolderTests
     [Fact]
     public async Task Request_ForAnotherRule_ShowsAllThatItsApprovalWaives()
     {
+        const string Question = "regression | formula=load ~ infected + treated";
         await Sites.AskAsync("regression | formula=load ~ sex | min-rows=20");
 
-        Assert.Contains(
-            "--min-rows 20",
-            await Sites.RefusalAsync("regression | formula=load ~ infected + treated"),
-            StringComparison.Ordinal
-        );
+        // These sites are asked in turn, so the second sees the question once the first has approved it.
+        await Sites.RefusalAsync(Question);
+        Approve(site: 0);
+
+        Assert.Contains("--min-rows 20", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
         Assert.Contains("singles out 1 of your rows", Assert.Single(Sites.SourceOf(1).Requests.All).Details[^1], StringComparison.Ordinal);
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using DemoFl.Analytics.Plans;
 using DemoFl.Analytics.Studies;
 using DemoFl.Jobs.Tests.Levels;
@@ -67,6 +68,36 @@ public sealed class PlanTests : FolderTests
         Assert.Equal(Other, await Sites.RefusalAsync(other, announced: Plan));
         Assert.Equal("its owner has not approved the plan", await Sites.RefusalAsync(other));
         Assert.Empty(Sites.Sums);
+    }
+
+    [Fact]
+    public async Task Run_AfterAnotherPlanMakesItRevealARow_NeedsApprovalAgain()
+    {
+        const string First = "sites: [north, east, south, west]\nquestions: {model: {task: regression, formula: y ~ sex}}",
+            Second = $"where: age < 90\n{First}";
+        Sites.Hospitals.Rows[0].Add("99,,cook,f,50");
+        Sites.Decide(First);
+        Sites.Decide(Second);
+        await Sites.RunAsync(First);
+
+        Assert.Contains("needs approval again", await Sites.RefusalAsync(Second), StringComparison.Ordinal);
+        Assert.Contains("of 1 of your rows", Sites.Request(Second, site: 0).Details[^1], StringComparison.Ordinal);
+        Sites.Decide(Second, only: 0);
+        await Sites.RunAsync(Second);
+        await Sites.RunAsync(First);
+    }
+
+    [Fact]
+    public async Task Deny_AfterARun_WithdrawsThePlansReadings()
+    {
+        Sites.Decide(Plan);
+        await Sites.RunAsync(Plan);
+        var changed = Tables.TableSchema.Parse(Encoding.UTF8.GetBytes(Hospitals.Schema.Replace("120", "130", StringComparison.Ordinal)));
+        string Line() => Learning.ColumnReadings.Describe(Sites.Hospitals.SourceOf(0), changed, [0])[0];
+
+        Assert.Contains("is read differently", Line(), StringComparison.Ordinal);
+        Sites.Decide(Plan, RequestState.Denied);
+        Assert.DoesNotContain("is read differently", Line(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,6 +42,8 @@ public sealed class OrderTests : ValueTests
     [InlineData("1|2")]
     [InlineData("dead|unknown")]
     [InlineData("alive|dead|lost")]
+    [InlineData("Live birth|No live birth")]
+    [InlineData("No remission|Remission")]
     public void EventByWords_UnclearWords_IsNull(string categories) => Assert.Null(Field(categories).EventByWords);
 
     [Theory]
