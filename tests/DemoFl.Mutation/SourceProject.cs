@@ -38,7 +38,9 @@ internal sealed class SourceProject
 
         var project = XDocument.Load(Path.Combine(root, folder, $"{Name}.csproj"));
         var usings = ImplicitUsings.Concat(project.Descendants("Using").Select(u => u.Attribute("Include")!.Value));
-        var global = CSharpSyntaxTree.ParseText(string.Concat(usings.Select(u => $"global using {u};\n")), Language);
+        var friends = project.Descendants("InternalsVisibleTo").SelectMany(f => f.Attribute("Include")!.Value.Split(';'))
+            .Select(name => $"[assembly: System.Runtime.CompilerServices.InternalsVisibleTo(\"{name}\")]\n");
+        var global = CSharpSyntaxTree.ParseText(string.Concat(usings.Select(u => $"global using {u};\n").Concat(friends)), Language);
         bool program = project.Descendants("OutputType").Any(o => o.Value == "Exe");
         var options = new CSharpCompilationOptions(
             program ? OutputKind.ConsoleApplication : OutputKind.DynamicallyLinkedLibrary, optimizationLevel: OptimizationLevel.Release,

@@ -117,7 +117,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             before.Plan.Schema != _plan.Schema ? "The schema has changed." : null,
             NotesOf(before.Plan) != NotesOf(_plan) ? "The schema's labels or orders of categories have changed." : null,
         ];
-        string[] known = rows > 0 ? [] : Disclosures(before, versionBefore);
+        string[] known = rows > 0 ? [] : [.. Disclosures(before, versionBefore).Intersect(earlier.Disclosures ?? [])];
         return
         [
             .. summary.OfType<string>(),

@@ -52,7 +52,7 @@ internal static class HelpText
             : option.Name.EndsWith("-port", StringComparison.Ordinal) ? "PORT"
             : type == typeof(double) || type == typeof(decimal) ? "NUMBER"
             : type.IsPrimitive ? "N"
-            : option.Name.TrimStart('-').ToUpperInvariant();
+            : option.Name.Split('-')[^1].ToUpperInvariant();
     }
 
     private static string Explain(Option option)

@@ -3,6 +3,8 @@ namespace DemoFl.Tables;
 /// <summary>Widens a numeric field until it accepts another owner's values. Doubtful values add a question.</summary>
 internal static class NumberExtension
 {
+    private const double OtherUnitRatio = 10;
+
     /// <param name="field">The field.</param>
     /// <param name="survey">The owner's file.</param>
     /// <param name="index">The field's index.</param>
@@ -70,6 +72,14 @@ internal static class NumberExtension
         SchemaField Asked(SchemaField widened, Func<double, bool> isBeyond, string key, double bound)
         {
             double[] beyond = [.. numbers.Values.Where(isBeyond)];
+            if (key == "maximum" && bound > 0 && numbers.Values.All(v => v == 0 || v > OtherUnitRatio * bound))
+            {
+                return widened.Asking(
+                    $"All of one table's values lie far beyond {MissingCodes.Text(bound)}, and count as written. If they have another "
+                        + $"unit, as durations in seconds do, state the \"unit\" and set \"{key}\" back to {MissingCodes.Text(bound)}."
+                );
+            }
+
             var within = numbers.Without([.. numbers.Values.Where(v => field.IsBelow(v) || field.IsAbove(v))]);
             return
                 beyond.Length < FieldDraft.LeastRows

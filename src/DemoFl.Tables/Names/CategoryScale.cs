@@ -55,6 +55,7 @@ internal static partial class CategoryScale
         {
             bool hasZero = index < 2 && categories.Count > 2;
             Rank?[] ranks = [.. categories.Select(c => hasZero && Zeros.Contains(NameKey.Of(c)) ? Rank.Zero : scale(c.Trim()))];
+            ranks = InOneUnit(ranks);
             if (
                 ranks.All(r => r is not null)
                 && ranks.Select(r => r!.Scale).Where(s => s.Length > 0).Distinct().Count() <= 1
@@ -69,6 +70,16 @@ internal static partial class CategoryScale
     }
 
     public static bool AreStages(string one, string other) => StageOf(one) is not null && StageOf(other) is not null;
+
+    /// <summary>An amount without a unit has that of the others, and has no rank if theirs differ.</summary>
+    private static Rank?[] InOneUnit(Rank?[] ranks) =>
+        ranks.Select(r => r?.UnitSize).OfType<double>().Distinct().Count() <= 1
+            ? ranks
+            : Array.ConvertAll(ranks, r =>
+                r is { UnitSize: { } size } ? r with { Value = r.Value * size }
+                : r is { Value: <= 0 } ? r
+                : null
+            );
 
     private static Rank? GradeOf(string[] grades, string category) =>
         string.Join(' ', NameKey.Of(category).Split(' ').Where(w => w is not ("risk" or "grade"))) is var grade
@@ -104,8 +115,9 @@ internal static partial class CategoryScale
 
         string digits = parts["number"].Value.Replace('−', '-'),
             symbol = parts["unit"].Captures.FirstOrDefault()?.Value ?? "";
+        bool isAmbiguous = GroupedByPoints().IsMatch(digits);
         digits = Grouped().IsMatch(digits) ? digits.Replace(",", "", StringComparison.Ordinal) : digits.Replace(',', '.');
-        if (!double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out double value))
+        if (isAmbiguous || !double.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out double value))
         {
             return null;
         }
@@ -113,8 +125,8 @@ internal static partial class CategoryScale
         int side = parts["below"].Success ? -1 : (parts["above"].Success ? 2 : (parts["band"].Success ? 1 : 0));
         return Unit.Find(symbol) switch
         {
-            _ when symbol is "k" or "K" => new Rank("", value * 1000, side),
-            { } unit => new Rank(unit.Measures, value * unit.Size, side),
+            _ when symbol is "k" or "K" or "M" => new Rank("k", value * (symbol is "M" ? 1e6 : 1e3), side),
+            { } unit => new Rank(unit.Measures, value, side) { UnitSize = unit.Size },
             _ => new Rank(symbol.ToLowerInvariant().TrimEnd('s'), value, side),
         };
     }
@@ -132,6 +144,9 @@ internal static partial class CategoryScale
     [GeneratedRegex(@"^-?[1-9][0-9]{0,2}(,[0-9]{3})+(\.[0-9]+)?$", Options)]
     private static partial Regex Grouped();
 
+    [GeneratedRegex(@"^-?[1-9][0-9]{0,2}\.[0-9]{3}$", Options)]
+    private static partial Regex GroupedByPoints();
+
     [GeneratedRegex(
         @"^((?<scale>stage|stadium|stade|grade?|class|level|phase|tier|nyha|ecog|asa|figo|quartile|quintile|day|week|month|year|visit"
             + @"|cycle|dose)[ _]?|(?<scale>y?[cp]?[TNM]|[GQF])(?=[0-9]))?(?<number>[0-9]{1,4}|[IVX]{1,4})(?<sub>[A-D][1-3]?)?$",
@@ -145,5 +160,8 @@ internal static partial class CategoryScale
     private sealed record Rank(string Scale, double Value, double Within)
     {
         public static Rank Zero { get; } = new("", double.NegativeInfinity, 0);
+
+        /// <summary>The size of the value's unit; null without a known unit.</summary>
+        public double? UnitSize { get; init; }
     }
 }

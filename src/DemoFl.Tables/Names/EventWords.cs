@@ -96,8 +96,15 @@ internal static class EventWords
             return signs.Where(s => s != 0).Distinct().ToArray() is [var sign] ? sign : 0;
         }
 
-        private static bool IsNegated(string[] words, int at) =>
-            words.Take(at).Any(w => w == "free" || Negations.Contains(w)) || words.ElementAtOrDefault(at + 1) is "free" or "frei";
+        /// <summary>A negation of an outcome does not extend to the vital status, as in "no evidence of disease, alive".</summary>
+        private bool IsNegated(string[] words, int at)
+        {
+            var before = Enumerable.Range(0, at).Where(i => words[i] != "longer").TakeLast(this == Vital ? 1 : at);
+            return before.Any(i => Negations.Contains(words[i]) || IsFreeOf(i))
+                || (words.ElementAtOrDefault(at + 1) is "free" or "frei" && !IsFreeOf(at + 1));
+
+            bool IsFreeOf(int i) => words[i] == "free" && words.ElementAtOrDefault(i + 1) is "of" or "from";
+        }
 
         private int SignOf(string word) =>
             word switch

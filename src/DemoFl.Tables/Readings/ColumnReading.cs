@@ -42,6 +42,7 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
     /// <summary>Whether it only admits more than another, as a draft does once other owners have extended it.</summary>
     public bool Widens(ColumnReading other) =>
         Column == other.Column
+        && !Properties.GetValueOrDefault("missingValues", []).Intersect(other.Properties.GetValueOrDefault("categories", [])).Any()
         && Properties
             .Keys.Union(other.Properties.Keys)
             .All(name => IsWider(name, other.Properties.GetValueOrDefault(name, []), Properties.GetValueOrDefault(name, [])));
@@ -61,7 +62,7 @@ internal sealed record ColumnReading(string Column, Dictionary<string, string[]>
         before.SequenceEqual(now)
         || (name, before, now) switch
         {
-            ("minimum" or "maximum", _, []) or ("rareAs", [], _) or ("type", ["integer"], ["number"]) => true,
+            ("minimum" or "maximum", _, []) or ("rareAs", [], [DoubtfulValues.Other]) or ("type", ["integer"], ["number"]) => true,
             ("minimum", [var a], [var b]) => NumberOf(b) < NumberOf(a),
             ("maximum", [var a], [var b]) => NumberOf(b) > NumberOf(a),
             ("categories", [_, ..], _) => !before.Except(now).Any(),

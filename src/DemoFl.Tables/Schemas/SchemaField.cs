@@ -92,13 +92,13 @@ public sealed record SchemaField(string Name, FieldType Type)
     internal ImmutableArray<string> CategoryLabels => [.. Levels.Select(level => SchemaFile.LabelOf(Source, level) ?? level)];
 
     /// <summary>
-    /// Whether the categories are ordinal: the schema file's <c>categoriesOrdered</c>, or else whether they are listed as a scale. A
-    /// category of rare values has no rank. Not part of the canonical form.
+    /// Whether the categories are ordinal: the schema file's <c>categoriesOrdered</c>, or else whether three or more are listed as a
+    /// scale. A category of rare values has no rank. Not part of the canonical form.
     /// </summary>
     internal bool IsOrdered =>
         Source.Annotation("categoriesOrdered") is { ValueKind: JsonValueKind.True or JsonValueKind.False } declared
             ? declared.GetBoolean() && double.IsNaN(RareValue)
-            : CategoryScale.IsListedInOrder(CategoryLabels);
+            : Levels.Length > 2 && CategoryScale.IsListedInOrder(CategoryLabels);
 
     /// <summary>Of two categories, the index of the one that their labels or values clearly mark as the event; otherwise null.</summary>
     internal int? EventByWords => EventWords.Of(CategoryLabels) ?? EventWords.Of(Levels);

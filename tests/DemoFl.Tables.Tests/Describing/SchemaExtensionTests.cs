@@ -58,6 +58,15 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.StartsWith("This table does not fit yet", Assert.Single(extension.Notes), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Of_DurationsInAFieldWithoutAUnit_AsksForTheUnit()
+    {
+        var stays = new TableSchema([new("stay", FieldType.Number) { Minimum = 0, Maximum = 50 }]);
+        string table = Rows.Of("stay,note", 40, i => $"{i} days 00:00:00,x");
+        var field = SchemaExtension.Of(Folder.Write("stays.csv", table), stays).Schema.Fields[0];
+        Assert.StartsWith("All of one table's values lie far beyond 50,", field.Question, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(900, null)]
     [InlineData(90_000, "A few values lie far beyond 500")]
