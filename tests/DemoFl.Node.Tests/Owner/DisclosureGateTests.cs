@@ -23,9 +23,9 @@ public sealed class DisclosureGateTests : FolderTests
     };
 
     [Theory]
-    [InlineData(null, "Training ByName Release2 Strict Dp")]
-    [InlineData("audited", "Training ByName Audited Strict Dp")]
-    [InlineData("strict", "Training ByName Strict Dp")]
+    [InlineData(null, "Training ByName Release2 Strict Dp Approved")]
+    [InlineData("audited", "Training ByName Audited Strict Dp Approved")]
+    [InlineData("strict", "Training ByName Strict Dp Approved")]
     [InlineData("dp", "Dp")]
     public void Level_OfAnOwner_AcceptsItselfAndStrongerOnes(string? level, string accepted)
     {

@@ -75,8 +75,8 @@ public sealed class CategoryTests : ValueTests
     [Theory]
     [InlineData("north|north|east", 9, true)]
     [InlineData("north|north|east", 10, false)]
-    [InlineData("north|east|west", 9, false)]
-    public void Read_RareAs_AcceptsOnlyAMinorityOfRareValues(string cells, int times, bool fits)
+    [InlineData("south|east|west", 9, false)]
+    public void Read_RareAs_AcceptsRareValuesUnlessNearlyAllAre(string cells, int times, bool fits)
     {
         var (path, schema) = (Column(cells, times), Schema("'categories': ['north', 'rest'], 'rareAs': 'rest'"));
         Assert.Equal(fits, TableCheck.Of(path, schema).Fits);
