@@ -73,13 +73,14 @@ internal static partial class CategoryScale
 
     /// <summary>An amount without a unit has that of the others, and has no rank if theirs differ.</summary>
     private static Rank?[] InOneUnit(Rank?[] ranks) =>
-        ranks.Select(r => r?.UnitSize).OfType<double>().Distinct().Count() <= 1
-            ? ranks
-            : Array.ConvertAll(ranks, r =>
-                r is { UnitSize: { } size } ? r with { Value = r.Value * size }
+        ranks.Select(r => r?.UnitSize).OfType<double>().Distinct().Count() <= 1 ? ranks : Array.ConvertAll(ranks, r => r
+                    is { UnitSize: { } size }
+                    ? r with
+                    {
+                        Value = r.Value * size,
+                    }
                 : r is { Value: <= 0 } ? r
-                : null
-            );
+                : null);
 
     private static Rank? GradeOf(string[] grades, string category) =>
         string.Join(' ', NameKey.Of(category).Split(' ').Where(w => w is not ("risk" or "grade"))) is var grade

@@ -60,6 +60,11 @@ internal static class WeightedBalance
             Columns = ["variable", .. by.Levels.Select((_, group) => study.Labels.Of(by, group)), "SMD"],
             Rows = printed,
         };
-        return table with { Tables = [.. table.Tables, balance], Shown = [.. table.Shown!, shown], Notes = [.. table.Notes, "The first table and its tests are not weighted."] };
+        return table with
+        {
+            Tables = [.. table.Tables, balance],
+            Shown = [.. table.Shown!, shown],
+            Notes = [.. table.Notes, "The first table and its tests are not weighted."],
+        };
     }
 }
