@@ -119,7 +119,7 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
 
     private string? RefusalOf(RowFilter? filter, SchemaRows rows, CancellationToken cancellation)
     {
-        if (filter is null)
+        if (filter is null || source.IsOwnJob)
         {
             return null;
         }

@@ -32,6 +32,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Whether a question that would expose rows needs the owner's approval.</summary>
     internal bool AsksOwner => KeepsBook && !IsAudited;
 
+    /// <summary>Whether the owner has started the job, as an institution does, and has thereby approved its filter.</summary>
+    internal bool IsOwnJob { get; init; }
+
     /// <summary>Tells the owner of a new request.</summary>
     internal Action<OwnerRequest>? OnRequest { get; init; }
 

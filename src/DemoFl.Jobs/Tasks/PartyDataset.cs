@@ -14,7 +14,7 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     public string Author { get; init; } = "";
 
     /// <summary>The table for a <see cref="QueryLog"/>.</summary>
-    public OwnerTableSource LoggedSource() => Source() with { Author = Author, KeepsBook = KeepsBook };
+    public OwnerTableSource LoggedSource() => Source() with { Author = Author, KeepsBook = KeepsBook, IsOwnJob = IsOwnJob };
 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
     public string? Filter { get; init; }
@@ -22,10 +22,13 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The study plan that the job announced; null for none.</summary>
     public PlanOffer? Plan { get; init; }
 
-    /// <summary>The same dataset for a job that its owner has started, and whose plan therefore needs no further approval.</summary>
+    private bool IsOwnJob { get; init; }
+
+    /// <summary>The same dataset for a job that its owner has started, whose plan or filter therefore needs no approval.</summary>
     public PartyDataset ForOwnJob(JobValues job, string site, Action<string> tell) =>
         this with
         {
+            IsOwnJob = true,
             Filter = job.TextOf(CohortKeys.Where),
             Plan = job.Task.PlanOf(job) is { } plan ? new PlanOffer(plan, site) { NeedsApproval = false, Tell = tell } : null,
         };

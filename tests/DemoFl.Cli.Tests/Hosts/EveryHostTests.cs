@@ -39,8 +39,8 @@ public sealed class EveryHostTests : IDisposable
             string[] job = [.. common.Concat(own).Append(data).SelectMany(setting => new[] { "--set", setting })];
             using var local = Demofl.Start(["run", "--folder", _folder[$"run-{number}"], .. job]);
             string[][] folders = await Task.WhenAll(
-                // A node with a disclosure log would wait for its owner to approve a plan.
-                ServerAsync(console, $"server-{number}", job, sample.Task == "study" ? ["--no-book"] : []),
+                // A node with a disclosure log would wait for its owner to approve a plan or a filter.
+                ServerAsync(console, $"server-{number}", job, sample.NeedsApproval ? ["--no-book"] : []),
                 SubmitAsync(console, service, "service", number + 1, job),
                 SubmitAsync(console, cluster, "cluster", number + 1, job),
                 InstitutionsAsync(console, institutions, $"institution-{number}", job)

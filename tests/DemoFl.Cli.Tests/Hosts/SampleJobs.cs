@@ -7,6 +7,8 @@ internal sealed record SampleJob(string Task, params string[] Settings)
 
     /// <summary>The result columns to compare, for a task that adds noise to the others; null for all.</summary>
     public string[]? ExactColumns { get; init; }
+
+    public bool NeedsApproval => Settings.Any(setting => setting.Contains("where", StringComparison.Ordinal));
 }
 
 /// <summary>Small jobs, at least one for each task, and their dataset.</summary>
