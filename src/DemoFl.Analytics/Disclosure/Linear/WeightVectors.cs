@@ -104,7 +104,10 @@ internal sealed class WeightVectors
             foreach (var ((mask, factors), column) in _vectors.Values.Zip(block))
             {
                 masks[mask].CopyTo(column, 0);
-                Array.ForEach(factors, factor => factor.Multiply(column, values[factor.Variable]));
+                foreach (var factor in factors)
+                {
+                    factor.Multiply(column, values[factor.Variable]);
+                }
             }
 
             return block;
