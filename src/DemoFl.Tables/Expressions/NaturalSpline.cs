@@ -2,7 +2,7 @@ namespace DemoFl.Tables.Expressions;
 
 /// <summary>
 /// A basis of the cubic splines that are linear beyond their outer knots, without the constant. It is the one that R's <c>ns</c> uses:
-/// B-splines, rotated by Householder reflections so that the second derivatives at the ends vanish.
+/// B-splines, rotated by Householder reflections so that the second derivatives at the ends are zero.
 /// </summary>
 internal sealed class NaturalSpline
 {
