@@ -9,8 +9,8 @@ public readonly record struct Hash256 : IComparable<Hash256>
     /// <summary>The length in bytes.</summary>
     public const int Size = 32;
 
-    private readonly UInt128 _high;
-    private readonly UInt128 _low;
+    private readonly Bits128 _high;
+    private readonly Bits128 _low;
 
     /// <summary>Reads 32 bytes.</summary>
     /// <exception cref="ArgumentException">The length is not 32.</exception>

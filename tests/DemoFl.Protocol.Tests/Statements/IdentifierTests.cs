@@ -1,3 +1,5 @@
+using System.Reflection;
+
 namespace DemoFl.Protocol.Tests.Statements;
 
 public class IdentifierTests
@@ -37,6 +39,16 @@ public class IdentifierTests
         var kept = Enumerable.Range(0, 3000).CountBy(i => VectorKeeper.Of(Some.Nonce(i), 3).Index).ToDictionary();
         Assert.Equal(3, kept.Count);
         Assert.All(kept.Values, k => Assert.InRange(k, 900, 1100));
+    }
+
+    /// <summary>Such a field would keep every method that passes the identifier from being compiled ahead of time.</summary>
+    [Fact]
+    public void Identifiers_OfAllBits_KeepThemWithoutAUInt128Field()
+    {
+        var value = new UInt128(1, ulong.MaxValue);
+        Assert.Equal((value, value), (new RunId(value).Value, (new Incarnation(7) with { Value = value }).Value));
+        var fields = new[] { typeof(RunId), typeof(Incarnation), typeof(Hash256) }.SelectMany(type => type.GetRuntimeFields());
+        Assert.DoesNotContain(fields, field => field.FieldType == typeof(UInt128));
     }
 
     [Fact]
