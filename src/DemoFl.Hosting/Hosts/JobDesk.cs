@@ -22,7 +22,10 @@ internal sealed class JobDesk : IJobDesk
             values.Texts,
             () => Refusing(settings, () => values.Task.ServerResources(values).ToArray()),
             folder => Refusing(settings, () => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder)
-        );
+        )
+        {
+            ReleasedSettings = ReleasedKeys.TextsOf(values),
+        };
     }
 
     string IJobDesk.PathOf(string setting) => Tables.HomePath.Expand(setting);

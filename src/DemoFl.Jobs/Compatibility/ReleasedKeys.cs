@@ -24,5 +24,9 @@ internal static class ReleasedKeys
     /// <summary>A new key follows all released ones.</summary>
     public static int PositionOf(JobSetting setting) => Array.IndexOf(Order, setting.Key) is >= 0 and var at ? at : Order.Length;
 
+    /// <summary>A job's texts without the defaults of keys that release 3 lacks. Such a job has fixed deadlines.</summary>
+    public static Dictionary<string, string> TextsOf(JobValues values) =>
+        values.Texts.Where(text => Order.Contains(text.Key) || values.IsGiven(text.Key)).ToDictionary();
+
     public static bool IsWritten(JobSetting setting, string text) => text != setting.Default || AlwaysWritten.Contains(setting.Key);
 }

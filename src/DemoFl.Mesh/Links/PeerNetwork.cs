@@ -53,6 +53,9 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <summary>What this member tells the others of their agreement; set before <see cref="Start"/>, and null where nobody asks.</summary>
     public Func<(long Agreed, bool Counts)>? Agreement { get; set; }
 
+    /// <summary>Whether this member announces only what release 3 did; for tests of a rolling upgrade.</summary>
+    internal bool PosesAsRelease3 { get; set; }
+
     /// <summary>Begins to call them.</summary>
     public void Start()
     {
@@ -193,7 +196,8 @@ public sealed class PeerNetwork : IAsyncDisposable
         var (agreed, counts) = Agreement?.Invoke() ?? default;
         return new Standing
         {
-            Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts, ResumesJobs = true,
+            Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts,
+            ResumesJobs = !PosesAsRelease3,
         };
     }
 

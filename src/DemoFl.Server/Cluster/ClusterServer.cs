@@ -88,6 +88,7 @@ public sealed class ClusterServer : IAsyncDisposable
         }
 
         _host = new PeerHost(place, greeting, Reached, loggers);
+        _host.Others.PosesAsRelease3 = settings.PosesAsRelease3;
         (_journal, var progress) = ConsensusJournal.OpenOrCreate(
             Intact(Path.Combine(folder, "agreement")),
             new RunCreated

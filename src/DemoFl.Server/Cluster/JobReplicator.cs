@@ -23,6 +23,8 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
     private static readonly TimeSpan Takeover = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(20);
 
+    public bool HasEarlierServer => settings.Servers.Members.Any(server => IsEarlier(server.Id));
+
     public async Task RequireCoordinatorAsync(CancellationToken cancellation)
     {
         var group = _group ?? throw new RpcException(new Status(StatusCode.Unavailable, "This server is still starting. Try again."));
@@ -97,13 +99,16 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
         {
             var client = new V1.Institution.InstitutionClient(new GuardedInvoker(_group!.Others.LinkTo(server).Connection.Control));
             var answer = await client.ConsiderAsync(job, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
-            return answer.Reason.Length == 0 ? null : $"{settings.Servers.NameOf(server)} cannot run this job: {answer.Reason}";
+            string release = IsEarlier(server) ? " runs an earlier release, and until it is upgraded" : "";
+            return answer.Reason.Length == 0 ? null : $"{settings.Servers.NameOf(server)}{release} cannot run this job: {answer.Reason}";
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
             return null;
         }
     }
+
+    private bool IsEarlier(NodeId server) => _group!.Others.ResumesJobs(server) == false;
 
     private Task AgreeAsync(ClusterNote note) => _group!.Loop.AgreeAsync(new Agreement.Noted(note.ToByteArray()));
 

@@ -24,7 +24,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
         {
             Name = sent.Name,
             Request = sent.Request,
-            Settings = { _parsed.Settings.ToDictionary() },
+            Settings = { (store.Cluster is { HasEarlierServer: true } ? _parsed.ReleasedSettings : _parsed.Settings).ToDictionary() },
         };
         var expected = JobInput.NamedBy(job.Settings).Select(n => n.Input.Name).ToHashSet();
         foreach (var input in sent.Inputs)

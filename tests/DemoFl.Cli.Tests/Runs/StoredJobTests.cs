@@ -87,6 +87,23 @@ public sealed class StoredJobTests : FolderTests
             new JobBundle(JobFile.Read(null, [$"schema={Folder.Write("t.csv", "a,b\n1,2")}"]), "job")
         );
 
+    [Fact]
+    public void Read_SettingsForAClusterWithRelease3_LackOnlyUnnamedNewKeysAndHaveFixedDeadlines()
+    {
+        IJobDesk desk = new JobDesk();
+        var settings = new Dictionary<string, string> { ["data"] = "generated:train=60,test=20,size=8", ["model"] = "softmax" };
+        var parsed = desk.Read(settings);
+        var (usual, released) = (desk.Make(parsed.Settings), desk.Make(parsed.ReleasedSettings));
+
+        Assert.Superset(
+            new HashSet<string> { "deadline-cap", "questions" },
+            parsed.Settings.Keys.Except(parsed.ReleasedSettings.Keys).ToHashSet()
+        );
+        Assert.Equal((usual.Text, TimeSpan.FromHours(6), null), (released.Text, usual.Rules.DeadlineCap, released.Rules.DeadlineCap));
+        settings["deadline-cap"] = "1h";
+        Assert.Contains("deadline-cap", desk.Read(settings).ReleasedSettings.Keys);
+    }
+
     private static void Begin(string folder, Relay.Job job) => RunFolder.Create(folder, job, ModelSnapshot.StartOf(job), clip: 1).Dispose();
 
     private string TextOf(string model, string properties)

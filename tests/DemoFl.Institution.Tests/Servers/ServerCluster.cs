@@ -55,6 +55,9 @@ internal sealed class ServerCluster : IAsyncDisposable
     /// <summary>Adjusts the servers' settings.</summary>
     public Func<ServerSettings, ServerSettings> With { get; set; } = s => s;
 
+    /// <summary>Whether each server takes the others for release 3.</summary>
+    public bool PosesAsRelease3 { get; set; }
+
     /// <summary>Index of the running server that reports itself as coordinator.</summary>
     public int Coordinator =>
         Enumerable
@@ -195,6 +198,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             Server = With(Alone(server) with { Port = self.Address?.Port ?? ReservedPorts.ForRestarts() }),
             Servers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i}", Streets.AddressOf(server, i), key.PublicKey))]),
             Port = 0,
+            PosesAsRelease3 = PosesAsRelease3,
             Heartbeat = TimeSpan.FromMilliseconds(200),
             Farewell = TimeSpan.FromSeconds(5),
         };

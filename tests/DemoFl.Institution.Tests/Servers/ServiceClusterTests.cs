@@ -271,7 +271,7 @@ public sealed class ServiceClusterTests
     }
 
     /// <summary>Waits for a coordinator and returns its index.</summary>
-    private static async Task<int> CoordinatorAsync(ServerCluster cluster)
+    internal static async Task<int> CoordinatorAsync(ServerCluster cluster)
     {
         using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (true)
@@ -323,12 +323,12 @@ public sealed class ServiceClusterTests
         }
     }
 
-    private static JobState StateOf(string folder, int job) =>
+    internal static JobState StateOf(string folder, int job) =>
         Path.Combine(folder, $"jobs/{job:0000}/job.json") is var path && File.Exists(path)
             ? new JsonParser(JsonParser.Settings.Default.WithIgnoreUnknownFields(true)).Parse<JobEntry>(File.ReadAllText(path)).State
             : JobState.Unspecified;
 
-    private static async Task UntilAsync(Func<bool> isSo)
+    internal static async Task UntilAsync(Func<bool> isSo)
     {
         using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         while (!isSo())
