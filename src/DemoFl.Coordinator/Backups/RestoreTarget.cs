@@ -12,7 +12,6 @@ internal static class RestoreTarget
 {
     private const string Marker = "restore-incomplete";
     private const string Staging = Marker + ".files";
-    private const string LostAndFound = "lost+found";
 
     /// <exception cref="IOException">A restore into the folder is under way or was killed.</exception>
     public static void RequireComplete(string folder)
@@ -28,7 +27,7 @@ internal static class RestoreTarget
     {
         string marker = Path.Combine(folder, Marker);
         string[] own = File.Exists(marker) ? [Marker, Staging, .. File.ReadAllLines(marker)] : [];
-        if (File.Exists(folder) || (Directory.Exists(folder) && NamesIn(folder).Except(own).Any(name => name != LostAndFound)))
+        if (File.Exists(folder) || (Directory.Exists(folder) && NamesIn(folder).Except([PrivateFolder.LostAndFound, .. own]).Any()))
         {
             throw new IOException($"{folder} is not an empty folder, and nothing is overwritten. Name a new one.");
         }

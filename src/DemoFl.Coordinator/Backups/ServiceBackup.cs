@@ -82,8 +82,8 @@ public static class ServiceBackup
     /// <exception cref="IOException">It cannot be read.</exception>
     public static IReadOnlyList<JobBackup> Verify(string file)
     {
-        // Beside the file: jobs are too large for memory, and that disk has room.
-        using var partial = new PartialFolder(file);
+        using var partial = ScratchFor(file);
+        PrivateFolder.Restrict(new DirectoryInfo(partial.Path));
         return Each(file, partial.Path, (name, job) => VerifyOf(name, job, EntryOf(file, name)));
     }
 
@@ -94,6 +94,19 @@ public static class ServiceBackup
         RestoreTarget.Fill(folder, staging =>
             Each(file, staging, (name, job) => RestoreOf(name, job, Path.Combine(staging, Jobs, name), EntryOf(file, name)))
         );
+
+    /// <summary>Jobs are too large for memory. The backup's disk has room for one, but may be read-only.</summary>
+    private static PartialFolder ScratchFor(string file)
+    {
+        try
+        {
+            return new PartialFolder(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return new PartialFolder(Path.Combine(Path.GetTempPath(), Path.GetFileName(file)));
+        }
+    }
 
     private static Func<string, string> EntryOf(string file, string job) => name => $"{file}: its entry {Jobs}/{job}/{name}";
 

@@ -3,6 +3,9 @@ namespace DemoFl.Coordinator.Storage;
 /// <summary>Keeps other users of the machine out of a server's folder, which holds models, results and unpublished sums.</summary>
 internal static class PrivateFolder
 {
+    /// <summary>The only entry of a new volume.</summary>
+    public const string LostAndFound = "lost+found";
+
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>
@@ -12,7 +15,7 @@ internal static class PrivateFolder
     public static DirectoryInfo Create(string path)
     {
         var folder = Directory.CreateDirectory(path);
-        return folder.EnumerateFileSystemInfos().Any() ? folder : Restrict(folder);
+        return folder.EnumerateFileSystemInfos().Any(entry => entry.Name != LostAndFound) ? folder : Restrict(folder);
     }
 
     /// <summary>Sets mode 0700 on Unix, as far as this user may.</summary>

@@ -50,6 +50,16 @@ public sealed class ServiceBackupTests : IDisposable
         Assert.Equal(["today.tar"], Directory.EnumerateFileSystemEntries(_folder["far/away"]).Select(Path.GetFileName));
     }
 
+    /// <summary>Not even root can make a file beside a descriptor.</summary>
+    [UnixFact]
+    public void Verify_BackupInAReadOnlyPlace_ReadsIt()
+    {
+        ServiceBackup.Create(_folder["hub"], Backup);
+        using var handle = File.OpenHandle(Backup);
+
+        Assert.Equal(["0001", "0002"], ServiceBackup.Verify($"/dev/fd/{handle.DangerousGetHandle()}").Select(job => job.Name));
+    }
+
     [Fact]
     public void Restore_OfADamagedOne_IsRefusedAndLeavesNothing()
     {

@@ -17,9 +17,11 @@ public sealed class PrivateFolderTests : FolderTests
         await using var server = await TestServer.StartAsync(Folder["empty"]);
         RunBackup.Create(Folder["empty"], Folder["backup"]);
         RunBackup.Restore(Folder["backup"], Folder["restored"]);
+        Directory.CreateDirectory(Path.Combine(Directory.CreateDirectory(Folder["volume"], Open).FullName, "lost+found"));
+        RunBackup.Restore(Folder["backup"], Folder["volume"]);
         JobStore.Open(Folder["service"]);
 
-        Assert.All(["empty", "restored", "service"], name => Assert.Equal(Private, File.GetUnixFileMode(Folder[name])));
+        Assert.All(["empty", "restored", "volume", "service"], name => Assert.Equal(Private, File.GetUnixFileMode(Folder[name])));
     }
 
     [UnixFact]
