@@ -67,6 +67,7 @@ public static class EventJson
             CoordinatorEvent.WaitingForParties m => new()
             {
                 ["missing"] = new JsonArray([.. m.Missing.Select(n => (JsonNode)n.ToString())]),
+                ["seconds"] = m.AtMost?.TotalSeconds,
             },
             CoordinatorEvent.WaitingForRecovery m => new()
             {

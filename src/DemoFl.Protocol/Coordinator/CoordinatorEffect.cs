@@ -125,7 +125,11 @@ public abstract partial record CoordinatorEvent
     }
 
     /// <summary>The next round waits for these parties: it needs exactly them, or they were in the last round and may return.</summary>
-    public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent;
+    public sealed record WaitingForParties(ImmutableArray<NodeId> Missing) : CoordinatorEvent
+    {
+        /// <summary>The time after which the round opens without them; null if it needs them.</summary>
+        public TimeSpan? AtMost { get; init; }
+    }
 
     /// <summary>The next round waits because of faults at parties that may recover.</summary>
     /// <param name="Faults">The parties and their reasons.</param>

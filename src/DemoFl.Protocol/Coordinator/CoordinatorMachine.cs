@@ -300,7 +300,7 @@ public sealed class CoordinatorMachine
 
         if (_pace.Awaits(IsEligible, now))
         {
-            effects.Add(new CoordinatorEffect.Report(_pace.Waiting()));
+            effects.Add(new CoordinatorEffect.Report(_pace.Waiting(now)));
             Enter(CoordinatorPhase.Regrouping);
             return;
         }

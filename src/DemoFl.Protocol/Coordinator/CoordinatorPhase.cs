@@ -27,6 +27,6 @@ public enum CoordinatorPhase
     /// <summary>Between two rounds, because the last one was aborted.</summary>
     BackingOff,
 
-    /// <summary>Between two rounds, for a limited time, because parties of the last one may return. The next round does not need them.</summary>
+    /// <summary>Between two rounds, for a limited time, because parties of the last one may return. The next can do without them.</summary>
     Regrouping,
 }

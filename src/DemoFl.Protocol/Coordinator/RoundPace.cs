@@ -33,7 +33,7 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
     /// <summary>The end of the wait that <see cref="Awaits"/> last reported, or null.</summary>
     public TimeSpan? Deadline { get; private set; }
 
-    /// <summary>When the open round counts as unusually slow; null if there is nothing to compare with, or once that was reported.</summary>
+    /// <summary>When the open round counts as unusually slow; null without an earlier round, or once that was reported.</summary>
     public TimeSpan? Overdue { get; private set; }
 
     /// <summary>Notes a node that has left or joined: it has lost its place in the open round either way.</summary>
@@ -64,10 +64,10 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
     }
 
     /// <summary>The event that says for whom the round waits.</summary>
-    public CoordinatorEvent Waiting() =>
+    public CoordinatorEvent Waiting(TimeSpan now) =>
         _isResumed
             ? new CoordinatorEvent.WaitingForNodes(members.Count, rules.MinimumNodes)
-            : new CoordinatorEvent.WaitingForParties([.. _away.OrderBy(node => node.Value)]);
+            : new CoordinatorEvent.WaitingForParties([.. _away.OrderBy(node => node.Value)]) { AtMost = Deadline - now };
 
     /// <summary>Names the parties for which an overdue round waits, since a hung trainer would otherwise hold it up in silence.</summary>
     public void Remind(RoundCourse round, TimeSpan now, List<CoordinatorEffect> effects)
@@ -87,7 +87,8 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
         {
             string some = string.Join(", ", names.Take(NamesShown)) + (names.Length > NamesShown ? " and others" : "");
             string reason =
-                $"round {spec.Round} takes far longer than earlier ones, and waits for {some} until deadline-cap. Restart a trainer that hangs";
+                $"round {spec.Round} takes far longer than earlier ones, and waits for {some} until deadline-cap. "
+                + "Restart a trainer that hangs";
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(reason)));
         }
     }

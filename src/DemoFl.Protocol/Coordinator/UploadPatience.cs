@@ -42,7 +42,7 @@ internal sealed class UploadPatience(RoundOrder spec, UploadWatch uploads, Coord
         }
     }
 
-    /// <summary>With noise, every round spends budget. A party that keeps reconnecting must not use up several within one training.</summary>
+    /// <summary>With noise, every round spends budget. A party that keeps reconnecting must not use up several in one training.</summary>
     private int Possible => rules.Noise is null && spec.Noise is null ? uploads.Possible : uploads.Willing;
 
     /// <summary>Restarts the time of silence, so that parties can reseal to a replacement leader.</summary>

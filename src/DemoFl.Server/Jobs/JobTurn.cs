@@ -110,7 +110,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs)) + job.GatherDeadline
                 : (DateTimeOffset?)null;
         var state = new TurnState(_hasAdvanced, clock.GetElapsedTime(_lastProgress), IsBlocked: false, deadline);
-        if (state.Stalled < Noticeable)
+        bool isRegrouping = status.Phase == nameof(CoordinatorPhase.Regrouping);
+        if (state.Stalled < Noticeable && !isRegrouping)
         {
             return (state, "");
         }
@@ -124,6 +125,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
         string waiting = Lack(present.Count) + Clauses(absent.ToDictionary(name => name, ReasonOf));
         Waits = [.. absent.Select(name => new JobWait(name, CauseOf(name)))];
+        if (isRegrouping)
+        {
+            // This wait ends by itself, so the job neither yields nor fails for it.
+            return (state with { Deadline = null }, waiting);
+        }
+
         return (state with { IsBlocked = !expectsMore || state.Stalled >= JobSchedule.Grace }, waiting);
 
         bool MayJoin(string name) =>
@@ -175,6 +182,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private string Lack(int present) =>
         _lack switch
         {
+            CoordinatorEvent.WaitingForParties(var away) { AtMost: not null } =>
+                $"the next round waits a while for {Some([.. away.Select(NameOf)])} to return",
             CoordinatorEvent.WaitingForParties(var missing) => $"the next round needs {Some([.. missing.Select(NameOf)])}",
             CoordinatorEvent.WaitingForCandidates(var processes, var needed) => $"{processes} processes can lead, and {needed} are needed",
             CoordinatorEvent.WaitingForNodes(_, var needed) => $"{present} of {needed} parties joined",

@@ -175,7 +175,7 @@ public sealed class PatienceTests
         _server.Depart(4);
 
         var waiting = Assert.Single(Events<CoordinatorEvent.WaitingForParties>(CommitWithFour(_server)));
-        Assert.Equal(Some.Node(4), Assert.Single(waiting.Missing));
+        Assert.Equal((Some.Node(4), Step / 4), (Assert.Single(waiting.Missing), waiting.AtMost));
         Assert.Equal(Step + (Step / 4), _server.Machine.NextDeadline);
         if (returns)
         {

@@ -22,6 +22,14 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     /// <summary>While this is set, writing a job's events fails as on a full disk.</summary>
     public bool IsDiskFull { get; set; }
 
+    /// <summary>The rules of every job.</summary>
+    public CoordinatorRules Rules { get; set; } =
+        Some.Rules(nodes: 1, rounds: 2) with
+        {
+            MaxConsecutiveAborts = 2,
+            UploadDeadline = TimeSpan.FromDays(1),
+        };
+
     public V1.Jobs.JobsClient Jobs => new(_channel);
 
     public AccessTokens.AccessTokensClient Tokens => new(_channel);
@@ -82,11 +90,7 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
         }
     }
 
-    public Job Make(IReadOnlyDictionary<string, string> settings) =>
-        Some.Job(Some.Rules(nodes: 1, rounds: 2) with { MaxConsecutiveAborts = 2, UploadDeadline = TimeSpan.FromDays(1) }) with
-        {
-            GatherDeadline = GatherDeadline,
-        };
+    public Job Make(IReadOnlyDictionary<string, string> settings) => Some.Job(Rules) with { GatherDeadline = GatherDeadline };
 
     public IRunObserver Observe(TextWriter events) => new Lines(this, events);
 

@@ -73,6 +73,26 @@ public sealed class PassingFaultTests : FolderTests
     }
 
     [Fact]
+    public async Task Job_ThatWaitsForAPartyOfTheLastRound_NamesItAndKeepsItsTurn()
+    {
+        await using var service = await TestService.StartAsync(Folder.Path);
+        service.Rules = service.Rules with { MinimumNodes = 2, DeadlineCap = TimeSpan.FromDays(1) };
+        await service.SubmitAsync();
+        await service.SubmitAsync();
+        var (alice, bob) = (await service.JoinAsync("alice"), await service.JoinAsync("bob"));
+        await OpenedAsync(service, 1);
+        service.Clock.Advance(TimeSpan.FromMinutes(2));
+        bob.Dispose();
+        await CommitAsync(service, alice, 1);
+
+        var job = await service.UntilAsync(1, job => job.Waiting.Length > 0 || JobStore.IsOver(job), TimeSpan.FromMilliseconds(10));
+        Assert.StartsWith("the next round waits a while for bob to return", job.Waiting, StringComparison.Ordinal);
+        await service.UntilAsync(async () => (await service.StatusAsync()).Round == 2, Step);
+        await CommitAsync(service, alice, 2);
+        Assert.Equal(JobState.Succeeded, (await service.UntilAsync(1, JobStore.IsOver)).State);
+    }
+
+    [Fact]
     public async Task Queue_OnAFullDisk_PausesAndLosesNothing()
     {
         await using var service = await TestService.StartAsync(Folder.Path);
