@@ -12,7 +12,8 @@ internal static class CasesOfKeys
             f => [.. ServerLine(f), "--roster", f["none"]],
         ["The file '{file}' holds a secret that other users can read or change. Run: chmod 600 '{file}'"] =
             f => ["keys", "show", Key(f, open: true)],
-        ["The file '{file}' does not begin with an unencrypted PEM 'PRIVATE KEY' (PKCS#8). Name the right file, or restore it from your copy."] =
+        ["The file '{file}' does not begin with an unencrypted PEM 'PRIVATE KEY' (PKCS#8). "
+            + "Name the right file, or restore it from your copy."] =
             f => [.. NodeLine(f), "--keys", Path.GetDirectoryName(Secret(f, "garbage"))!],
         ["The file '{file}' holds a key on another curve than P-256. Use a key that DemoFl created."] =
             f => [.. NodeLine(f), "--keys", Path.GetDirectoryName(Secret(f, OtherCurve()))!],
@@ -40,7 +41,8 @@ internal static class CasesOfKeys
             f => [.. ServerLine(f), "--tls-client-ca", Authority(f, "ca").Certificate],
         ["The file '{file}' has {n} bytes; at most {n} are expected. Is it the right file?"] =
             f => [.. ServerLine(f), "--federation-key", f.Write("ca.crt", new string('x', 2_000_000))],
-        ["The file '{file}' holds {n} characters, and an admin token has at least {n}. Remove it, and the server makes one; in a cluster, copy it from another server."] =
+        ["The file '{file}' holds {n} characters, and an admin token has at least {n}. "
+            + "Remove it, and the server makes one; in a cluster, copy it from another server."] =
             f => [.. ServerLine(f), "--http-port", "0", "--admin-token-file", Secret(f, "sesame")],
         ["The file '{file}' is not a valid roster. Line {n}: expected 'node NAME KEY' or 'server NAME KEY'."] =
             f => [.. ServerLine(f), "--roster", f.Write("roster.txt", "node alice\n")],

@@ -125,10 +125,12 @@ public sealed class ErrorServerTests : FolderTests
         string schema = Folder.Write("s.json", """{"fields": [{"name": "age", "type": "number"}, {"name": "sick", "type": "boolean"}], "target": "sick"}""");
         using var server = Demofl.Start("server --json --port 0", ["--folder", Folder["run"], "--set", $"schema={schema}", "--set", "model=linear"]);
         string address = (await server.EventAsync("listening")).Text("address");
-        string[] own = ["--data", $"csv:{Folder.Write("t.csv", "age,dose,sick\n1,2,no\n")}", "--policy", Folder.Write("p.yaml", "columns: [dose, sick]\n")];
+        string table = Folder.Write("t.csv", "age,dose,sick\n1,2,no\n");
+        string[] own = ["--data", $"csv:{table}", "--policy", Folder.Write("p.yaml", "columns: [dose, sick]\n")];
         await SaysAsync("{node} does not take part: its owner does not let the column '{name}' be read.", address, "alice", own);
         await SaysAsync(
-            "{node} does not take part: {file}: the job uses the column '{name}', which its owner does not allow.", address, "alice", [.. own, "--no-book"]);
+            "{node} does not take part: {file}: the job uses the column '{name}', which its owner does not allow.",
+            address, "alice", [.. own, "--no-book"]);
     }
 
     [Fact]
