@@ -265,11 +265,11 @@ internal sealed class Study
         string rowsUsed = $"{Rows:N0} rows used{(question.Where is { } where ? $" where {where}" : "")}";
         return result with
         {
-            // A CSV file or DataFrame travels without the notes.
+            // A CSV file or DataFrame travels without the notes. A matrix stays square.
             Tables =
             [
                 .. result.Tables.Select(table =>
-                    table with
+                    table.Name == FittedModel.CovarianceTable ? table : table with
                     {
                         Columns = [.. table.Columns, "rows used", "rows missing", "sites", "level"],
                         Rows = [.. table.Rows.Select(row => (object?[])[.. row, Rows, missing.Rows, sites, question.Level])],

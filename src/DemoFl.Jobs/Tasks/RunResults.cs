@@ -60,6 +60,7 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         [
             .. answer.ShownTables.Select(table => ($"result-{prefix}{table.Name}.tex", ResultLatex.Of(answer, table))),
             .. answer.Figure == "" ? [] : new[] { (FigureFile.NameOf(prefix), FigureFile.Of(answer.Figure)) },
+            .. answer.Model == "" ? [] : new[] { ($"result-{prefix}model.json", answer.Model + "\n") },
         ];
 
     /// <summary>Only text is guarded against formulas, so that -Inf reads back as a number.</summary>

@@ -5,6 +5,10 @@ internal static class StudyDeclarations
 {
     private const string Forgery = "A server that forges coefficients can learn about single rows.";
 
+    private const string Fit =
+        "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
+        + "that two categories share (at level strict, only if they are enough)";
+
     private const string Sizes =
         "the numbers of rows used and left out, and of sites with rows, and the sums of a propensity model if there is one";
 
@@ -23,7 +27,7 @@ internal static class StudyDeclarations
             "regression",
             "Regression by formula",
             "totals and moments, gradients and X'WX at each step, and for strata or groups their number and heterogeneity",
-            "coefficients, standard errors and tests",
+            Fit,
             Forgery
         ),
         .. Both(
@@ -39,7 +43,7 @@ internal static class StudyDeclarations
             "cox",
             "Cox regression",
             "scores and information at each step, also weighted by time, and the number and heterogeneity of strata, but no risk set",
-            "coefficients, standard errors and tests",
+            Fit,
             Forgery
         ),
         new("study", "study", Protection.Approved)

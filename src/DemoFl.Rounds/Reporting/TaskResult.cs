@@ -25,6 +25,9 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>A plot as an inline svg element with a viewBox, or empty.</summary>
     public string Figure { get; init; } = "";
 
+    /// <summary>The JSON of a fitted formula, or empty.</summary>
+    public string Model { get; init; } = "";
+
     /// <summary>The results that this one joins, by name. Each has LaTeX tables and a figure of its own.</summary>
     public IReadOnlyList<(string Name, TaskResult Result)> Parts { get; init; } = [];
 

@@ -21,6 +21,9 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
     /// <summary>After a recoding, the category of each of the source's, or -1 for none; otherwise null.</summary>
     public int[]? Codes { get; init; }
 
+    /// <summary>After a standardisation, the mean that was subtracted and the standard deviation; otherwise null.</summary>
+    public (double Center, double Scale)? Scaling { get; init; }
+
     /// <summary>The schema fields that it reads.</summary>
     public ImmutableSortedSet<int> Fields { get; init; } = [];
 

@@ -91,6 +91,9 @@ public sealed class SchemaRows : IDisposable
     /// <summary>With <see cref="KeepsBlankRows"/>, the number of rows so far without any input, and the first one's line.</summary>
     internal (int Count, int Line) EmptyRows { get; private set; }
 
+    /// <summary>The current row's values by field.</summary>
+    internal ReadOnlySpan<double> Values => _values;
+
     /// <summary>The file at the current row.</summary>
     internal TableReader Table => _table;
 

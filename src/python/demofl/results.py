@@ -129,16 +129,25 @@ class Result:
         """The tables that a query prints, by name, as LaTeX with booktabs rules, a caption, warnings and notes."""
         return {path.stem[len("result-"):]: self._read(path.name) for path in sorted(self.folder.glob("result-*.tex"))}
 
-    def predict(self, table: Any) -> Table:
-        """The final model's predictions for the rows of a DataFrame or a file. For built-in models and trees.
+    def fitted(self, question: Optional[str] = None) -> Path:
+        """The file of the final model or of a fitted formula, for the key ``fitted`` of the task ``validate``. After a plan, name the question."""
+        formula = self.folder / (f"result-{question}-model.json" if question else "result-model.json")
+        path = formula if formula.is_file() else None if question else self.model_path
+        if path is None:
+            names = ", ".join(sorted(file.name.split("-")[1] for file in self.folder.glob("result-*-model.json")))
+            advice = f"Name one of the questions {names}." if names else "Only training, trees and a regression or Cox formula produce one."
+            raise Error(f"{self.folder} has no model{f' {question!r}' if question else ''}. {advice}", 2)
+        return path
+
+    def predict(self, table: Any, question: Optional[str] = None) -> Table:
+        """The predictions for the rows of a DataFrame or a file: of a built-in model, trees, or a fitted formula such as a plan's ``question``.
 
         A number beyond the schema's bounds is used as it is, and an unknown category counts as missing. Both give a warning.
         """
-        if self.model_path is None:
-            raise Error(f"{self.folder} has no model. Only training and trees produce one.", 2)
+        model = self.fitted(question)
         with Host() as host:
             out = host.folder / "predictions.csv"
-            facts = ask("model", "predict", str(self.model_path), f"--data={host.table(table)}", "--all", f"--out={out}")[-1]
+            facts = ask("model", "predict", str(model), f"--data={host.table(table)}", "--all", f"--out={out}")[-1]
             for warning in facts.get("warnings", []):
                 warnings.warn(warning, stacklevel=2)
             with out.open(encoding="utf-8-sig", newline="") as file:
@@ -191,7 +200,7 @@ def _table(columns: Sequence[str], rows: Iterable[Sequence[Any]]) -> Table:
 
 def _prediction(column: str, text: str) -> Any:
     """Identifiers and class names stay text, even if they look like numbers."""
-    if not text or not (column in ("index", "label", "predicted", "row") or column.startswith("probability")):
+    if not text or not (column in ("index", "label", "predicted", "row", "linear predictor", "std. error") or column.startswith("probability")):
         return text or None
     try:
         return json.loads(text)

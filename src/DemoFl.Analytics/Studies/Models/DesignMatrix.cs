@@ -177,15 +177,18 @@ internal sealed class DesignMatrix
         var moments = new Queue<GroupMoments[]>(
             await GroupMoments.OfAsync(study, Array.FindAll(variables, formula.IsScaled), Tabulation.Of())
         );
-        return Array.ConvertAll(variables, x => formula.IsScaled(x) ? Standardise(x, moments.Dequeue()[0]) : x);
-
-        static RowExpression Standardise(RowExpression x, GroupMoments of) =>
-            x with
-            {
-                Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - of.Mean) / of.StandardDeviation).Evaluate,
-                Key = $"{x.Key} applied",
-            };
+        return Array.ConvertAll(variables, x =>
+            formula.IsScaled(x) && moments.Dequeue() is [var of] ? Standardised(x, of.Mean, of.StandardDeviation) : x
+        );
     }
+
+    public static RowExpression Standardised(RowExpression x, double center, double scale) =>
+        x with
+        {
+            Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - center) / scale).Evaluate,
+            Key = $"{x.Key} applied",
+            Scaling = (center, scale),
+        };
 
     private static int WidthOf(ModelFormula formula, RowExpression variable) =>
         formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns.Length : Math.Max(1, variable.Levels.Length);

@@ -19,6 +19,18 @@ internal sealed record FittedModel(
     (string Term, NewtonFit Fit)[] Reduced
 )
 {
+    /// <summary>The name of the table of the coefficients' covariances.</summary>
+    public const string CovarianceTable = "covariance";
+
+    /// <summary>See <see cref="FormulaModel.Family"/>.</summary>
+    public string Family { get; init; } = FormulaModel.Cox;
+
+    /// <summary>The outcome or event, as it is modelled.</summary>
+    public RowExpression Outcome { get; init; } = RowExpression.One;
+
+    /// <summary>False if the covariance matrix would show a small cell.</summary>
+    public bool ShowsCovariance { get; init; }
+
     /// <summary>The name of an exponentiated coefficient, such as "odds ratio"; null for a linear model.</summary>
     public string? Ratio { get; init; }
 
@@ -72,16 +84,36 @@ internal sealed record FittedModel(
         ResultTable[] tests = HasLikelihoodTests ? [.. Tests()] : [WaldTests()];
         (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, IsRobust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
+        ResultTable[] covariance = ShowsCovariance ? [CovarianceOf(all)] : [];
         return new TaskResult(
             $"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}",
-            [coefficients, .. tests, .. FurtherTests]
+            [coefficients, .. tests, .. FurtherTests, .. covariance]
         )
         {
             Shown = [printed, .. FurtherTests.Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
             Details = details,
             Notes = [.. notes, .. Remarks, .. Notes(all)],
             Figure = ForestPlot.Of(lines[(Design.HasIntercept ? 1 : 0)..], all, Ratio),
+            Model = ToFile(),
         };
+    }
+
+    /// <summary>The JSON of the <see cref="FormulaModel"/>.</summary>
+    public string ToFile() => FormulaModel.Of(this, Question, Coefficients(), ShowsCovariance ? Covariances() : null).ToJson();
+
+    private ResultTable CovarianceOf(Coefficient[] all) =>
+        new(
+            CovarianceTable,
+            "Covariance of the coefficients",
+            ["term", .. all.Select(c => c.Name)],
+            [.. all.Zip(Covariances(), (c, row) => (object?[])[c.Name, .. row.Cast<object>()])]
+        );
+
+    /// <summary>By the design's columns. Those of a dropped column are undefined.</summary>
+    private double[][] Covariances()
+    {
+        int[] kept = Array.ConvertAll(Design.Columns, column => Array.FindIndex(Fit.Columns, other => other.Key == column.Key));
+        return Array.ConvertAll(kept, i => Array.ConvertAll(kept, j => i < 0 || j < 0 ? double.NaN : Dispersion * Covariance[i][j]));
     }
 
     /// <summary>One per column of the design. That of a dropped column is undefined.</summary>
@@ -188,6 +220,11 @@ internal sealed record FittedModel(
         if (Array.Exists(all, c => double.IsNaN(c.Value)))
         {
             yield return "A coefficient is undefined if its cell is empty, or if the preceding terms determine it. It then counts as 0.";
+        }
+
+        if (!ShowsCovariance)
+        {
+            yield return "The covariance matrix is withheld, because it would count a small cell of two terms. A plan's result has it.";
         }
 
         if (Question.Weights is { } weights)

@@ -89,7 +89,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         var model = await FitAsync(study, design, intercept, withTests, (rows, fit, ofResiduals) =>
             SumsOf(rows, outcome, fit, ofResiduals)
         );
-        return (model, outcome);
+        return (model with { Family = _family.ToString().ToLowerInvariant(), Outcome = outcome }, outcome);
     }
 
     public override async Task<TaskResult> RunAsync(Study study)
@@ -114,7 +114,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         model = await WithHeterogeneityAsync(model, (rows, fit, _) => SumsOf(rows, outcome, fit, ofResiduals: false));
         var details = new JsonObject
         {
-            ["family"] = _family.ToString().ToLowerInvariant(),
+            ["family"] = model.Family,
             ["deviance"] = deviance,
             ["nullDeviance"] = model.Reduced[0].Fit.Deviance,
             ["freedom"] = freedom,

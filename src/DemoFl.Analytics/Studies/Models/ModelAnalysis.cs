@@ -184,6 +184,7 @@ internal abstract class ModelAnalysis : Analysis
         return new FittedModel(study, design, full, full.Basis?.Original(covariance.ToRowArrays()) ?? covariance.ToRowArrays(), reduced)
         {
             IsRobust = IsRobust,
+            ShowsCovariance = await CrossCells.AllowCovarianceAsync(study, Formula, design.Variables),
             HasLikelihoodTests = withTests,
             Remarks = remarks,
         };

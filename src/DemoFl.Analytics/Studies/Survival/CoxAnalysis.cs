@@ -55,7 +55,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
             model = await ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
         }
 
-        return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event) }).ToResult(
+        return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event), Outcome = outcome.Event }).ToResult(
             "Cox regression",
             new JsonObject { ["events"] = events },
             $"{events:N0} events. Stratified by {Strata.Name}, with Efron's method for ties."

@@ -23,17 +23,26 @@ internal static class ModelPredict
             Predict one example or all examples of a dataset.
 
             A table's rows are used in file order and need no label. For other datasets, or with --split, the examples of one split are used.
+            A fitted formula, RUN/result-model.json, gives the prediction, the linear predictor and that predictor's standard error.
 
             Examples:
               demofl model predict round-000010.safetensors --data mnist:data/mnist --index 7
               demofl model predict round-000010.safetensors --data patients.csv --all --out predictions.csv
+              demofl model predict runs/adjusted/result-model.json --data patients.csv --all --out risks.csv
             """);
         use.AddTo(command);
         foreach (var option in (Option[])[index, all, target, json]) command.Add(option);
         command.SetRefusingAction((parsed, ct) =>
         {
+            var formula = use.Formula(parsed, json);
             switch (parsed.GetValue(index), parsed.GetValue(all), parsed.GetValue(target))
             {
+                case ({ } example, false, null) when formula is not null:
+                    formula.WriteOne(example, ct);
+                    break;
+                case (null, true, { } path) when formula is not null:
+                    formula.WriteAll(path, ct);
+                    break;
                 case ({ } example, false, null):
                     if (!TablePredictions.TryWriteOne(parsed, json, use, example, ct)) One(parsed, json, use, example, ct);
                     break;

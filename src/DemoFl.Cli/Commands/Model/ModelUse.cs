@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Trees;
@@ -135,9 +136,21 @@ internal sealed class ModelUse
         return (checkpoint, ModelFor(checkpoint, spec, examples), new Questions(examples, $"the rows of {dataSpec}", rows));
     }
 
+    /// <summary>The predictions of a fitted formula; null for any other model.</summary>
+    public FormulaPredictions? Formula(ParseResult parsed, Option<bool> json)
+    {
+        var (file, data) = (parsed.GetRequiredValue(_file), parsed.GetRequiredValue(_data));
+        if (!FormulaModel.IsOne(file)) return null;
+        return Datasets.IsTable(data) && parsed.GetResult(_split) is not { Implicit: false } && parsed.GetValue(_model) is null
+            ? new FormulaPredictions(parsed, json, file, data)
+            : throw new CliException("A fitted formula predicts every row of a table. Give a table, without --split and --model.");
+    }
+
     /// <summary>The file and the data where the file has trees, which answer tables alone; else null.</summary>
     private (string File, string Data)? Trees(ParseResult parsed)
     {
+        if (FormulaModel.IsOne(parsed.GetRequiredValue(_file)))
+            throw new CliException("A fitted formula is evaluated at the sites. Use `demofl stats validate --fitted FILE`.");
         if (!TreesFile.IsOne(parsed.GetRequiredValue(_file))) return null;
         foreach (var option in new Option[] { _split, _model }.Where(o => parsed.GetResult(o) is { Implicit: false }))
             parsed.InvocationConfiguration.Error.WriteLine($"Warning: {option.Name} does not apply to boosted trees. Every row is used.");

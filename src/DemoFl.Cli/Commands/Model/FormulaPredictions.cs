@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Analytics.Studies;
+using DemoFl.Learning;
+using DemoFl.Tables;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl model predict</c> for a fitted formula: every row of a table, in its order.</summary>
+internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, string file, string data)
+{
+    private static readonly string[] Numbers = ["predicted", "linear predictor", "std. error"];
+
+    private readonly FormulaPredictor _model = new(FormulaModel.Parse(File.ReadAllText(file)));
+
+    public void WriteOne(int index, CancellationToken cancellation)
+    {
+        using var rows = Open();
+        int count = 0;
+        foreach (double[] numbers in Predict(rows, cancellation))
+        {
+            if (count++ != index)
+            {
+                continue;
+            }
+
+            var facts = new JsonObject
+            {
+                ["index"] = index,
+                ["predicted"] = JsonOutput.Number(numbers[0]),
+                ["linearPredictor"] = JsonOutput.Number(numbers[1]),
+                ["error"] = JsonOutput.Number(numbers[2]),
+                ["row"] = rows.Line,
+                ["identifier"] = KeyIn(rows).Select(rows.TextOf).SingleOrDefault(),
+                ["warnings"] = Warn(rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0),
+            };
+            var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
+            string text = $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
+            Facts.Write(parsed, json, facts, output => output.WriteLine(TextTable.Printable(text)));
+            return;
+        }
+
+        throw new CliException($"--index is {index}, the examples are 0 to {count - 1}.");
+    }
+
+    public void WriteAll(string path, CancellationToken cancellation)
+    {
+        using var rows = Open();
+        var (count, undefined) = (0, 0);
+        WholeFile.Write(path, stream =>
+        {
+            using var csv = new StreamWriter(stream, leaveOpen: true) { NewLine = "\n" };
+            Line(["index", .. Numbers, "row", .. KeyIn(rows).Select(field => _model.Schema.Fields[field].Name)]);
+            foreach (double[] numbers in Predict(rows, cancellation))
+            {
+                Line([$"{count++}", .. numbers.Select(n => ResultTable.ExactTextOf(n)), $"{rows.Line}", .. KeyIn(rows).Select(rows.TextOf)]);
+                undefined += double.IsNaN(numbers[1]) ? 1 : 0;
+            }
+
+            void Line(string[] cells) => csv.WriteLine(string.Join(',', cells.Select(FormulaGuard.Cell)));
+        });
+        var facts = new JsonObject
+        {
+            ["file"] = path,
+            ["count"] = count,
+            ["warnings"] = Warn(rows, undefined),
+        };
+        Facts.Write(parsed, json, facts, output =>
+            output.WriteLine(TextTable.Printable($"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order."))
+        );
+    }
+
+    /// <summary>The field that identifies rows, if the table has its column.</summary>
+    private int[] KeyIn(SchemaRows rows) => _model.Schema.Identifier is { } field && rows.ColumnOf(field) is not "" ? [field] : [];
+
+    private SchemaRows Open()
+    {
+        var rows = Datasets.TableOf(data, DatasetLimits.None).Open(_model.Schema, [.. _model.LinearPredictor.Fields]);
+        try
+        {
+            if (_model.Schema.Target is { } target && !rows.HasTarget && _model.LinearPredictor.Fields.Contains(target))
+            {
+                rows.Misfits.Add(MisfitKind.NoColumn, _model.Schema.Fields[target]);
+            }
+
+            rows.Misfits.RequireNone(data);
+            rows.KeepsBlankRows = true;
+            return rows;
+        }
+        catch
+        {
+            rows.Dispose();
+            throw;
+        }
+    }
+
+    private IEnumerable<double[]> Predict(SchemaRows rows, CancellationToken cancellation)
+    {
+        while (rows.Read())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            double[] row = [.. rows.Values];
+            double predictor = _model.LinearPredictor.Evaluate(row);
+            yield return [_model.Response(predictor), predictor, double.IsNaN(predictor) ? double.NaN : _model.ErrorAt(row)];
+        }
+    }
+
+    private JsonArray Warn(SchemaRows rows, int undefined)
+    {
+        List<string> warnings = [.. rows.Misfits.PredictionWarnings];
+        if (undefined > 0)
+        {
+            warnings.Add(
+                $"{undefined} {(undefined == 1 ? "row has" : "rows have")} no prediction: a value is missing or undefined, "
+                    + "or its category had no rows in the fit."
+            );
+        }
+
+        if (_model is { IsRelative: true, Times: null })
+        {
+            warnings.Add("The intercepts of the strata stay at the sites, so there is only the linear predictor without them.");
+        }
+
+        return TablePredictions.Warn(parsed, warnings);
+    }
+}
