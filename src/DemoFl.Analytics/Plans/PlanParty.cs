@@ -18,6 +18,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 {
     private OpenQuestion? _question;
 
+    /// <inheritdoc cref="StudyParty.Runner"/>
+    public ModelRunner? Runner { get; init; }
+
     private PlanOffer Offer => offer ?? throw new NoAnswerException("the job has announced no plan");
 
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
@@ -142,7 +145,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     private OpenQuestion Open(PlannedQuestion planned)
     {
-        var question = new OpenQuestion(planned.Name, new StudyParty(source, minRows) { IsForPlan = true }, UncheckedVersion: null);
+        var question = new OpenQuestion(planned.Name, new StudyParty(source, minRows) { IsForPlan = true, Runner = Runner }, UncheckedVersion: null);
         if (!Offer.NeedsApproval)
         {
             return question;

@@ -20,7 +20,12 @@ internal static class PlanWords
     public static string Of(PlannedQuestion planned)
     {
         var keys = JsonSerializer.SerializeToNode(planned.Keys, PlanJson.Default.StudyQuestion)!.AsObject();
-        var phrases = keys.Where(key => !NoKeys.Contains(key.Key)).OrderBy(key => key.Key is not ("formula" or "columns")).Select(PhraseOf);
+        if (planned.Keys.Fitted is { } model)
+        {
+            keys["fitted"] = $"{model}";
+        }
+
+        var phrases = keys.Where(key => !NoKeys.Contains(key.Key)).OrderBy(key => key.Key is not ("formula" or "columns" or "fitted" or "score")).Select(PhraseOf);
         return $"'{planned.Name}': {planned.Declaration.Title}{string.Concat(phrases)}; at {string.Join(", ", planned.Sites)}.";
     }
 
@@ -48,7 +53,7 @@ internal static class PlanWords
         (key.Key, Value: key.Value is JsonValue ? $"{key.Value}" : key.Value!.ToJsonString()) switch
         {
             ("robust", "false") or ("family", "auto") => "",
-            ("formula" or "columns", var value) => $" of {value}",
+            ("formula" or "columns" or "fitted" or "score", var value) => $" of {value}",
             ("by", var value) => $"; by {value}",
             ("where", var value) => $"; only rows where {value}",
             ("complete", var value) => $"; only rows that have {value}",

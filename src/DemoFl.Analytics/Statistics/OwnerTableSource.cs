@@ -38,6 +38,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Tells the owner of a new request.</summary>
     internal Action<OwnerRequest>? OnRequest { get; init; }
 
+    /// <summary>Shows the owner a line that never leaves the site.</summary>
+    internal Action<string> Tell { get; init; } = _ => { };
+
     /// <summary>The requests that wait for the owner, and the decisions.</summary>
     internal OwnerRequests Requests => new(Book) { Arrived = OnRequest };
 

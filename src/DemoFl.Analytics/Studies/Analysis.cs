@@ -75,6 +75,7 @@ internal abstract class Analysis
             TargetRegression.Name => new TargetRegression(question),
             SurvivalAnalysis.Name => new SurvivalAnalysis(question),
             CoxAnalysis.Name => new CoxAnalysis(question),
+            ValidationAnalysis.Name => new ValidationAnalysis(question),
             _ => throw StudyState.Invalid(),
         };
 

@@ -81,6 +81,9 @@ internal sealed class Study
     /// <summary>The <see cref="RowExpression.Codes"/> of each factor after merging, by its source.</summary>
     public Dictionary<string, int[]> Categories { get; } = [];
 
+    /// <summary>The functions behind the variables of <see cref="Define"/>, by key.</summary>
+    public Dictionary<string, Func<StudyRows, double[]>> SiteVariables { get; } = [];
+
     /// <summary>Whether the replay has passed <see cref="DeclareWeightsAsync"/>.</summary>
     public bool HasDeclaredWeights { get; private set; }
 
@@ -111,7 +114,7 @@ internal sealed class Study
         var sets = Analysis
             .Weights.Concat(Analysis.Propensity?.Model.Weights ?? [])
             .Select(set => new WeightSet(
-                [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Distinct()],
+                [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Where(text => text is not "").Distinct()],
                 [
                     .. set.Terms.Select(term =>
                         Array.ConvertAll(term, v => new WeightVariable(
@@ -136,6 +139,14 @@ internal sealed class Study
         {
             await AskAsync(StudyRound.DryRun);
         }
+    }
+
+    /// <summary>A variable that a site computes from all of its rows at once. Only the indexer of <see cref="StudyRows"/> can read it.</summary>
+    public RowExpression Define(string name, Func<StudyRows, double[]> compute)
+    {
+        string key = $"defined {SiteVariables.Count}";
+        SiteVariables[key] = compute;
+        return new RowExpression(FieldType.Number, _ => double.NaN) { Name = name, Key = key };
     }
 
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>

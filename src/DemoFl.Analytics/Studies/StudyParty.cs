@@ -17,6 +17,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     /// <summary>Whether the caller has checked that its questions are those of an approved plan.</summary>
     public bool IsForPlan { get; init; }
 
+    /// <summary>Runs the trained model of a validation.</summary>
+    public ModelRunner? Runner { get; init; }
+
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
 
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation) =>
@@ -82,7 +85,16 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
             },
         };
         _snapshot = new Snapshot(question, log, table, selection);
-        return selection.Answer(order, round, log, cancellation);
+        var rows = selection.Rows;
+        (rows.Supplier, rows.Runner) = (variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows), Runner);
+        if (round.OwnFigures is not { } figuresOf)
+        {
+            return selection.Answer(order, round, log, cancellation);
+        }
+
+        var blank = selection.Answer(order, StudyRound.DryRun, log, cancellation);
+        OwnFigures.Deliver(new OwnValidation($"{order.Run}", $"{question}", rows.Count, figuresOf(rows)), source());
+        return blank;
     }
 
     private Snapshot Read(RoundOrder order, Study study, CancellationToken cancellation)

@@ -23,6 +23,11 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
     public string? PhTest { get; init; }
     public string? Propensity { get; init; }
     public string? MaxWeight { get; init; }
+    public ModelFile? Fitted { get; init; }
+    public string? Score { get; init; }
+    public string? ScoreType { get; init; }
+    public string? Outcome { get; init; }
+    public int? Folds { get; init; }
 
     /// <summary>Not a job key: the field indices of a <see cref="TargetRegression"/>'s predictors, separated by commas.</summary>
     public string? Inputs { get; init; }
@@ -52,8 +57,11 @@ internal sealed record StudyQuestion(string Task, string Schema, bool IsStrict, 
         [
             (
                 Task == GlmAnalysis.Name ? "regression" : Task,
-                Formula ?? Columns ?? (Inputs is null ? "of all columns" : "of the schema's target")
+                Formula ?? Columns ?? Score ?? Fitted?.ToString() ?? (Inputs is null ? "of all columns" : "of the schema's target")
             ),
+            ("score-type", ScoreType),
+            ("outcome", Outcome),
+            ("folds", Folds is null ? null : $"{Folds}"),
             ("by", By),
             ("weights", Weights),
             ("step", Step),

@@ -60,13 +60,32 @@ internal sealed class StudyRows
     /// <summary>Cancelled when the current round ends. Checked whenever a variable is taken.</summary>
     public CancellationToken Cancellation { get; set; }
 
+    /// <summary>Supplies the values of variables that are not computed row by row, and null for others.</summary>
+    public Func<RowExpression, double[]?>? Supplier { get; set; }
+
+    /// <summary>Runs trained models; null if the party has been given none.</summary>
+    public ModelRunner? Runner { get; set; }
+
     public double[] this[RowExpression variable]
     {
         get
         {
             Cancellation.ThrowIfCancellationRequested();
-            return _columns.TryGetValue(variable.Key, out double[]? known) ? known : _columns[variable.Key] = Evaluate(variable);
+            return _columns.TryGetValue(variable.Key, out double[]? known) 
+                ? known
+                : _columns[variable.Key] = Supplier?.Invoke(variable) ?? Evaluate(variable);
         }
+    }
+
+    /// <summary>The rows whose index meets a condition, in the same order. They take their values from these rows.</summary>
+    public StudyRows Where(Func<int, bool> holds)
+    {
+        int[] kept = [.. Enumerable.Range(0, Count).Where(holds)];
+        return new StudyRows(Table, Array.ConvertAll(kept, row => Used[row]), Missing, Noise)
+        {
+            Cancellation = Cancellation,
+            Supplier = variable => this[variable] is var all ? Array.ConvertAll(kept, row => all[row]) : null,
+        };
     }
 
     /// <summary>The values of a schema field.</summary>

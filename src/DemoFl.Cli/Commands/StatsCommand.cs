@@ -15,6 +15,7 @@ internal static class StatsCommand
             StudyCommands.Regression(),
             StudyCommands.Survival(),
             StudyCommands.Cox(),
+            StudyCommands.Validate(),
             StatsStudy.Create(),
             StatsReport.Create(),
         };

@@ -10,7 +10,8 @@ internal sealed record JobInput(string Key, string Name, string Absent)
 {
     public static readonly JobInput Schema = new("schema", "inputs/schema.json", "none");
     public static readonly JobInput Start = new("start", "inputs/start.safetensors", "random");
-    public static readonly IReadOnlyList<JobInput> All = [Schema, Start];
+    public static readonly JobInput Fitted = new("fitted", "inputs/fitted.model", "none");
+    public static readonly IReadOnlyList<JobInput> All = [Schema, Start, Fitted];
 
     /// <summary>The inputs of a job, with their paths as the settings have them.</summary>
     public static IEnumerable<(JobInput Input, string Path)> NamedBy(IReadOnlyDictionary<string, string> settings) =>

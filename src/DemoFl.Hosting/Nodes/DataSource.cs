@@ -70,6 +70,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
             FindBook = () => BookOf(party),
             IsAudited = IsAudited,
             OnRequest = request => Notifier?.Announce(request, Place!),
+            Tell = line => Notifier?.Say(line),
         };
 
     /// <summary>A party's privacy budget; null for synthetic data, or without a cap.</summary>

@@ -75,7 +75,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
 
         if (Newest() is { } newest && newest != target)
         {
-            Array.ForEach([.. Growing, ReadingPins.PinnedOf], pathOf => Copy(pathOf(newest), pathOf(target)));
+            Array.ForEach([.. Growing, ReadingPins.PinnedOf, OwnValidation.PathOf], pathOf => Copy(pathOf(newest), pathOf(target)));
             Copy(newest, target);
         }
 

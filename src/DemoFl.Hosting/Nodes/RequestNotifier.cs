@@ -36,6 +36,9 @@ internal sealed class RequestNotifier : IDisposable
         _calls = program is null ? Task.CompletedTask : Task.Run(() => CallAllAsync(program, clock));
     }
 
+    /// <summary>Shows a line to the owner.</summary>
+    public void Say(string line) => _say(line);
+
     /// <summary>Announces a request about a dataset.</summary>
     public void Announce(OwnerRequest request, string table)
     {

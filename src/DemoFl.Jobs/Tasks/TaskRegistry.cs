@@ -17,6 +17,7 @@ internal static class TaskRegistry
         new TableOneTask(),
         new SurvivalTask(),
         new CoxTask(),
+        new ValidateTask(),
         new PlanTask(),
         new LedgerTask(),
     ];

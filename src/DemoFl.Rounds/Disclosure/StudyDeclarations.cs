@@ -9,8 +9,9 @@ internal static class StudyDeclarations
         "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
         + "that two categories share (at level strict, only if they are enough)";
 
-    private const string Sizes =
-        "the numbers of rows used and left out, and of sites with rows, and the sums of a propensity model if there is one";
+    private const string Rows = "the numbers of rows used and left out, and of sites with rows";
+
+    private const string Sizes = $"{Rows}, and the sums of a propensity model if there is one";
 
     public static readonly Declaration[] All =
     [
@@ -46,6 +47,19 @@ internal static class StudyDeclarations
             Fit,
             Forgery
         ),
+        new("validate-audited", "validate", Protection.Audited)
+        {
+            Title = "Validation",
+            Server =
+                "exact cell sizes and the numbers of scores below points of a grid, which it does not store; a histogram of the scores "
+                + "without outcomes, in bins of at least m rows; outcomes and predictions in up to ten groups; sums of ranks, pairs and "
+                + $"errors, and those of the calibration fits; in a cross-validation, the sums of a regression for each fold; also {Rows}",
+            Parties = "the same without what the server does not store; each also computes its own figures, and keeps them",
+            Result = "the pooled measures, outcomes and predictions in up to ten groups by score, and a cross-validated formula's fit; "
+                + "a score or model that is made to single out a row can reveal that row's outcome",
+            Caveat =
+                AnalyticsDeclarations.Differencing,
+        },
         new("study", "study", Protection.Approved)
         {
             Title = "Study plan",

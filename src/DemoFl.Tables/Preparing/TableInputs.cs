@@ -37,7 +37,10 @@ public sealed class TableInputs
     public ImmutableArray<ModelInput> All { get; }
 
     /// <summary>Encodes the current row.</summary>
-    public void Write(SchemaRows row, Span<float> inputs)
+    public void Write(SchemaRows row, Span<float> inputs) => Write(row.Values, inputs);
+
+    /// <summary>Encodes a row's values by schema field.</summary>
+    internal void Write(ReadOnlySpan<double> row, Span<float> inputs)
     {
         foreach (var (field, first, of) in _offsets)
         {

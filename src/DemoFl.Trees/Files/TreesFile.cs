@@ -13,8 +13,7 @@ public static class TreesFile
     /// <remarks>
     /// A safetensors file starts with an 8-byte header length, whose first byte may be '{'. Its header's '{' at offset 8 tells it apart.
     /// </remarks>
-    public static bool IsOne(string path) =>
-        IsRun(path) || (BeginningOf(path) is { Length: > 8 } begin && begin[0] == '{' && begin[8] != '{');
+    public static bool IsOne(string path) => IsOne(BeginningOf(path));
 
     /// <summary>Whether a file is a checkpoint of a tree run.</summary>
     public static bool IsRun(string path) => IsRun(BeginningOf(path));
@@ -27,13 +26,20 @@ public static class TreesFile
         byte[] file = File.ReadAllBytes(path);
         try
         {
-            return IsJoint(file) ? JointTreeRun.ModelOf(new SubjectState(file)) : GrownIn(file) ?? XgboostReader.Read(file);
+            return Read(file);
         }
         catch (InvalidDataException e)
         {
             throw new InvalidDataException($"{path}: {e.Message}", e);
         }
     }
+
+    /// <summary>Whether a file's content, or its beginning, looks like a tree model.</summary>
+    internal static bool IsOne(byte[] file) => IsRun(file) || (file.Length > 8 && file[0] == '{' && file[8] != '{');
+
+    /// <summary>Reads a model from a file's content.</summary>
+    internal static BoostedTrees Read(byte[] file) =>
+        IsJoint(file) ? JointTreeRun.ModelOf(new SubjectState(file)) : GrownIn(file) ?? XgboostReader.Read(file);
 
     /// <summary>Whether a file is the checkpoint of a run whose model only the parties can decrypt.</summary>
     internal static bool IsSealed(string path) =>

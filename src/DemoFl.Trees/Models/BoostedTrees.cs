@@ -46,6 +46,18 @@ public sealed record BoostedTrees(TableTask Task, float Base, ImmutableArray<Imm
         }
     }
 
+    /// <summary>Predicts rows whose values are by schema field.</summary>
+    internal IEnumerable<ReadOnlyMemory<float>> Predict(IEnumerable<double[]> rows, CancellationToken cancellation)
+    {
+        float[] values = new float[Inputs.Features.Length];
+        foreach (double[] row in rows)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            Inputs.Write(row, values);
+            yield return Predict(values);
+        }
+    }
+
     /// <summary>The same trees on features from which these values are subtracted; empty for none.</summary>
     internal BoostedTrees WithOrigins(ImmutableArray<double> origins) => this with { Inputs = new(Task.Schema) { Origins = origins } };
 

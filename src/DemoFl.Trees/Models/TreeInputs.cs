@@ -39,7 +39,10 @@ public sealed class TreeInputs
     }
 
     /// <summary>Writes the current row's feature vector. A column that float32 cannot resolve is measured from its origin.</summary>
-    public void Write(SchemaRows row, Span<float> values)
+    public void Write(SchemaRows row, Span<float> values) => Write(row.Values, values);
+
+    /// <summary>Writes the features of a row's values by schema field.</summary>
+    internal void Write(ReadOnlySpan<double> row, Span<float> values)
     {
         var origins = Origins;
         for (int i = 0; i < _sources.Length; i++)
@@ -53,7 +56,7 @@ public sealed class TreeInputs
     {
         for (int i = 0; i < _sources.Length; i++)
         {
-            values[i] = ValueOf(row, i);
+            values[i] = ValueOf(row.Values, i);
         }
     }
 
@@ -63,7 +66,7 @@ public sealed class TreeInputs
     /// <summary>The column that a feature comes from.</summary>
     internal SchemaField FieldOf(int feature) => _sources[feature].Of;
 
-    private double ValueOf(SchemaRows row, int feature)
+    private double ValueOf(ReadOnlySpan<double> row, int feature)
     {
         double value = row[_sources[feature].Field];
         return _sources[feature].Part is { } part && part != DatePart.Day && !double.IsNaN(value) ? DateLevels.PlaceOf(part, value) : value;

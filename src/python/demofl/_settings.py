@@ -53,6 +53,8 @@ def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[s
         start, keys["start"] = keys["start"], folder / START
         if is_new:
             save_start(start, folder)
+    if hasattr(keys.get("fitted"), "fitted"):
+        keys["fitted"] = keys["fitted"].fitted()
     file = [] if job is None or isinstance(job, Mapping) else [str(path_of(job))]
     return file + [
         f"--set={key}={_json([_text(item) for item in value]) if _is_list(value) else _text(value)}" for key, value in keys.items()]

@@ -121,7 +121,7 @@ class Result:
 
     @property
     def figure(self) -> Optional[str]:
-        """A study's forest plot or survival curves, as the text of an SVG file; None if the result has no figure."""
+        """A study's forest plot, survival curves or validation plots, as the text of an SVG file; None if the result has no figure."""
         return self._read("result-figure.svg") or None
 
     @property

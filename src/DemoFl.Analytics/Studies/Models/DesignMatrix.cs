@@ -171,6 +171,17 @@ internal sealed class DesignMatrix
         return design;
     }
 
+    /// <summary>The first term whose coefficients would rest on too few rows within one of some groups; null if there is none.</summary>
+    public async Task<string?> ThinTermAsync(Study study, RowExpression groups)
+    {
+        var terms = _columns.Select(column => column.Term).Distinct().Where(term => term is not []);
+        var tests = terms
+            .SelectMany(_ => Enumerable.Range(0, groups.Levels.Length), (term, group) => (term, group, Support: SupportOf(study, term)))
+            .ToArray();
+        bool[][] passed = await study.TestAsync(Array.ConvertAll(tests, t => (t.Support.Item1.InGroup(groups, t.group), t.Support.Item2)));
+        return tests.Where((_, i) => passed[i].Contains(false)).Select(test => NameOf(test.term)).FirstOrDefault();
+    }
+
     /// <summary>Standardises the variables that are written <c>scale(x)</c>, by the mean and standard deviation of the rows used.</summary>
     public static async Task<RowExpression[]> ScaleAsync(Study study, ModelFormula formula, params RowExpression[] variables)
     {

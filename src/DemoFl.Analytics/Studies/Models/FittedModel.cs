@@ -28,6 +28,9 @@ internal sealed record FittedModel(
     /// <summary>The outcome or event, as it is modelled.</summary>
     public RowExpression Outcome { get; init; } = RowExpression.One;
 
+    /// <summary>Fits the same design on several subsets of each site's rows, given their number and a function that selects one.</summary>
+    public required Func<int, Func<StudyRows, int, StudyRows>, Task<NewtonFit[]>> RefitAsync { get; init; }
+
     /// <summary>False if the covariance matrix would show a small cell.</summary>
     public bool ShowsCovariance { get; init; }
 

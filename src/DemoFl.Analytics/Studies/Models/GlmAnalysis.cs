@@ -25,16 +25,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         var outcome = Formula.Response.IsCall("Surv")
             ? throw Formula.Response.Error("survival times need the task cox")
             : Formula.Bind(Formula.Response);
-        _family = question.Family switch
-        {
-            "gaussian" => RegressionFamily.Gaussian,
-            "poisson" => RegressionFamily.Poisson,
-            _ => question.Family == "binomial" || outcome.HasLevels || BinaryOutcome.IsOne(outcome)
-                ? RegressionFamily.Binomial
-                : RegressionFamily.Gaussian,
-        };
-        _outcome =
-            _family == RegressionFamily.Binomial || BinaryOutcome.IsOne(outcome) ? BinaryOutcome.Require(outcome) : outcome.RequireNumber();
+        (_family, _outcome) = OutcomeOf(outcome, question.Family);
         string? problem = Formula.Groups.Random switch
         {
             not null when IsRobust => "a random intercept takes neither robust errors nor propensity weights; use cluster() instead",
@@ -57,6 +48,22 @@ internal sealed class GlmAnalysis : ModelAnalysis
     protected override RowExpression Outcome => _outcome;
 
     protected override SiteStrata? Strata => Formula.Groups.Strata;
+
+    /// <summary>The family that the key names, or else that of the outcome's type.</summary>
+    /// <exception cref="ExpressionException">The outcome's type rules the family out.</exception>
+    public static (RegressionFamily Family, RowExpression Outcome) OutcomeOf(RowExpression outcome, string? named)
+    {
+        var family = named switch
+        {
+            "gaussian" => RegressionFamily.Gaussian,
+            "poisson" => RegressionFamily.Poisson,
+            _ => named == "binomial" || outcome.HasLevels || BinaryOutcome.IsOne(outcome)
+                ? RegressionFamily.Binomial
+                : RegressionFamily.Gaussian,
+        };
+        bool isBinary = family == RegressionFamily.Binomial || BinaryOutcome.IsOne(outcome);
+        return (family, isBinary ? BinaryOutcome.Require(outcome) : outcome.RequireNumber());
+    }
 
     public static string TitleOf(RegressionFamily family) =>
         family switch
@@ -90,6 +97,13 @@ internal sealed class GlmAnalysis : ModelAnalysis
             SumsOf(rows, outcome, fit, ofResiduals)
         );
         return (model with { Family = _family.ToString().ToLowerInvariant(), Outcome = outcome }, outcome);
+    }
+
+    public override async Task<FittedModel> FitAloneAsync(Study study)
+    {
+        var (model, outcome) = await FitAsync(study, withTests: false);
+        var scatter = _family == RegressionFamily.Gaussian && !IsRobust ? model.Fit.Deviance / (study.Rows - model.Fit.Columns.Length - _strata) : 1;
+        return model with { Outcome = BinaryOutcome.Oriented(study, outcome, followsWords: false), Dispersion = scatter };
     }
 
     public override async Task<TaskResult> RunAsync(Study study)

@@ -56,7 +56,7 @@ internal abstract class ModelAnalysis : Analysis
         }
     }
 
-    protected ModelFormula Formula { get; }
+    public ModelFormula Formula { get; }
 
     /// <summary>The outcome or event, which the score multiplies with every column.</summary>
     protected abstract RowExpression Outcome { get; }
@@ -74,6 +74,9 @@ internal abstract class ModelAnalysis : Analysis
 
     /// <summary>Whether clustered errors are scaled by G / (G - 1) for G clusters.</summary>
     protected virtual bool AdjustsForClusters => true;
+
+    /// <summary>The model without tests of its terms, and without a random intercept.</summary>
+    public abstract Task<FittedModel> FitAloneAsync(Study study);
 
     /// <summary>The groups at all sites.</summary>
     public static async Task<long> CountGroupsAsync(Study study, RowExpression group) =>
@@ -142,7 +145,7 @@ internal abstract class ModelAnalysis : Analysis
         : throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
 
     /// <summary>The sum of the offsets.</summary>
-    protected double[] OffsetsOf(StudyRows rows)
+    public double[] OffsetsOf(StudyRows rows)
     {
         double[] sum = new double[rows.Count];
         Formula.Offsets.ForEach(offset => LikelihoodSums.AddTo(sum, 1, rows[offset]));
@@ -187,7 +190,15 @@ internal abstract class ModelAnalysis : Analysis
             ShowsCovariance = await CrossCells.AllowCovarianceAsync(study, Formula, design.Variables),
             HasLikelihoodTests = withTests,
             Remarks = remarks,
+            RefitAsync = RefitAsync,
         };
+
+        async Task<NewtonFit[]> RefitAsync(int count, Func<StudyRows, int, StudyRows> subset)
+        {
+            NewtonFit[] fits = [.. Enumerable.Range(0, count).Select(_ => Begin([.. Enumerable.Range(0, design.Columns.Length)]))];
+            await IterateAsync(study, fits, (rows, fit) => sumsOf(subset(rows, Array.IndexOf(fits, fit)), fit, ofResiduals: false));
+            return fits;
+        }
 
         NewtonFit Begin(int[] indices)
         {

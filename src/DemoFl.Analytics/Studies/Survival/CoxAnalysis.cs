@@ -36,7 +36,25 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
     protected override bool AdjustsForClusters => false;
 
+    public override async Task<FittedModel> FitAloneAsync(Study study) => (await FitAsync(study, withTests: false)).Model;
+
     public override async Task<TaskResult> RunAsync(Study study)
+    {
+        var (model, outcome, events) = await FitAsync(study, HasLikelihoodTests);
+        model = await WithHeterogeneityAsync(model, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        if (Question.PhTest is { } transform)
+        {
+            model = await ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
+        }
+
+        return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event) }).ToResult(
+            "Cox regression",
+            new JsonObject { ["events"] = events },
+            $"{events:N0} events. Stratified by {Strata.Name}, with Efron's method for ties."
+        );
+    }
+
+    private async Task<(FittedModel Model, SurvivalOutcome Outcome, long Events)> FitAsync(Study study, bool withTests)
     {
         var outcome = _outcome.Oriented(study);
         long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
@@ -48,18 +66,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
             );
         }
 
-        LikelihoodSums Sums(StudyRows rows, NewtonFit fit, bool ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals);
-        var model = await WithHeterogeneityAsync(await FitAsync(study, design, intercept: 0, HasLikelihoodTests, Sums), Sums);
-        if (Question.PhTest is { } transform)
-        {
-            model = await ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
-        }
-
-        return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event), Outcome = outcome.Event }).ToResult(
-            "Cox regression",
-            new JsonObject { ["events"] = events },
-            $"{events:N0} events. Stratified by {Strata.Name}, with Efron's method for ties."
-        );
+        var model = await FitAsync(study, design, intercept: 0, withTests, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        return (model with { Outcome = outcome.Event }, outcome, events);
     }
 
     private LikelihoodSums SumsOf(
@@ -70,22 +78,16 @@ internal sealed class CoxAnalysis : ModelAnalysis
         Func<double, double>? factorAt = null
     )
     {
-        var ((times, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
+        var ((_, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
         foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
         {
             LikelihoodSums.AddTo(predictor, coefficient, column);
         }
 
-        LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
-        var (sums, weights, starts) = (new LikelihoodSums(columns.Length), WeightsOf(rows), outcome.StartsOf(rows));
+        var (sums, weights) = (new LikelihoodSums(columns.Length), WeightsOf(rows));
         var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids) : null;
-        foreach (int[]? stratum in Strata is { Factors: [], Centre: null } ? [null] : (int[]?[])Strata.Of(rows).Rows)
+        foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, predictor, columns))
         {
-            double[] Part(double[] values) => stratum is null ? values : Array.ConvertAll(stratum, row => values[row]);
-            var likelihood = new EfronLikelihood(Part(times), Part(events), Part(weights), Part(predictor), Array.ConvertAll(columns, Part))
-            {
-                Starts = starts is null ? null : Part(starts),
-            };
             if (!ofResiduals)
             {
                 LikelihoodSums.AddTo(sums.Values, 1, likelihood.Sums(factorAt).Values);

@@ -66,6 +66,31 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             ? (rows[Time], BinaryOutcome.ValuesOf(rows, Event))
             : throw new NoAnswerException($"'{Time.Name}' has negative values; exclude them with a filter");
 
+    /// <summary>
+    /// The partial likelihood of each of a site's strata, with its rows; null for all of them. The predictor is first shifted in place, so
+    /// that its exponential is finite.
+    /// </summary>
+    public IEnumerable<(int[]? Rows, EfronLikelihood Likelihood)> Likelihoods(
+        StudyRows rows,
+        SiteStrata strata,
+        double[] weights,
+        double[] predictor,
+        double[][] columns
+    )
+    {
+        var ((times, events), starts) = (ValuesOf(rows), StartsOf(rows));
+        LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
+        foreach (int[]? stratum in strata is { Factors: [], Centre: null } ? [null] : (int[]?[])strata.Of(rows).Rows)
+        {
+            double[] Part(double[] values) => stratum is null ? values : Array.ConvertAll(stratum, row => values[row]);
+            var likelihood = new EfronLikelihood(Part(times), Part(events), Part(weights), Part(predictor), Array.ConvertAll(columns, Part))
+            {
+                Starts = starts is null ? null : Part(starts),
+            };
+            yield return (stratum, likelihood);
+        }
+    }
+
     /// <summary>The ranges of equal values in sorted times.</summary>
     public static IEnumerable<(int First, int End)> Ties(double[] times)
     {

@@ -28,7 +28,7 @@ internal static class PrivacyBook
             Show the privacy budget (epsilon) that a dataset has spent over all jobs, from its disclosure log. The log is next
             to the data or, if that folder is read-only, in the node's state folder.
             Also lists the questions answered exactly, and flags pairs that differ by a few rows or one site. Then it lists the questions
-            that were refused or changed a reading. The JSON has every question with its schema.
+            that were refused or changed a reading, and each validation's figures on your own rows. The JSON has every question with its schema.
 
             Example:
               demofl privacy book patients.csv
@@ -63,12 +63,14 @@ internal static class PrivacyBook
         double epsilon = log is null ? 0 : PrivacyLoss.Of(DisclosureLogFile.Read(log).Spent).EpsilonAt(delta);
         var questions = log is null ? [] : QuestionLog.Read(log);
         var asked = AskedQuestion.Read(log ?? book);
+        var validations = OwnValidation.Read(log ?? book);
         var json = new JsonObject
         {
             ["epsilon"] = epsilon,
             ["delta"] = delta,
             ["questions"] = QuestionLines.ToJson(questions),
             ["asked"] = QuestionLines.ToJson(asked),
+            ["validations"] = QuestionLines.ToJson(validations),
         };
         Facts.Write(parsed, Json, json, output =>
         {
@@ -82,6 +84,7 @@ internal static class PrivacyBook
             );
             QuestionLines.Write(questions, asked, output);
             QuestionLines.Write(asked, output);
+            QuestionLines.Write(validations, output);
         });
         return ExitCode.Success;
     }

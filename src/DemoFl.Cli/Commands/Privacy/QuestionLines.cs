@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands.Privacy;
@@ -69,6 +71,25 @@ internal static class QuestionLines
                     ? q.ChangedReadings.Select(line => $"      FLAGGED: {line}")
                     : [$"      REFUSED: {q.Refusal.ReplaceLineEndings(" ")}"],
             ];
+            Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));
+        }
+    }
+
+    public static JsonArray ToJson(List<OwnValidation> validations) =>
+        [.. validations.Select(validation => JsonSerializer.SerializeToNode(validation, OwnValidationJson.Default.OwnValidation))];
+
+    /// <summary>Writes the site's own figures beside the pooled ones.</summary>
+    public static void Write(List<OwnValidation> validations, TextWriter output)
+    {
+        if (validations.Count > 0)
+        {
+            output.WriteLine();
+            output.WriteLine($"Validations: {validations.Count}. Your own figures have not left this site.");
+        }
+
+        foreach (var validation in validations)
+        {
+            string[] lines = [$"      {validation.Time:u}  {validation.Text}", .. OwnFigures.LinesOf(validation)];
             Array.ForEach(lines, line => output.WriteLine(TextTable.Printable(line)));
         }
     }

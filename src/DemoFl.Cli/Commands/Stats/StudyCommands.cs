@@ -79,6 +79,29 @@ internal static class StudyCommands
             Text("--ph-test", "Test proportional hazards against effects that change with this function of time: identity or log.")
         );
 
+    public static Command Validate() =>
+        Unweighted(
+            "validate",
+            """
+            Validate a finished job's model or a published score on all parties' rows, or cross-validate a formula: AUC, Brier score and
+            calibration; the C-index for survival; errors for numbers. Each owner also sees the figures of their own rows.
+            Each node must allow the task validate and accept level audited. Other owners can approve it in a plan.
+
+            Examples:
+              demofl stats validate --schema schema.json --level audited --fitted runs/adjusted/result-model.json
+              demofl stats validate --schema schema.json --level audited --outcome died --score '0.04 * age - 3' --score-type link
+              demofl stats validate --schema schema.json --level audited --formula 'died ~ age + stage' --folds 5
+            """,
+            "a group of scores",
+            Text("--fitted", "A model's file: a formula's result-model.json, the model.json of trees, or a safetensors checkpoint."),
+            Text("--score", "A published score as an expression. It needs --outcome."),
+            Text("--score-type", "prediction (a probability, number or prognostic index), link (log odds) or points. Default: prediction."),
+            Text("--outcome", "A column, an expression or Surv(TIME, EVENT). Default: that of the fitted model."),
+            Text("--formula", "A regression or Cox formula to cross-validate."),
+            Text("--folds", "The number of folds. Default: 5."),
+            Text("--family", "The family of a score or formula: gaussian, binomial or poisson. Default: by the outcome's type.")
+        );
+
     private static Option<string?> Weights() => Text("--weights", "A column or expression of positive case weights.");
 
     private static Option<bool> Robust() => new("--robust") { Description = "Report robust (sandwich) standard errors." };
@@ -86,17 +109,23 @@ internal static class StudyCommands
     private static Option<string?> Text(string name, string description, bool isRequired = false) =>
         new(name) { Description = description, Required = isRequired };
 
-    private static Command Create(string task, string description, string minRows, params Option[] own)
+    private static Command Create(string task, string description, string minRows, params Option[] own) =>
+        Unweighted(
+            task,
+            description,
+            minRows,
+            [
+                .. own,
+                Text(
+                    "--propensity",
+                    "Weigh rows by the inverse probability of their treatment, from a logistic model such as 'arm ~ age + sex'."
+                ),
+                Text("--max-weight", "Truncate propensity weights at this bound. Default: 100."),
+            ]
+        );
+
+    private static Command Unweighted(string task, string description, string minRows, params Option[] own)
     {
-        own =
-        [
-            .. own,
-            Text(
-                "--propensity",
-                "Weigh rows by the inverse probability of their treatment, from a logistic model such as 'arm ~ age + sex'."
-            ),
-            Text("--max-weight", "Truncate propensity weights at this bound. Default: 100."),
-        ];
         var (command, question) = (new Command(task, description), new TableQueryOptions(task, minRows) { Cohort = new() });
         Array.ForEach(own, command.Options.Add);
         question.AddTo(command);

@@ -16,10 +16,12 @@ internal sealed class PlanTask : QueryTask
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key)];
 
+    public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, ValidateTask.Fitted.Key];
+
     public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, QuestionsKey.Key];
 
     public override IEnumerable<PartyHandler> Handlers =>
-        [new(Name, Name, dataset => new PlanParty(dataset.Plan, dataset.LoggedSource, dataset.MinRows))];
+        [new(Name, Name, dataset => new PlanParty(dataset.Plan, dataset.LoggedSource, dataset.MinRows) { Runner = FittedFile.Run })];
 
     public override bool AddressesSites => true;
 
@@ -105,6 +107,11 @@ internal sealed class PlanTask : QueryTask
         var task = QuestionTasks.FirstOrDefault(task => task.Name == keys.GetValueOrDefault(TaskRegistry.Key))
             ?? throw new SettingsException($"set task to one of {string.Join(", ", QuestionTasks.Select(task => task.Name))}.");
         var known = new KnownKeys([TaskRegistry.Key, QueueKeys.Sites, .. task.Keys.Union(task.SharedKeys).Except(task.KeysInState)]);
+        if (keys.ContainsKey(ValidateTask.Fitted.Key))
+        {
+            throw new SettingsException("set fitted beside questions. It is the model of each validation without a score or formula.");
+        }
+
         if (keys.Keys.FirstOrDefault(key => !known.Has(key)) is { } unknown)
         {
             throw new SettingsException([known.Unknown(new SettingPlace(name), unknown)]);
@@ -117,8 +124,14 @@ internal sealed class PlanTask : QueryTask
 
         var inherited = plan
             .Task.SharedKeys.Append(QueueKeys.Sites)
-            .Where(plan.Texts.ContainsKey)
+            .Where(key => plan.Texts.ContainsKey(key) && key != ValidateTask.Fitted.Key)
             .Select(key => $"{key}={plan.Texts[key]}");
+
+        // Only the plan's own key names a file, because that is the one which a client uploads.
+        if (task is ValidateTask && !keys.ContainsKey("formula") && !keys.ContainsKey("score"))
+        {
+            inherited = inherited.Append($"{ValidateTask.Fitted.Key}={plan.Get(ValidateTask.Fitted)}");
+        }
 
         // A question runs with the plan's leaders, so their number must not limit its sites here.
         var values = JobFile.Read(

@@ -79,15 +79,7 @@ public sealed class TableModel : ITableModel
                 yield break;
             }
 
-            var names = new TableNames([.. Task.Inputs.All.Select(i => i.Name)], null, null);
-            var block = new Dataset(features, new int[known.Count], Model.Classes, names);
-            float[] outputs = Evaluator.PredictOutputs(
-                Model,
-                _parameters,
-                _scale?.Apply(block, asked: true) ?? block,
-                cancellation,
-                Environment.ProcessorCount
-            );
+            float[] outputs = OutputsOf(features, known.Count, cancellation);
             for (int i = 0; i < known.Count; i++)
             {
                 yield return new TableAnswer(
@@ -98,6 +90,32 @@ public sealed class TableModel : ITableModel
                 );
             }
         }
+    }
+
+    /// <summary>Predicts rows whose values are by schema field.</summary>
+    internal IEnumerable<ReadOnlyMemory<float>> Predict(IEnumerable<double[]> rows, CancellationToken cancellation)
+    {
+        foreach (double[][] block in rows.Chunk(BlockRows))
+        {
+            var features = new FeatureRows(Task.Inputs.All.Length);
+            for (int i = 0; i < block.Length; i++)
+            {
+                Task.Inputs.Write(block[i], features.Add(i));
+            }
+
+            float[] outputs = OutputsOf(features, block.Length, cancellation);
+            for (int i = 0; i < block.Length; i++)
+            {
+                yield return outputs.AsMemory(i * Model.Classes, Model.Classes);
+            }
+        }
+    }
+
+    private float[] OutputsOf(FeatureRows features, int count, CancellationToken cancellation)
+    {
+        var names = new TableNames([.. Task.Inputs.All.Select(i => i.Name)], null, null);
+        var block = new Dataset(features, new int[count], Model.Classes, names);
+        return Evaluator.PredictOutputs(Model, _parameters, _scale?.Apply(block, asked: true) ?? block, cancellation, Environment.ProcessorCount);
     }
 
     private void RequireValues(SchemaRows rows)

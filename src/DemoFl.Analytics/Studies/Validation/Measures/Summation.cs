@@ -1,0 +1,38 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The rows that measures are computed on: those of all sites by rounds, or one site's own, without any message.</summary>
+/// <param name="SumAsync">Sums a number of values.</param>
+/// <param name="IterateAsync">Takes Newton steps. It throws a <see cref="StudyRefusal"/>, or leaves a fit unfinished, if that diverges.</param>
+internal sealed record Summation(
+    Func<int, Func<StudyRows, double[]>, Task<double[]>> SumAsync,
+    Func<NewtonFit[], Func<StudyRows, NewtonFit, LikelihoodSums>, Task> IterateAsync
+)
+{
+    /// <summary>Exact sums hold no larger value.</summary>
+    private const double Largest = 1e30;
+
+    public static Summation Pooled(Study study) =>
+        new(
+            async (values, sum) =>
+                await study.TrySumAsync(values, rows => sum(rows) is var own && own.All(value => Math.Abs(value) < Largest) ? own : null)
+                ?? throw new StudyRefusal("the predictions are too large to sum; check the score and its score-type"),
+            (fits, sumsOf) => ModelAnalysis.IterateAsync(study, fits, sumsOf)
+        );
+
+    public static Summation At(StudyRows rows) =>
+        new(
+            (_, sum) => Task.FromResult(sum(rows)),
+            (fits, sumsOf) =>
+            {
+                foreach (var fit in fits)
+                {
+                    while (fit is { Covariance: null, Steps: < NewtonFit.MaxSteps })
+                    {
+                        fit.Step(sumsOf(rows, fit));
+                    }
+                }
+
+                return Task.CompletedTask;
+            }
+        );
+}

@@ -1,0 +1,35 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Shows an owner the figures of their own rows.</summary>
+internal static class OwnFigures
+{
+    /// <summary>Tells the owner, and keeps the figures beside the disclosure log if there is one.</summary>
+    public static void Deliver(OwnValidation validation, OwnerTableSource source)
+    {
+        source.Tell($"{source.Path}: {validation.Text}. Your own figures stay at this site.");
+        Array.ForEach(LinesOf(validation), source.Tell);
+        if (source.KeepsBook)
+        {
+            validation.AppendTo(source.Book);
+        }
+    }
+
+    /// <summary>The figures as a table, indented.</summary>
+    public static string[] LinesOf(OwnValidation validation)
+    {
+        var table = new TextTable("measure", $"your {validation.Rows:N0} rows", "95 % CI", "all sites");
+        foreach (var (measure, own, low, high, pooled) in validation.Figures)
+        {
+            table.Add(measure, Text(own), low is null ? "" : $"{Text(low)} to {Text(high)}", Text(pooled));
+        }
+
+        using var text = new StringWriter();
+        table.Write(text);
+        return [.. text.ToString().Split(text.NewLine, StringSplitOptions.RemoveEmptyEntries).Select(line => $"      {line}")];
+
+        static string Text(double? value) => value is null ? "undefined" : ResultTable.TextOf(value);
+    }
+}

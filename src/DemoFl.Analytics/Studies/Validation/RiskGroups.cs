@@ -1,0 +1,110 @@
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Tenths of the rows by score, merged until no cell is small. They are the only groups whose outcomes are revealed, and give the
+/// calibration table and the points of the ROC curve.
+/// </summary>
+/// <param name="Scored">The score.</param>
+/// <param name="OfBin">The group of each bin.</param>
+/// <param name="Totals">Each group's rows, and its sums of outcomes and of predictions; of scores if they only rank rows.</param>
+internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, double Observed, double Predicted)[] Totals)
+{
+    private const int Tenths = 10;
+
+    /// <summary>The titles of a calibration plot's axes.</summary>
+    public (string X, string Y) Axes =>
+        Scored.Outcome.Times is not null ? ("Expected events per row", "Observed events per row")
+        : Scored.Outcome.IsBinary ? ("Predicted probability", "Observed share")
+        : ("Mean prediction", "Mean outcome");
+
+    public static async Task<RiskGroups> OfAsync(Study study, ScoredRows scored, ScoreBins bins)
+    {
+        int[] tenthOf = Array.ConvertAll(bins.MidRanks, rank => Math.Clamp((int)(Tenths * (rank - 0.5) / study.Rows), 0, Tenths - 1));
+        var tenth = Variable("tenth", tenthOf) with { Levels = [.. Enumerable.Range(1, Tenths).Select(i => $"{i}")] };
+        var cells = Array.ConvertAll(scored.Outcome.CellsOf(Tabulation.Of(tenth)), table => table with { IsScreen = true });
+        var round = new StudyRound.Counts(2 * Tenths, IsExact: true, rows => cells.SelectMany(table => rows.Tabulate(table, withNoise: false)))
+        {
+            Redact = counts => Merge(study, counts),
+        };
+        double[] fates = await study.AskAsync(round);
+        int[] groupOf = Array.ConvertAll(tenthOf, i => (int)Math.Clamp(fates[i], 0, Tenths - 1));
+        var (group, count) = (Variable("risk group", groupOf), groupOf.Max() + 1);
+        double[] sums = await Summation.Pooled(study).SumAsync(3 * count, rows => SumsOf(rows, scored, rows[group], count));
+        return new RiskGroups(scored, groupOf, [.. sums.Chunk(3).Select(sum => (sum[0], sum[1], sum[2]))]);
+
+        RowExpression Variable(string name, int[] ofBin) =>
+            study.Define(name, rows => Array.ConvertAll(bins.Of(rows[scored.Score]), bin => (double)ofBin[bin]));
+    }
+
+    public ResultTable Table()
+    {
+        bool hasEvents = Scored.Outcome.HasEvents;
+        string[] events = hasEvents ? ["events"] : [];
+        var rows = Totals.Select(
+            (g, i) => (object?[])[i + 1, (long)g.Rows, .. events.Select(_ => (object)(long)g.Observed), g.Predicted / g.Rows, g.Observed / g.Rows]
+        );
+        string[] columns = ["group", "n", .. events, Scored.IsCalibrated ? "predicted" : "mean score", "observed"];
+        return new ResultTable("calibration", "Groups by score", columns, [.. rows]);
+    }
+
+    /// <summary>Each group's mean prediction and outcome.</summary>
+    public (double X, double Y)[] Points() => Array.ConvertAll(Totals, g => (g.Predicted / g.Rows, g.Observed / g.Rows));
+
+    /// <summary>The false and true positive rates at the groups' edges, from the highest threshold down.</summary>
+    public (double X, double Y)[] RocPoints()
+    {
+        var (events, others) = (Totals.Sum(g => g.Observed), Totals.Sum(g => g.Rows - g.Observed));
+        var above = Enumerable.Range(0, Totals.Length + 1).Select(count => Totals[^count..]);
+        return [.. above.Select(groups => (groups.Sum(g => g.Rows - g.Observed) / others, groups.Sum(g => g.Observed) / events))];
+    }
+
+    public ResultTable Roc() =>
+        new(
+            "roc",
+            "ROC curve",
+            ["from group", "false positive rate", "true positive rate"],
+            [.. RocPoints().Select((point, i) => (object?[])[i == 0 ? null : Totals.Length + 1 - i, point.X, point.Y])]
+        );
+
+    /// <summary>Replaces the counts by the group of each tenth.</summary>
+    private static long[] Merge(Study study, long[] counts)
+    {
+        long[] fates = new long[counts.Length];
+        var tenths = new CategoryCounts(study, [.. Enumerable.Range(0, Tenths).Select(i => new[] { counts[i], counts[Tenths + i] })]);
+        foreach (var (index, group) in tenths.JoinNeighbours().Index())
+        {
+            group.ForEach(tenth => fates[tenth] = index);
+        }
+
+        return fates;
+    }
+
+    private static double[] SumsOf(StudyRows rows, ScoredRows scored, double[] groups, int count)
+    {
+        bool isExpected = scored is { IsCalibrated: true, Outcome.Times: not null };
+        var (outcomes, sums) = (scored.Outcome.ValuesOf(rows), new double[3 * count]);
+        double[] predictions =
+            isExpected ? outcomes
+            : scored.IsCalibrated ? scored.PredictionsAt(rows)
+            : rows[scored.Score];
+        for (int row = 0; row < rows.Count; row++)
+        {
+            LikelihoodSums.AddTo(sums.AsSpan(3 * (int)groups[row]), 1, [1, outcomes[row], predictions[row]]);
+        }
+
+        if (isExpected)
+        {
+            // The score of a group's indicator is its observed less its expected events, under each stratum's own baseline hazard.
+            double[][] indicators = [.. Enumerable.Range(0, count).Select(g => Array.ConvertAll(groups, own => own == g ? 1.0 : 0))];
+            var likelihood = ScoreMeasures.CoxSums(rows, scored.Outcome, [.. rows[scored.Score]], indicators);
+            for (int g = 0; g < count; g++)
+            {
+                sums[(3 * g) + 2] -= likelihood.Score[g];
+            }
+        }
+
+        return sums;
+    }
+}

@@ -1,0 +1,108 @@
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// A histogram of the pooled scores, without outcomes, whose bins have at least m rows. Each round counts the rows below some points of a
+/// public grid, and looks closer only where there are many. Only the counts at the bins' edges are kept.
+/// </summary>
+internal sealed class ScoreBins
+{
+    /// <summary>The most counts of a round.</summary>
+    public const int MaxCounts = MaxBins * (Parts + 1);
+
+    private const int MaxBins = 500;
+
+    /// <summary>The parts into which a round divides a crowded stretch of the grid.</summary>
+    private const int Parts = 16;
+
+    private const int GridPoints = 1 << 20;
+
+    /// <summary>The grid points at which bins begin and end, each with the rows below it.</summary>
+    private readonly List<(int Point, long Below)> _edges;
+
+    private readonly long _least;
+
+    private ScoreBins(Study study, double mean, double deviation) =>
+        (Mean, Deviation, _edges, _least) = (mean, deviation, [(0, 0), (GridPoints, study.Rows)], Math.Max(study.MinRows, 1 + (study.Rows / MaxBins)));
+
+    public double Mean { get; }
+
+    /// <summary>The standard deviation of the scores.</summary>
+    public double Deviation { get; }
+
+    /// <summary>The rows of each bin, by ascending score.</summary>
+    public long[] Sizes => [.. _edges.Zip(_edges.Skip(1), (from, to) => to.Below - from.Below)];
+
+    /// <summary>The mean rank of each bin's rows, counted from 1.</summary>
+    public double[] MidRanks => [.. _edges.Zip(_edges.Skip(1), (from, to) => (from.Below + to.Below + 1) / 2.0)];
+
+    /// <exception cref="StudyRefusal">The score is nearly constant, or nearly all of its variance is one row's.</exception>
+    public static async Task<ScoreBins> OfAsync(Study study, RowExpression score)
+    {
+        if (await study.HaveEnoughAsync(Tabulation.Of().Varying(score)) is [false])
+        {
+            throw new StudyRefusal($"too few rows differ from the rest in '{score.Name}' ({study.Minimum}); check the score");
+        }
+
+        double mean = (await Summation.Pooled(study).SumAsync(1, rows => [rows[score].Sum()]))[0] / study.Rows;
+        double[] squares = await Dominance.SumAsync(study, [1], rows =>
+            RowWeights.Of(Array.ConvertAll(rows[score], s => (s - mean) * (s - mean))) is var own ? [([own.Total], own)] : []
+        );
+        var bins = new ScoreBins(study, mean, squares is [] ? throw Dominance.Refusal : Math.Sqrt(squares[0] / study.Rows));
+        var sorted = study.Define("sorted grid points", rows => [.. rows[score].Select(s => (double)bins.PointOf(s)).Order()]);
+        int[] crowded = [0];
+        for (int step = GridPoints / Parts; step > 0 && crowded is not []; step /= Parts)
+        {
+            int[] probes = [.. crowded.SelectMany(start => Enumerable.Range(0, Parts + 1).Select(part => start + (part * step)))];
+            var round = new StudyRound.Counts(probes.Length, IsExact: true, rows =>
+                probes.Select(point => (long)~Array.BinarySearch(rows[sorted], point - 0.5))
+            )
+            {
+                Redact = below => bins.Decide(probes, below),
+            };
+            long[] kept = Array.ConvertAll(await study.AskAsync(round), value => (long)value);
+            bins._edges.AddRange(probes.Zip(kept, (point, value) => (point, value / 2)).Where(edge => edge.Item2 > 0));
+            bins._edges.Sort();
+            crowded = [.. probes.Where((_, i) => kept[i] % 2 == 1)];
+        }
+
+        return bins;
+    }
+
+    /// <summary>The bin of each score.</summary>
+    public int[] Of(double[] scores)
+    {
+        double[] starts = [.. _edges.Select(edge => edge.Point - 0.5)];
+        return Array.ConvertAll(scores, score => ~Array.BinarySearch(starts, (double)PointOf(score)) - 1);
+    }
+
+    /// <summary>Maps all real numbers to the grid in their order. Near the mean, a step is two millionths of a standard deviation.</summary>
+    private int PointOf(double score)
+    {
+        double z = (score - Mean) / Deviation;
+        return (int)Math.Clamp(GridPoints * (0.5 + (0.5 * z / (1 + Math.Abs(z)))), 0, GridPoints - 1);
+    }
+
+    /// <summary>For each probe, twice its count if it becomes an edge, plus 1 if the stretch after it is crowded.</summary>
+    private long[] Decide(int[] probes, long[] below)
+    {
+        var (kept, next, last) = (new long[probes.Length], 1, 0L);
+        for (int i = 0; i < probes.Length; i++)
+        {
+            for (; next < _edges.Count - 1 && _edges[next].Point <= probes[i]; next++)
+            {
+                last = _edges[next].Below;
+            }
+
+            if (below[i] - last >= _least && _edges[next].Below - below[i] >= _least)
+            {
+                kept[i] = 2 * (last = below[i]);
+            }
+
+            kept[i] += i % (Parts + 1) < Parts && below[i + 1] - below[i] >= _least ? 1 : 0;
+        }
+
+        return kept;
+    }
+}

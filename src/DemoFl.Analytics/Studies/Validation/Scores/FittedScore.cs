@@ -1,0 +1,121 @@
+using DemoFl.Learning;
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The predictions of a finished job's model: a fitted formula, trees or a network.</summary>
+internal sealed class FittedScore : ScoreSource
+{
+    private readonly ModelFile _file;
+    private readonly TableSchema _schema;
+    private readonly ModelColumns _columns;
+    private readonly FormulaPredictor? _formula;
+
+    /// <summary>A formula's linear predictor; null for a trained model, which only a site can run.</summary>
+    private readonly RowExpression? _predictor;
+
+    /// <summary>The model's fields that the prediction reads, with their values.</summary>
+    private readonly (int Field, RowExpression Value)[] _inputs;
+
+    /// <summary>The question's columns that the outcome reads.</summary>
+    private readonly RowExpression[] _observed;
+
+    public FittedScore(Analysis analysis, ModelFile file)
+    {
+        (_file, _formula) = (file, file.Trained is null ? new FormulaPredictor(FormulaModel.Parse(file.Content)) : null);
+        _schema = _formula?.Schema ?? file.Trained!.ParseSchema();
+        _columns = new ModelColumns(_schema, analysis.Scope);
+        _inputs = [.. (_formula?.LinearPredictor.Fields ?? [.. _schema.Inputs]).Select(field => (field, _columns.InputOf(field)))];
+        _predictor = _formula is null ? null : _columns.Adapt(_formula.LinearPredictor) with { Name = "the model's prediction" };
+        string family = _formula?.Model.Family ?? file.Trained!.Family;
+        if (analysis.Question.Outcome is { } text)
+        {
+            Outcome = ValidatedOutcome.Of(analysis.Scope, text, family);
+            _observed = [.. Outcome.Variables];
+        }
+        else
+        {
+            var value = _formula?.Outcome ?? new ExpressionScope(_schema).Bind(_schema.Fields[_schema.Target!.Value].Name);
+            var own = new ValidatedOutcome(family, value) { Times = _formula?.Times };
+            var times = own.Times is { } t ? new SurvivalOutcome(_columns.Adapt(t.Time), value) { Start = Adapted(t.Start) } : null;
+            Outcome = (own with { Times = times }).With(_columns.Adapt(value));
+            _observed = [.. own.Variables.SelectMany(variable => variable.Fields).Distinct().Select(_columns.ColumnOf)];
+        }
+
+        if (_formula is { Times: not null, Formula.Groups.Strata: { } strata })
+        {
+            var centre = strata.Centre is { } named && analysis.Scope.Has(named.Name) ? analysis.Scope.BindGroup(named.Name) : null;
+            Outcome = Outcome with { Strata = new SiteStrata(Array.ConvertAll(strata.Factors, _columns.Adapt)) { Centre = centre } };
+        }
+
+        RequireRanking(_formula?.IsRelative ?? false, Outcome, _formula?.Model.Formula ?? "");
+
+        RowExpression? Adapted(RowExpression? variable) => variable is null ? null : _columns.Adapt(variable);
+    }
+
+    public override ValidatedOutcome Outcome { get; }
+
+    public override IEnumerable<RowExpression> Variables => [.. Required, .. _inputs.Select(input => _columns.ColumnOf(input.Field))];
+
+    public override IEnumerable<RowExpression> Required =>
+        [
+            .. Outcome.Variables,
+            .. _predictor is not null ? [_predictor]
+            : _file.Trained!.TakesMissing ? []
+            : _inputs.Select(input => input.Value),
+        ];
+
+    /// <summary>The log keeps definitions, and a model has none that is short. So it has the rows, but not the score.</summary>
+    public override IEnumerable<Products> Weights =>
+        [
+            new([], [.. Variables])
+            {
+                Complete = [.. _observed, .. _predictor is null ? [] : _inputs.Select(input => _columns.ColumnOf(input.Field))],
+            },
+        ];
+
+    /// <summary>Without its intercepts, a model can still rank the risk of an event, but it predicts no number.</summary>
+    /// <exception cref="ExpressionException">The outcome is a number.</exception>
+    public static void RequireRanking(bool lacksIntercept, ValidatedOutcome outcome, string formula)
+    {
+        if (lacksIntercept && !outcome.HasEvents)
+        {
+            throw new ExpressionException(formula, "the intercepts of strata stay at the sites, so the model predicts no number; leave strata out");
+        }
+    }
+
+    public override async Task<ScoredRows> ScoreAsync(Study study)
+    {
+        await study.DeclareWeightsAsync();
+        bool isCalibrated = _formula is not { IsRelative: true, Times: null };
+        return new ScoredRows(
+            $"Validation of {(_formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}")}",
+            _predictor ?? study.Define("the model's prediction", Run),
+            study.State.Question.Outcome is null ? Outcome : Outcome.Oriented(study),
+            isCalibrated
+        )
+        {
+            Notes = ["The measures are optimistic if the model was fitted on these rows."],
+        };
+    }
+
+    private double[] Run(StudyRows rows)
+    {
+        double[][] columns = Array.ConvertAll(_inputs, input => rows[input.Value]);
+        var run = rows.Runner ?? throw new NoAnswerException("it cannot run a trained model");
+        double[] scores = run(_file, Enumerable.Range(0, rows.Count).Select(RowAt), rows.Cancellation);
+        return Array.TrueForAll(scores, double.IsFinite) ? scores : throw new NoAnswerException("the model's predictions are not all finite");
+
+        double[] RowAt(int row)
+        {
+            double[] values = new double[_schema.Fields.Length];
+            for (int i = 0; i < columns.Length; i++)
+            {
+                values[_inputs[i].Field] = columns[i][row];
+            }
+
+            return values;
+        }
+    }
+}

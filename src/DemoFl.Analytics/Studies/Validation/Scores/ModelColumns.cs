@@ -1,0 +1,72 @@
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// Finds a model's columns among a question's, derived ones included. Columns and categories are matched by name, so that a model can be
+/// validated on tables with another schema.
+/// </summary>
+/// <param name="model">The schema that the model was fitted with.</param>
+/// <param name="scope">The question's columns.</param>
+internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
+{
+    /// <summary>The question's column for a field of the model.</summary>
+    /// <exception cref="ExpressionException">There is none.</exception>
+    public RowExpression ColumnOf(int field) =>
+        scope.Has(model.Fields[field].Name)
+            ? scope.Bind(new Syntax(SyntaxKind.Name, model.Fields[field].Name, model.Fields[field].Name))
+            : throw new ExpressionException(
+                model.Fields[field].Name,
+                "the model needs this column; add it to the schema or to derive, or set outcome if it is the outcome"
+            );
+
+    /// <summary>The same with the model's numbers of categories. A category that the model does not know is missing.</summary>
+    /// <exception cref="ExpressionException">There is none, or it has another type.</exception>
+    public RowExpression InputOf(int field)
+    {
+        var (column, own) = (ColumnOf(field), model.Fields[field]);
+        int[] codes = [.. column.Levels.Select(level => IndexOf(own, level))];
+        bool isSame = own.Type switch
+        {
+            FieldType.Category => codes.Any(code => code >= 0),
+            FieldType.YesNo => column.IsIndicator || codes.Any(code => code >= 0),
+            FieldType.Date => column.Type == FieldType.Date,
+            _ => column.IsNumeric,
+        };
+        if (!isSame)
+        {
+            string kind = own.HasLevels ? $"the categories {string.Join(", ", own.Levels)}" : own.IsNumeric ? "a number" : "a date";
+            throw new ExpressionException(own.Name, $"the model needs {kind} here; give the column that type in the schema");
+        }
+
+        return own.Type == FieldType.Category || (own.HasLevels && !column.IsIndicator)
+            ? RareCategories.Recode(column, level => codes[level], own.Levels)
+            : column;
+    }
+
+    /// <summary>Turns a function of the model's rows into one of the question's. The result has no text that binds to it.</summary>
+    public RowExpression Adapt(RowExpression variable)
+    {
+        (int Field, RowExpression Value)[] inputs = [.. variable.Fields.Select(field => (field, InputOf(field)))];
+        return variable with
+        {
+            Evaluate = row =>
+            {
+                double[] values = new double[variable.Fields.Max + 1];
+                foreach (var (field, input) in inputs)
+                {
+                    values[field] = input.Evaluate(row);
+                }
+
+                return variable.Evaluate(values);
+            },
+            Key = $"of the model: {variable.Key}",
+            Source = "",
+            Fields = [.. inputs.SelectMany(input => input.Value.Fields)],
+        };
+    }
+
+    private static int IndexOf(SchemaField field, string category) =>
+        field.Levels.IndexOf(category) is >= 0 and int exact ? exact : field.Levels.IndexOf(category, StringComparer.OrdinalIgnoreCase);
+}

@@ -1,0 +1,100 @@
+using DemoFl.Learning;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The outcome that a score is compared with.</summary>
+/// <param name="Family">See <see cref="FormulaModel.Family"/>.</param>
+/// <param name="Value">The number, or the event's indicator.</param>
+internal sealed record ValidatedOutcome(string Family, RowExpression Value)
+{
+    /// <summary>The survival times; null for any other outcome. Their event is <see cref="Value"/>.</summary>
+    public SurvivalOutcome? Times { get; init; }
+
+    /// <summary>The groups within which survival times are compared.</summary>
+    public SiteStrata Strata { get; init; } = new([]);
+
+    public bool IsBinary => Family == "binomial";
+
+    public bool HasEvents => IsBinary || Times is not null;
+
+    public string Event => BinaryOutcome.EventOf(Value);
+
+    /// <summary>The family of an outcome that is no survival time.</summary>
+    public RegressionFamily Regression => Enum.Parse<RegressionFamily>(Family, ignoreCase: true);
+
+    public IEnumerable<RowExpression> Variables => [.. Times?.Variables ?? [Value], .. Strata.Factors, .. Strata.Centre is { } c ? [c] : (RowExpression[])[]];
+
+    /// <summary>Binds the key outcome.</summary>
+    /// <param name="scope">The question's columns.</param>
+    /// <param name="text">A column, an expression, or <c>Surv(time, event)</c>.</param>
+    /// <param name="family">The family; auto or null to go by the outcome's type.</param>
+    /// <exception cref="ExpressionException">The outcome is malformed, or not of that family.</exception>
+    public static ValidatedOutcome Of(ExpressionScope scope, string text, string? family)
+    {
+        var times = !scope.Has(text) && ExpressionParser.Parse(text) is var syntax && (syntax.IsCall("Surv") || family == FormulaModel.Cox)
+            ? SurvivalOutcome.Of(scope, syntax)
+            : null;
+        if (family is not (null or "auto") && times is null == (family == FormulaModel.Cox))
+        {
+            throw new ExpressionException(text, $"the outcome of the family {family} must {(times is null ? "" : "not ")}be Surv(time, event)");
+        }
+
+        return times is null ? Of(scope.Bind(text), family) : new ValidatedOutcome(FormulaModel.Cox, times.Event) { Times = times };
+    }
+
+    /// <summary>An outcome that is no survival time.</summary>
+    /// <exception cref="ExpressionException">It is not of that family.</exception>
+    public static ValidatedOutcome Of(RowExpression outcome, string? family)
+    {
+        var (chosen, value) = GlmAnalysis.OutcomeOf(outcome, family);
+        return new ValidatedOutcome($"{chosen}".ToLowerInvariant(), value);
+    }
+
+    /// <summary>The outcome with another coding of its value or event.</summary>
+    public ValidatedOutcome With(RowExpression value) => this with { Value = value, Times = Times is null ? null : Times with { Event = value } };
+
+    /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>
+    public ValidatedOutcome Oriented(Study study) => With(BinaryOutcome.Oriented(study, Value, followsWords: Times is not null));
+
+    /// <summary>A site's values.</summary>
+    /// <exception cref="NoAnswerException">They are not of the family.</exception>
+    public double[] ValuesOf(StudyRows rows)
+    {
+        if (HasEvents)
+        {
+            return BinaryOutcome.ValuesOf(rows, Value);
+        }
+
+        GlmRows.RequireValid(Regression, Value.Name, rows[Value]);
+        return rows[Value];
+    }
+
+    /// <summary>The cells of some groups that must be large enough: rows with and without the event, or else all and varying ones.</summary>
+    public Tabulation[] CellsOf(Tabulation groups) =>
+        HasEvents
+            ? [groups.Where(Value, "no event", y => y == 0), groups.Where(Value, "event", y => y != 0)]
+            : [groups, groups.Varying(Value)];
+
+    /// <summary>The events at all sites; null for a numeric outcome.</summary>
+    /// <exception cref="StudyRefusal">The outcome differs in too few rows.</exception>
+    public async Task<long?> CountEventsAsync(Study study)
+    {
+        if (Times is not null)
+        {
+            long? events = (await Times.CountEventsAsync(study, Tabulation.Of()))[0];
+            if (Strata is not { Factors: [], Centre: null })
+            {
+                await Strata.CountAsync(study, width: 1, rows => stratum => Array.Exists(stratum, row => rows[Value][row] != 0));
+            }
+
+            return events;
+        }
+
+        var cells = CellsOf(Tabulation.Of());
+        return (await study.HaveEnoughAsync(cells)).Contains(false)
+                ? throw new StudyRefusal($"too few rows differ from the rest in '{Value.Name}' ({study.Minimum}); widen the filter")
+            : IsBinary ? (long)(await study.SumAsync(1, rows => [ValuesOf(rows).Sum()]))[0]
+            : null;
+    }
+}

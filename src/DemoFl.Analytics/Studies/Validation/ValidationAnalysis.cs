@@ -1,0 +1,119 @@
+using System.Text.Json.Nodes;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>
+/// The discrimination and calibration of a score. The analyst chooses the score, and so the weight of each row's outcome in the sums. No
+/// automatic rule bounds what those reveal, so there is no level strict.
+/// </summary>
+internal sealed class ValidationAnalysis : Analysis
+{
+    public const string Name = "validate";
+
+    private readonly ScoreSource _source;
+
+    public ValidationAnalysis(StudyQuestion question)
+        : base(question) =>
+        _source =
+            question.IsStrict
+                ? throw new FormatException(
+                    "A score can single out a row, so task validate has no level strict. Ask in a plan that the owners approve, or at "
+                        + "level audited."
+                )
+            : Propensity is null ? ScoreSource.Of(this)
+            : throw StudyState.Invalid();
+
+    public override IEnumerable<RowExpression> Variables => _source.Variables;
+
+    public override IEnumerable<RowExpression> Required => _source.Required;
+
+    public override IEnumerable<Products> Weights => _source.Weights;
+
+    public override RowExpression? Unit => _source.Unit;
+
+    public override RowExpression? SortedBy => _source.Outcome.Times?.Time;
+
+    /// <summary>Risks are compared only within a site's risk sets.</summary>
+    public override bool PoolsWeights => SortedBy is null;
+
+    public override long MaxValues => (ScoreBins.MaxCounts / Learning.ExactSum.Words) + 1 + _source.MaxValues;
+
+    public override async Task<TaskResult> RunAsync(Study study)
+    {
+        if (study.IsRelease3)
+        {
+            throw new StudyRefusal("a node of an earlier release does not know the task validate; upgrade it");
+        }
+
+        var scored = await _source.ScoreAsync(study);
+        var outcome = scored.Outcome;
+        long? events = await outcome.CountEventsAsync(study);
+        var bins = await ScoreBins.OfAsync(study, scored.Score);
+        var groups = await RiskGroups.OfAsync(study, scored, bins);
+        Measure[] measures =
+        [
+            .. outcome.IsBinary ? [await RocArea.PooledAsync(study, scored, bins, groups)] : (Measure[])[],
+            .. await ScoreMeasures.OfAsync(Summation.Pooled(study), scored, bins),
+        ];
+        if (Array.Exists(measures, measure => measure is { Name: ScoreMeasures.Slope, Value: double.NaN }))
+        {
+            study.Warnings.Add("The calibration slope is undefined: the score separates the outcome, or one row dominates its fit.");
+        }
+
+        await study.AskAsync(StudyRound.DryRun with { OwnFigures = rows => Compare(rows, scored, bins, measures) });
+        var table = new ResultTable("measures", "Measures", Measure.Columns, Array.ConvertAll(measures, measure => measure.Cells));
+        var printed = table with
+        {
+            Columns = ["measure", "estimate", "95 % CI"],
+            Rows = Array.ConvertAll(measures, m => (object?[])[m.Name, double.IsNaN(m.Value) ? "undefined" : m.Value, m.Interval]),
+        };
+        ResultTable[] roc = outcome.IsBinary ? [groups.Roc()] : [];
+        return new TaskResult(scored.Title + (events is null ? "" : $" (event: {outcome.Event})"), [table, groups.Table(), .. roc])
+        {
+            Shown = [printed, groups.Table()],
+            Details = new JsonObject
+            {
+                ["family"] = outcome.Family,
+                ["events"] = events,
+                ["outcomeEvent"] = events is null ? null : outcome.Event,
+                ["bins"] = bins.Sizes.Length,
+            },
+            Notes = [.. scored.Notes, .. Notes(scored, bins, events)],
+            Figure = ValidationPlot.Of(outcome.IsBinary ? groups.RocPoints() : [], scored.IsCalibrated ? groups.Points() : [], groups.Axes),
+            Model = scored.Model,
+        };
+    }
+
+    /// <summary>The same measures on one site's rows, beside the pooled ones.</summary>
+    private static Privacy.OwnFigure[] Compare(StudyRows rows, ScoredRows scored, ScoreBins bins, Measure[] pooled)
+    {
+        // Sums at one site are at hand, so the task has completed.
+        var others = ScoreMeasures.OfAsync(Summation.At(rows), scored, bins).GetAwaiter().GetResult();
+        Measure[] own = [.. scored.Outcome.IsBinary ? [RocArea.At(rows, scored)] : (Measure[])[], .. others];
+        return [.. own.Zip(pooled, (a, b) => new Privacy.OwnFigure(a.Name, Known(a.Value), Known(a.Low), Known(a.High), Known(b.Value)))];
+
+        static double? Known(double value) => double.IsFinite(value) ? value : null;
+    }
+
+    private IEnumerable<string> Notes(ScoredRows scored, ScoreBins bins, long? events)
+    {
+        if (scored.Outcome.IsBinary)
+        {
+            yield return $"{events:N0} events. The AUC compares rows across sites, in {bins.Sizes.Length} bins of the score, within which "
+                + "rows count as tied. Its interval approximates DeLong's.";
+        }
+        else if (scored.Outcome is { Times: not null, Strata.Name: var strata })
+        {
+            yield return $"{events:N0} events. Only rows of the same {strata} are compared, so the C-index is not that of the pooled rows.";
+        }
+
+        yield return scored.IsCalibrated
+            ? "A perfectly calibrated score has a slope of 1. Groups are tenths of the rows by score, merged where a cell is too small."
+            : "The score only ranks rows, so there is no calibration.";
+        if (Unit is not null)
+        {
+            yield return $"Intervals take the rows of one {Unit.Name} as independent.";
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Tables;
+
+namespace DemoFl.Jobs;
+
+/// <summary>The validation of a finished job's model or a published score, or the cross-validation of a formula.</summary>
+internal sealed class ValidateTask : StudyTask
+{
+    public static readonly JobSetting<string> Fitted = JobSetting.Text(
+        "fitted",
+        QueryKey.None,
+        "none, FILE",
+        "the model to validate: a formula's result-model.json, the model.json of trees, or a safetensors file of a model with a schema",
+        text => (HomePath.Expand(text), text)
+    ) with
+    {
+        IsInIdentity = false,
+    };
+
+    public override string Name => ValidationAnalysis.Name;
+
+    public override string Guide => "guides/validation.md";
+
+    public override IReadOnlyList<JobSetting> Settings { get; } =
+    [
+        Fitted,
+        QueryKey.Text("score", "EXPRESSION", "a published score to validate, such as -5 + 0.04 * age + 0.7 * smoker"),
+        QueryKey.Choice(
+            "score-type",
+            "prediction: a probability, a number, or for survival a prognostic index; link: log odds or a log count; points: only a ranking",
+            PublishedScore.Prediction,
+            PublishedScore.Link,
+            PublishedScore.Points
+        ),
+        QueryKey.Text("outcome", "COLUMN, EXPRESSION or Surv(TIME, EVENT)", "the outcome of a score; none for a fitted model's own"),
+        QueryKey.Integer("folds", CrossValidation.DefaultFolds, 2, CrossValidation.MaxFolds, "the folds in which a formula is cross-validated"),
+    ];
+
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys.Except(["propensity", "max-weight", Fitted.Key]), "formula", "family"];
+
+    public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, Fitted.Key];
+
+    public override IEnumerable<PartyHandler> Handlers =>
+        HandlersByLevel((_, dataset) => new StudyParty(dataset.LoggedSource, dataset.MinRows) { Runner = FittedFile.Run });
+
+    public override StudyQuestion QuestionOf(JobValues values) =>
+        base.QuestionOf(values) with
+        {
+            Fitted = values.TextOf(Fitted.Key) is null ? null : FittedFile.Read(values.Get(Fitted)),
+            Score = values.TextOf("score"),
+            ScoreType = values.FirstChanged("score-type") is null ? null : values.TextOf("score-type"),
+            Outcome = values.TextOf("outcome"),
+            Folds = (values.TextOf("formula") ?? values.FirstChanged("folds")) is null ? null : values.IntegerOf("folds"),
+        };
+}
