@@ -11,6 +11,7 @@ import pytest
 import demofl
 from conftest import Caller
 from demofl._hosting import Host
+from demofl._settings import job_arguments
 from demofl.arrays import FunctionTrainer
 
 
@@ -93,3 +94,15 @@ def test_accepted_failure_is_logged_and_ends_nothing(caplog):
             caller.train({"w": np.zeros(1)})
         host.check()
     assert "ZeroDivisionError" in caplog.text
+
+
+def test_a_fitted_formula_is_found_by_its_question(tmp_path):
+    for name in ("result.json", "result-adjusted-model.json"):
+        (tmp_path / name).write_text('{"tables": []}')
+    result = demofl.Result(tmp_path)
+
+    assert result.fitted("adjusted") == tmp_path / "result-adjusted-model.json"
+    with pytest.raises(demofl.Error, match="Name one of the questions adjusted"):
+        result.predict("patients.csv")
+    (tmp_path / "result-model.json").write_text("{}")
+    assert job_arguments(None, {"fitted": result}, tmp_path) == [f"--set=fitted={tmp_path / 'result-model.json'}"]

@@ -21,7 +21,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
     [Fact]
     public void Declarations_OfExactSumsThatAreRevealed_HaveATestHere() =>
         Assert.Equal(
-            ["cox", "histogram", "regression", "statistics", "study", "survival", "table-one", "training", "trees"],
+            ["cox", "histogram", "regression", "statistics", "study", "survival", "table-one", "training", "trees", "validate"],
             Declarations.All.Where(d => d is { SumsStaySecret: false, OwnLayout: null }).Select(d => d.Task).Distinct().Order()
         );
 
@@ -149,6 +149,16 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["Propensity"] = (All, "propensity"),
             ["IsolationTest"] = (All, "cell sizes"),
             ["LogRankTest"] = ("survival", "log-rank sums"),
+            ["CrossCells"] = ("glm cox", "cell sizes"),
+            ["ValidationAnalysis"] = ("validate", "sites with rows"),
+            ["ValidatedOutcome"] = ("validate", "cell sizes"),
+            ["ScoreBins"] = ("validate", "histogram of the scores"),
+            ["RiskGroups"] = ("validate", "up to ten groups"),
+            ["RocArea"] = ("validate", "sums of ranks"),
+            ["Concordance"] = ("validate", "pairs"),
+            ["ScoreMeasures"] = ("validate", "errors"),
+            ["Summation"] = ("validate", "calibration fits"),
+            ["CrossValidation"] = ("validate", "for each fold"),
         };
         var files = Directory
             .EnumerateFiles(Path.Combine(Repository.Root, "src", "DemoFl.Analytics"), "*.cs", SearchOption.AllDirectories)
@@ -158,7 +168,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         foreach (var (subjects, words) in askers.Values)
         {
             Array.ForEach(subjects.Split(' '), subject => AssertNames($"{subject}-audited", words));
-            Array.ForEach(subjects.Split(' '), subject => AssertNames($"{subject}-strict", words));
+            Array.ForEach([.. subjects.Split(' ').Except(["validate"])], subject => AssertNames($"{subject}-strict", words));
         }
     }
 

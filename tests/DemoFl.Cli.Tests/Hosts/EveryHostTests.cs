@@ -12,6 +12,8 @@ public sealed class EveryHostTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
+    private string[] Audited => field ??= ["--policy", _folder.Write("audited.yaml", "level: audited")];
+
     [Fact]
     public void SampleJobs_CoverEveryTask() =>
         Assert.Equal(
@@ -37,13 +39,14 @@ public sealed class EveryHostTests : IDisposable
             string[] own = [$"task={sample.Task}", $"leaders={sample.Leaders}", $"processes={sample.Leaders}", .. sample.Settings];
             string data = $"data={_folder.Write($"table-{number}.csv", SampleJobs.Table)}";
             string[] job = [.. common.Concat(own).Append(data).SelectMany(setting => new[] { "--set", setting })];
+            string[] policy = sample.Settings.Contains("level=audited") ? Audited : [];
             using var local = Demofl.Start(["run", "--folder", _folder[$"run-{number}"], .. job]);
             string[][] folders = await Task.WhenAll(
                 // A node with a disclosure log would wait for its owner to approve a plan or a filter.
-                ServerAsync(console, $"server-{number}", job, sample.NeedsApproval ? ["--no-book"] : []),
+                ServerAsync(console, $"server-{number}", job, sample.NeedsApproval ? ["--no-book"] : policy),
                 SubmitAsync(console, service, "service", number + 1, job),
                 SubmitAsync(console, cluster, "cluster", number + 1, job),
-                InstitutionsAsync(console, institutions, $"institution-{number}", job)
+                InstitutionsAsync(console, institutions, $"institution-{number}", [.. job, .. policy])
             );
             await local.EndAsync().SucceededAsync();
 
@@ -119,7 +122,7 @@ public sealed class EveryHostTests : IDisposable
         }
 
         string address = string.Join(',', ports.Select(port => $"http://127.0.0.1:{port}"));
-        Nodes(console, host, address, "--stay", "--no-book");
+        Nodes(console, host, address, ["--stay", "--no-book", .. Audited]);
         return address;
     }
 

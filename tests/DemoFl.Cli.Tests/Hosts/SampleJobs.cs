@@ -36,6 +36,7 @@ internal static class SampleJobs
         new("table-one", "by=arm", "columns=age") { ExactColumns = ["mean", "sd", "p"] },
         new("survival", "formula=Surv(days, died) ~ arm") { ExactColumns = ["statistic"] },
         new("cox", "formula=Surv(days, died) ~ arm") { ExactColumns = ["coefficient", "std. error", "chi-squared"] },
+        new("validate", "level=audited", "score=age / 110", "outcome=died"),
         new("study", "questions={arms: {task: table-one, by: arm, columns: age, where: age >= 40}}"),
         new("trees", "layout=coopetitive", "rounds=1", "max-depth=1", "max-bin=4", "where=age >= 40") { Leaders = 3 },
     ];

@@ -17,42 +17,30 @@ internal static class FittedFile
             );
         }
 
-        try
+        if (FormulaModel.IsOne(path))
         {
-            if (FormulaModel.IsOne(path))
-            {
-                return new ModelFile(new FormulaPredictor(FormulaModel.Parse(File.ReadAllText(path))).Model.ToJson());
-            }
+            return new ModelFile(new FormulaPredictor(FormulaModel.Parse(File.ReadAllText(path))).Model.ToJson());
+        }
 
-            byte[] content = File.ReadAllBytes(path);
-            return new ModelFile(Convert.ToBase64String(content), Describe(Open(content).Task));
-        }
-        catch (Exception e) when (e is InvalidDataException or FormatException)
-        {
-            throw new SettingsException(
-                TextTable.Printable($"fitted: {path} cannot be validated. {e.Message} Name a result-model.json, model.json or safetensors file.")
+        string content = Convert.ToBase64String(File.ReadAllBytes(path));
+        return Describe(Open(content)?.Task) is { } trained
+            ? new ModelFile(content, trained)
+            : throw new SettingsException(
+                $"fitted: {TextTable.Printable(path)} is neither a fitted formula nor a model with a schema that predicts two classes or a "
+                    + "number. Name a result-model.json, model.json or safetensors file."
             );
-        }
     }
 
     /// <inheritdoc cref="ModelRunner"/>
     public static double[] Run(ModelFile file, IEnumerable<double[]> rows, CancellationToken cancellation)
     {
-        ITableModel model;
-        try
+        // The owner was shown the description, and the columns were read by it.
+        if (Open(file.Content) is not { } model || Describe(model.Task) is not { } described || described != file.Trained)
         {
-            model = Open(Convert.FromBase64String(file.Content));
-        }
-        catch (FormatException e)
-        {
-            throw new InvalidDataException("The question's model is malformed.", e);
+            throw new NoAnswerException("the question's model is not the one that it describes");
         }
 
-        // The owner was shown the description, and the columns were read by it.
-        var described = Describe(model.Task);
-        var family = described == file.Trained
-            ? Enum.Parse<RegressionFamily>(described.Family, ignoreCase: true)
-            : throw new InvalidDataException("The question's model is not the one that it describes.");
+        var family = Enum.Parse<RegressionFamily>(described.Family, ignoreCase: true);
         var outputs = model is BoostedTrees trees ? trees.Predict(rows, cancellation) : ((TableModel)model).Predict(rows, cancellation);
 
         // The smaller of two probabilities has the more digits.
@@ -64,28 +52,37 @@ internal static class FittedFile
         ];
     }
 
-    private static ITableModel Open(byte[] content)
+    /// <summary>Null for anything but trees or a network with a schema.</summary>
+    private static ITableModel? Open(string base64)
     {
-        if (TreesFile.IsOne(content))
+        try
         {
-            return TreesFile.Read(content);
-        }
+            byte[] content = Convert.FromBase64String(base64);
+            if (TreesFile.IsOne(content))
+            {
+                return TreesFile.Read(content);
+            }
 
-        using var stream = new MemoryStream(content);
-        var (layout, values, metadata) = Safetensors.Read(stream);
-        return TableModel.Of(layout, values, metadata) ?? throw new InvalidDataException("It does not say which columns it was trained on.");
+            using var stream = new MemoryStream(content);
+            var (layout, values, metadata) = Safetensors.Read(stream);
+            return TableModel.Of(layout, values, metadata);
+        }
+        catch (Exception e) when (e is InvalidDataException or FormatException)
+        {
+            return null;
+        }
     }
 
-    private static TrainedModel Describe(TableTask task) =>
-        new(
-            task.Schema.ToJson(),
-            task.Objective switch
-            {
-                { Loss: LossKind.Poisson } => "poisson",
-                { IsRegression: true } => "gaussian",
-                { Outputs: 2 } => "binomial",
-                _ => throw new InvalidDataException($"It predicts {task.Objective.Outputs} classes, and not two."),
-            },
-            task.IsAgreed
-        );
+    /// <summary>Null without a task, and for more than two classes.</summary>
+    private static TrainedModel? Describe(TableTask? task)
+    {
+        string? family = task?.Objective switch
+        {
+            { Loss: LossKind.Poisson } => "poisson",
+            { IsRegression: true } => "gaussian",
+            { Outputs: 2 } => "binomial",
+            _ => null,
+        };
+        return family is null ? null : new TrainedModel(task!.Schema.ToJson(), family, task.IsAgreed);
+    }
 }

@@ -68,5 +68,5 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
     }
 
     private static int IndexOf(SchemaField field, string category) =>
-        field.Levels.IndexOf(category) is >= 0 and int exact ? exact : field.Levels.IndexOf(category, StringComparer.OrdinalIgnoreCase);
+        field.Levels.IndexOf(category) is >= 0 and int exact ? exact : field.Levels.IndexOf(category, 0, StringComparer.OrdinalIgnoreCase);
 }

@@ -5,7 +5,7 @@ using DemoFl.Tables;
 namespace DemoFl.Analytics.Studies;
 
 /// <summary>Computes a trained model's linear predictor for rows of its own schema. Trees and networks belong to higher projects.</summary>
-/// <exception cref="InvalidDataException">The file is not such a model, or its description is not the model's.</exception>
+/// <exception cref="Learning.NoAnswerException">The file is not such a model, or its description is not the model's.</exception>
 internal delegate double[] ModelRunner(ModelFile file, IEnumerable<double[]> rows, CancellationToken cancellation);
 
 /// <summary>The model of the key fitted, as a question carries it.</summary>
