@@ -27,7 +27,7 @@ public sealed class PredictionTests : FolderTests
         bool isMixed = job.Contains("patient", StringComparison.Ordinal);
         var result = await (isMixed ? Trial.VisitsIn(Folder) : Trial.In(Folder)).AskAsync($"{job} | level=audited");
         var (model, rows) = Open(result, Trial.PathOf("new.csv"));
-        double[] predictors = Array.ConvertAll(rows, row => model.LinearPredictor.Evaluate(row));
+        double[] predictors = Array.ConvertAll(rows, row => model.PredictorAt(row));
 
         AssertClose(NumbersOf(Cases[job]["predictor"]), predictors);
         AssertClose(NumbersOf(Cases[job]["mean"]), predictors.Select(model.Response));
@@ -41,7 +41,7 @@ public sealed class PredictionTests : FolderTests
         var result = await Trial.In(Folder).AskAsync("regression | formula=died ~ stage | level=audited");
         var (model, rows) = Open(result, Folder.Write("new.csv", "stage\nIV\nIII\n"));
 
-        Assert.Equal([true, false], rows.Select(row => double.IsNaN(model.LinearPredictor.Evaluate(row))));
+        Assert.Equal([true, false], rows.Select(row => double.IsNaN(model.PredictorAt(row))));
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class PredictionTests : FolderTests
     private static (FormulaPredictor Model, double[][] Rows) Open(TaskResult result, string table)
     {
         var (model, values) = (new FormulaPredictor(FormulaModel.Parse(result.Model)), new List<double[]>());
-        using var rows = SchemaRows.Open(table, model.Schema, fields: [.. model.LinearPredictor.Fields]);
+        using var rows = SchemaRows.Open(table, model.Schema, fields: [.. model.Fields]);
         while (rows.Read())
         {
             values.Add([.. model.Schema.Fields.Select((_, field) => rows[field])]);

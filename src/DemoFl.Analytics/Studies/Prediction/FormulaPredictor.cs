@@ -58,6 +58,9 @@ internal sealed class FormulaPredictor
     /// <summary>With the offsets. It is missing if a value is, or if a category had no rows in the fit.</summary>
     public RowExpression LinearPredictor { get; }
 
+    /// <summary>The schema fields that a prediction reads.</summary>
+    public int[] Fields => [.. LinearPredictor.Fields];
+
     /// <summary>Whether the linear predictor lacks an intercept that has stayed at the sites.</summary>
     public bool IsRelative => Times is not null || Formula.Groups.Strata is not null;
 
@@ -69,6 +72,9 @@ internal sealed class FormulaPredictor
             "binomial" => 1 / (1 + Math.Exp(-predictor)),
             _ => Math.Exp(predictor),
         };
+
+    /// <summary>The <see cref="LinearPredictor"/> of a row's values by field.</summary>
+    public double PredictorAt(double[] row) => LinearPredictor.Evaluate(row);
 
     /// <summary>The expected outcome, or a Cox model's relative hazard. NaN for a regression with strata.</summary>
     public double Response(double predictor) => IsRelative && Times is null ? double.NaN : MeanOf(Model.Family, predictor);

@@ -75,10 +75,10 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
 
     private SchemaRows Open()
     {
-        var rows = Datasets.TableOf(data, DatasetLimits.None).Open(_model.Schema, [.. _model.LinearPredictor.Fields]);
+        var rows = Datasets.TableOf(data, DatasetLimits.None).Open(_model.Schema, [.. _model.Fields]);
         try
         {
-            if (_model.Schema.Target is { } target && !rows.HasTarget && _model.LinearPredictor.Fields.Contains(target))
+            if (_model.Schema.Target is { } target && !rows.HasTarget && _model.Fields.Contains(target))
             {
                 rows.Misfits.Add(MisfitKind.NoColumn, _model.Schema.Fields[target]);
             }
@@ -100,7 +100,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
         {
             cancellation.ThrowIfCancellationRequested();
             double[] row = [.. rows.Values];
-            double predictor = _model.LinearPredictor.Evaluate(row);
+            double predictor = _model.PredictorAt(row);
             yield return [_model.Response(predictor), predictor, double.IsNaN(predictor) ? double.NaN : _model.ErrorAt(row)];
         }
     }

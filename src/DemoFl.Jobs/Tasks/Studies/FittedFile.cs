@@ -1,5 +1,6 @@
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
+using DemoFl.Reporting;
 using DemoFl.Trees;
 
 namespace DemoFl.Jobs;
