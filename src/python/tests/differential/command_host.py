@@ -58,6 +58,7 @@ class CommandHost(contextlib.ExitStack):
         self.program = shlex.join(["dotnet", os.path.join(os.path.dirname(assembly), "demofl.dll")])
         self._address = os.path.join(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")), "socket")
         host = self.enter_context(subprocess.Popen(["dotnet", assembly, self._address], stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        self.pid = host.pid
         if host.stdout.readline().strip() != b"listening":
             raise RuntimeError(f"{assembly} does not start")
         self.enter_context(using_program(shlex.join([sys.executable, "-IS", __file__, self._address])))

@@ -10,12 +10,21 @@ import tempfile
 import traceback
 from pathlib import Path
 
+import numpy as np
+
 from command_host import CommandHost
-from study_questions import KINDS, draw_question
+from study_questions import Draw, Question, cox, regression, statistics, survival, table_one
 from study_reference import Reference, has_r
+from study_site_questions import SiteDraw, journal_cox, random_intercept, site_effects, weighted_description, weighted_model
 from study_sites import Refusal, StudySites
 from study_tables import draw_study_table
 from table_formats import HAS_PARQUET
+
+# The questions about one table, in their order.
+KINDS = [
+    *[(Draw, kind) for kind in (table_one, regression, survival, cox, regression, statistics, table_one, regression, survival, cox)],
+    *[(SiteDraw, kind) for kind in (site_effects, random_intercept, journal_cox, weighted_model, weighted_description)],
+]
 
 # The words of each reason that study_refusals.R can verify. Any other refusal is a failure.
 SMALL_CELLS = {
@@ -24,11 +33,13 @@ SMALL_CELLS = {
     "one category": "'([^']*)' lacks two categories",
     "nearly constant": "too few rows differ from the rest in '([^']*)'",
     "small cell": "a coefficient of '([^']*)' would rest on too few rows",
+    "small piece": "a piece of '([^']*)' would rest on too few rows",
+    "few sites": "the outcome varies at fewer than 3 sites",
 }
 REASONS = {
     **SMALL_CELLS,
     "many coefficients": r"the model has \d+ coefficients",
-    "collinear": "is collinear with|does not vary among the rows",
+    "collinear": "is collinear with|does not vary among the rows|is constant within each site",
     "separation": "separates the outcome|did not converge",
     "dominant row": "one row dominates",
 }
@@ -54,6 +65,13 @@ class Outcome:
         return "failed" if self.faults else "refused" if self.refusal else "equal"
 
 
+def draw_question(sites, seed, number):
+    make, kind = KINDS[number]
+    draw = make(sites, np.random.default_rng([seed, 12, number]))
+    task = kind(draw)
+    return Question(task.replace("-", "_"), {"task": task, **draw.keys}, draw.terms, draw.only)
+
+
 def check_table(host, reference, seed, numbers, folder):
     """Yields the outcome of the draft, and then that of each question."""
     table = draw_study_table(seed)
@@ -66,7 +84,8 @@ def check_table(host, reference, seed, numbers, folder):
     reference.load(sites)
     for number in numbers:
         question = draw_question(sites, seed, number)
-        outcome = Outcome(seed, number, question.keys["task"], shlex.join(f"{key}={value}" for key, value in question.keys.items()))
+        text = shlex.join(f"{key}={value}" for key, value in question.keys.items())
+        outcome = Outcome(seed, number, KINDS[number][1].__name__.replace("_", " "), text)
         try:
             _check_question(outcome, sites, reference, question)
         except Exception:
@@ -126,8 +145,9 @@ def main(arguments=None):
     parser.add_argument("--refusals", action="store_true", help="also show the questions that are refused for a true reason")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the tables, schemas and runs here")
     options = parser.parse_args(arguments)
-    if not has_r():
-        print("Skipped: this test needs Rscript with survival and sandwich. Run scripts/test-deps --r.")
+    numbers = options.question or range(len(KINDS))
+    if not has_r(*["lme4" for number in numbers if KINDS[number][1] is random_intercept]):
+        print("Skipped: this test needs Rscript with survival, sandwich and lme4. Run scripts/test-deps --r-mixed.")
         return 0
     if not HAS_PARQUET:
         print("This Python lacks pyarrow, so the sites that would have Parquet files have CSV files.")
@@ -136,7 +156,7 @@ def main(arguments=None):
         for seed in range(options.first, options.first + options.draws):
             with tempfile.TemporaryDirectory(prefix="demofl-") as temporary:
                 folder = (options.keep or Path(temporary)).absolute() / str(seed)
-                for outcome in check_table(host, reference, seed, options.question or range(len(KINDS)), folder):
+                for outcome in check_table(host, reference, seed, numbers, folder):
                     outcomes.append(outcome)
                     if outcome.faults or (outcome.refusal and options.refusals):
                         show(outcome)

@@ -67,17 +67,17 @@ expect_table_one <- function(question, result, merged) {
   cohort <- answered_cohort(question, result, merged, compared = question$required)
   rows <- cohort$rows
   groups <- if (is.null(rows$by)) rep(1, nrow(rows)) else rows$by
-  for (key in setdiff(names(question$variables), "by")) {
+  for (key in setdiff(names(question$variables), question$required)) {
     variable <- question$variables[[key]]
     x <- rows[[key]]
     if (!variable$name %in% c(result$`numbers:variable`, result$`categories:variable`)) {
       sizes <- if (is.factor(x)) table(x, groups) else mapply(varying, split(x, groups), split(rows$site, groups))
       check(any(sizes < MIN_ROWS) && any(grepl(variable$name, result$warnings, fixed = TRUE)), "'", variable$name, "' is left out")
-    } else if (is.factor(x)) {
-      expect_category(cohort, result, variable$name, merged_as(x, variable, merged[[variable$name]], groups), rows$by)
-    } else {
-      expect_number(cohort, result, variable$name, x, rows$by)
+      next
     }
+    if (is.factor(x)) x <- merged_as(x, variable, merged[[variable$name]], groups)
+    (if (is.factor(x)) expect_category else expect_number)(cohort, result, variable$name, x, rows$by)
+    if (!is.null(question$propensity)) expect_balance(cohort, variable$name, x, rows$by)
   }
   for (name in names(cohort$counts)) expect(paste0("summary:", name), rep(cohort$counts[[name]], length(result$`summary:variable`)))
   check_summary(result)

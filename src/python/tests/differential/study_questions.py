@@ -1,6 +1,6 @@
 """Draws questions about a study's table, each as job keys and in R's words.
 
-A new kind of question needs a function in KINDS, and a function expect_NAME in a file that study_reference.R reads.
+A new kind of question needs a function in KINDS of studies.py, and its task a function expect_TASK in a file that study_reference.R reads.
 """
 
 import dataclasses
@@ -14,6 +14,7 @@ class Variable:
     """`text` is the product's expression, `code` is R's, and `name` is the one in results.
 
     `is_ordered` is None where either reading is right. `source` is the column whose known values the expression can make missing.
+    With `knots`, a model has the natural spline of `code`.
     """
 
     text: str
@@ -22,6 +23,7 @@ class Variable:
     is_ordered: object = False
     reference: object = None
     source: object = None
+    knots: object = None
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,9 +43,13 @@ def _variable(text, code=None, **more):
 class Draw:
     """The parts of one question. `keys` and `terms` collect what the parts need."""
 
+    takes_all_columns = True
+
     def __init__(self, sites, random):
         self.sites, self.table, self.random = sites, sites.table, random
         self.keys, self.terms, self.only = {}, {"derive": {}}, []
+        self.shapes = ["A", "A + B", "A + B + C", "A + B + C + D", "A * B", "A * B + C", "A:B", "A + A:B", "A / B", "(A + B + C)^2"]
+        self.shapes += ["A + Y + Z"]
         self._unused = ["arm", "regimen", "stage", "strength", "histology", "age", "year", "dose", "children", *self.table.kinds]
         self._unused += ["stay"] if "stay" in self.table.rows else []
 
@@ -88,8 +94,9 @@ class Draw:
         text = self.one_of(f'relevel({variable.name}, ref = "{label}")', f'C({variable.name}, Treatment("{label}"))')
         return dataclasses.replace(variable, text=text, reference=label)
 
-    def predictor(self):
-        return self.factor(in_model=True) if self.chance(0.45) else self.number(in_model=True)
+    def predictor_for(self, letter, shape):
+        is_nesting = letter == "A" and "/" in shape
+        return self.factor(in_model=True) if is_nesting or self.chance(0.45) else self.number(in_model=True)
 
     def filter(self):
         """Most questions have none. The columns of a filter can be used again."""
@@ -111,13 +118,12 @@ class Draw:
 
     def model(self, outcome, variables, has_baseline):
         """Completes a model of this outcome with predictors, weights and the kind of standard errors."""
-        shapes = ["A", "A + B", "A + B + C", "A + B + C + D", "A * B", "A * B + C", "A:B", "A + A:B", "A / B", "(A + B + C)^2", "A + Y + Z"]
-        shape = self.one_of(*shapes, *([] if has_baseline else ["0 + A + B", "A + B - 1"]))
+        shape = self.one_of(*self.shapes, *([] if has_baseline else ["0 + A + B", "A + B - 1"]))
         if "Y" in shape:
             name = self.column(False, self.one_of("year", "age"))
             variables.update(Y=self.plain(name), Z=_variable(f"I({name}^2)"))
         for letter in filter(shape.__contains__, "ABCD"):
-            variables[letter] = self.factor(in_model=True) if letter == "A" and "/" in shape else self.predictor()
+            variables[letter] = self.predictor_for(letter, shape)
         text = "".join(variables[letter].text if letter.isupper() else letter for letter in shape)
         if "offset" in variables:
             text += f" + offset({variables['offset'].text})"
@@ -206,18 +212,18 @@ def table_one(draw):
     return "table-one"
 
 
-def regression(draw):
+def regression(draw, has_baseline=False):
     family, outcome = draw.one_of(("gaussian", "outcome"), ("binomial", "response"), ("poisson", "visits"))
     variables = {"y": _variable(outcome, 'as.numeric(response == "yes")' if family == "binomial" else outcome)}
     draw.terms["family"] = family
     if family == "poisson" or draw.chance(0.3):
         draw.keys["family"] = family
-    if draw.chance(0.08):
+    if draw.chance(0.08) and draw.takes_all_columns:
         draw.model_of_all_columns(outcome, variables)
         return "regression"
     if draw.chance(0.7 if family == "poisson" else 0.1):
         variables["offset"] = _variable("log(exposure)")
-    draw.model(outcome, variables, has_baseline=False)
+    draw.model(outcome, variables, has_baseline)
     draw.filter()
     return "regression"
 
@@ -255,13 +261,3 @@ def statistics(draw):
     draw.terms.update(columns=names, cross=pair, dates=[name for name in names if draw.table.rows[name].dtype.kind == "M"])
     draw.terms["integers"] = [name for name in names if draw.sites.fields[name]["type"] == "integer"]
     return "statistics"
-
-
-# The questions about one table, in their order.
-KINDS = [table_one, regression, survival, cox, regression, statistics, table_one, regression, survival, cox]
-
-
-def draw_question(sites, seed, number):
-    draw, kind = Draw(sites, np.random.default_rng([seed, 12, number])), KINDS[number]
-    task = kind(draw)
-    return Question(kind.__name__, {"task": task, **draw.keys}, draw.terms, draw.only)

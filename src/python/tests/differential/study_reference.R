@@ -41,9 +41,15 @@ expect_rows <- function(table, cohort, ...) {
 
 is_small <- function(counts) counts > 0 & counts < MIN_ROWS
 
-# The rows that differ from their site's most frequent value.
-varying <- function(x, site) {
-  sum(sapply(split(x, site), function(own) sum(!is.na(own)) - max(tabulate(match(own, na.omit(own))))))
+# What minimum counts refer to: the patients of a question that has them, and otherwise the rows.
+units_of <- function(rows) if (is.null(rows$patient)) seq_len(nrow(rows)) else rows$patient
+
+count_units <- function(units, ...) tapply(units, list(...), function(own) length(unique(own)), default = 0)
+
+# The units that differ from their site's most frequent value.
+varying <- function(x, site, units = seq_along(x)) {
+  differs <- lapply(split(x, site), function(own) own != own[which.max(tabulate(match(own, own, incomparables = NA), length(own)))])
+  length(unique(units[which(unsplit(differs, site))]))
 }
 
 # The question's variables in the rows that pass its filter and are complete. Categories without rows vanish.
@@ -70,8 +76,8 @@ cohort_of <- function(question) {
 }
 
 # Merges a variable's categories as the result says, and checks that this was needed, sufficient and sensible.
-merged_as <- function(x, variable, merged, groups = rep(1, length(x))) {
-  before <- table(x, groups)
+merged_as <- function(x, variable, merged, groups = rep(1, length(x)), units = seq_along(x)) {
+  before <- count_units(units, x, groups)
   is_rare <- apply(is_small(before), 1, any)
   labels <- levels(x)
   for (label in names(merged)) {
@@ -89,17 +95,19 @@ merged_as <- function(x, variable, merged, groups = rep(1, length(x))) {
   }
   reference <- labels[match(variable$reference, levels(x))]
   x <- factor(labels[x], unique(c(setdiff(c(na.omit(reference), labels), "other"), intersect(labels, "other"))))
-  check(!is_small(table(x, groups)), "'", variable$name, "' keeps a category with fewer than ", MIN_ROWS, " rows")
+  check(!is_small(count_units(units, x, groups)), "'", variable$name, "' keeps a category with fewer than ", MIN_ROWS, " rows or patients")
   x
 }
 
 # The cohort of an answered question, with the categories of these variables merged.
 answered_cohort <- function(question, result, merged, compared = names(question$variables)) {
   cohort <- cohort_of(question)
-  for (key in compared) {
+  for (key in intersect(setdiff(compared, "stratum"), names(Filter(is.factor, cohort$rows)))) {
     variable <- question$variables[[key]]
-    if (is.factor(cohort$rows[[key]])) cohort$rows[[key]] <- merged_as(cohort$rows[[key]], variable, merged[[variable$name]])
+    cohort$rows[[key]] <- merged_as(cohort$rows[[key]], variable, merged[[variable$name]], units = units_of(cohort$rows))
   }
+  cohort <- weighed(question, cohort)
+  check_truncation(question, cohort, result)
   Map(expect, c("rows", "missing", "sites"), cohort$counts)
   for (key in names(cohort$lost)) {
     is_told <- grepl(paste0("\\b", cohort$lost[[key]], " (row|value)"), gsub("(\\d),(\\d{3})", "\\1\\2", result$warnings))
@@ -110,7 +118,7 @@ answered_cohort <- function(question, result, merged, compared = names(question$
 
 answer <- function(kind, question, result, merged) get(paste0("expect_", kind))(question, result, merged)
 
-for (file in c("study_descriptive.R", "study_models.R", "study_survival.R", "study_refusals.R")) source(file.path(commandArgs(TRUE), file))
+for (part in c("descriptive", "models", "site_effects", "survival", "refusals")) source(paste0(commandArgs(TRUE), "/study_", part, ".R"))
 input <- file("stdin", "r")
 while (length(line <- readLines(input, 1))) {
   tryCatch(suppressWarnings(eval(str2lang(line))), error = function(e) send("error", paste(conditionMessage(e), deparse(e$call)[1])))

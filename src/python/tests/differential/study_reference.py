@@ -11,8 +11,8 @@ from pathlib import Path
 TOLERANCE = 1e-6
 
 
-def has_r():
-    script = 'quit(status = !all(nzchar(c(system.file(package = "survival"), system.file(package = "sandwich")))))'
+def has_r(*packages):
+    script = f'quit(status = !all(nzchar(sapply({_literal(["survival", "sandwich", *packages])}, \\(name) system.file(package = name)))))'
     return bool(shutil.which("Rscript")) and subprocess.run(["Rscript", "--default-packages=base", "-e", script]).returncode == 0
 
 

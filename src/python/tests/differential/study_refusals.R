@@ -5,26 +5,36 @@ key_of <- function(cohort, name) names(Filter(function(variable) variable$name =
 # The model on the categories as drawn; NULL where R cannot fit it.
 unmerged_model <- function(question, cohort) {
   tryCatch(error = function(e) NULL, {
-    design <- design_of(question, cohort, has_baseline = is.null(question$family))
-    c(fit_columns(design$x, cohort$rows, question), design)
+    design <- design_of(question, cohort)
+    c(design, fit_columns(design$x, cohort$rows, question))
   })
 }
 
 REASONS <- list(
-  "few rows" = function(question, cohort, name) nrow(cohort$rows) < MIN_ROWS,
-  "few events" = function(question, cohort, name) sum(cohort$rows$event) < MIN_ROWS,
+  "few rows" = function(question, cohort, name) length(unique(units_of(cohort$rows))) < MIN_ROWS,
+  "few events" = function(question, cohort, name) length(unique(units_of(cohort$rows)[cohort$rows$event == 1])) < MIN_ROWS,
   "one category" = function(question, cohort, name) {
-    counts <- sort(table(cohort$rows[[key_of(cohort, name)]]), decreasing = TRUE)
+    counts <- sort(count_units(units_of(cohort$rows), cohort$rows[[key_of(cohort, name)]]), decreasing = TRUE)
     sum(counts[-1]) < MIN_ROWS
   },
-  "nearly constant" = function(question, cohort, name) varying(cohort$rows[[key_of(cohort, name)]], cohort$rows$site) < MIN_ROWS,
+  "nearly constant" = function(question, cohort, name) {
+    varying(cohort$rows[[key_of(cohort, name)]], cohort$rows$site, units_of(cohort$rows)) < MIN_ROWS
+  },
   "small cell" = function(question, cohort, name) {
     parts <- cohort$rows[sapply(strsplit(name, ":")[[1]], key_of, cohort = cohort)]
     cells <- interaction(c(Filter(is.factor, parts), list(rep(1, nrow(parts)))))
-    if (all(sapply(parts, is.factor))) return(any(is_small(table(cells))))
+    if (all(sapply(parts, is.factor))) return(any(is_small(count_units(units_of(cohort$rows), cells))))
     product <- Reduce(`*`, Filter(is.numeric, parts))
-    any(mapply(varying, split(product, cells, drop = TRUE), split(cohort$rows$site, cells, drop = TRUE)) < MIN_ROWS)
+    any(sapply(split(data.frame(product, cohort$rows$site, units_of(cohort$rows)), cells, drop = TRUE), function(own) {
+      do.call(varying, unname(own)) < MIN_ROWS
+    }))
   },
+  "small piece" = function(question, cohort, name) {
+    knots <- cohort$variables[[key_of(cohort, name)]]$knots
+    pieces <- cut(cohort$rows[[key_of(cohort, name)]], c(-Inf, knots[-c(1, length(knots))], Inf))
+    any(count_units(units_of(cohort$rows), pieces) < MIN_ROWS)
+  },
+  "few sites" = function(question, cohort, name) length(unique(cohort$rows$site[is_informative(cohort$rows, question)])) < 3,
   "many coefficients" = function(question, cohort, name) ncol(unmerged_model(question, cohort)$x) > min(100, nrow(cohort$rows) / 10),
   "collinear" = function(question, cohort, name) anyNA(unmerged_model(question, cohort)$coefficients),
   "separation" = function(question, cohort, name) !unmerged_model(question, cohort)$converged,
@@ -45,5 +55,8 @@ is_answered <- function(question, cohort) {
 
 judge <- function(question, reason, name) {
   cohort <- cohort_of(question)
-  send("verdict", c(isTRUE(REASONS[[reason]](question, cohort, name)), is_answered(question, cohort)))
+  models <- list(list(question = question, cohort = tryCatch(weighed(question, cohort), error = function(e) cohort)))
+  if (!is.null(question$propensity)) models <- c(models, list(propensity_of(question, cohort)))
+  is_true <- function(model) isTRUE(tryCatch(REASONS[[reason]](model$question, model$cohort, name), error = function(e) FALSE))
+  send("verdict", c(any(sapply(models, is_true)), all(sapply(models, do.call, what = is_answered))))
 }

@@ -16,6 +16,20 @@ class Refusal(Exception):
     """A command ended with a message and without a result."""
 
 
+def ask_sites(host, run, keys, data):
+    """The content of result.json, from a question at level audited."""
+    policy = run.parent / "policy.yaml"
+    policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\n")
+    options = [f"--policy={policy}", f"--min-rows={keys.get('min-rows', 10)}", "--no-log", "--no-book"]
+    commands = host.federate(run, {**keys, "level": "audited"}, data, *options)
+    if commands[0].code or not (run / "result.json").exists():
+        said = [line for command in commands for line in command.errors if not line.startswith("No --roster")]
+        events = [json.loads(line) for command in commands for line in command.events]
+        reasons = [event["reason"] for event in events if event["event"] == "finished" and event.get("reason")]
+        raise Refusal(" ".join(dict.fromkeys(reasons or said)))
+    return json.loads((run / "result.json").read_text())
+
+
 class StudySites:
     """`faults` are those of the draft.
 
@@ -58,7 +72,8 @@ class StudySites:
         durations = {
             name: column.dt.total_seconds() / SECONDS[self.fields[name].get("unit", "s")]
             for name, column in rows.select_dtypes("timedelta").items()}
-        return rows.assign(**dates, **durations, site=self.table.site)
+        patients = rows.groupby([self.table.site, "patient"]).ngroup()
+        return rows.assign(**dates, **durations, site=self.table.site, patient=patients)
 
     def ask(self, name, question):
         """The content of result.json."""
@@ -67,16 +82,7 @@ class StudySites:
             fields = [field if field["name"] in question.only else {**field, "exclude": True} for field in self.schema["fields"]]
             schema = self.folder / f"schema-{name}.json"
             schema.write_text(json.dumps({**self.schema, "fields": fields, "target": question.only[0]}, indent=1))
-        keys = {**question.keys, "level": "audited", "schema": schema}
-        policy = self.folder / "policy.yaml"
-        policy.write_text(f"subjects: [{keys['task']}]\nlevel: audited\n")
-        commands = self.host.federate(self.folder / name, keys, self.data, f"--policy={policy}", "--no-log", "--no-book")
-        if commands[0].code or not (self.folder / name / "result.json").exists():
-            said = [line for command in commands for line in command.errors if not line.startswith("No --roster")]
-            events = [json.loads(line) for command in commands for line in command.events]
-            reasons = [event["reason"] for event in events if event["event"] == "finished" and event.get("reason")]
-            raise Refusal(" ".join(dict.fromkeys(reasons or said)))
-        return json.loads((self.folder / name / "result.json").read_text())
+        return ask_sites(self.host, self.folder / name, {**question.keys, "schema": schema}, self.data)
 
     def unwarned(self, question, result):
         """The columns that a question uses without a warning, although their draft has an open question."""

@@ -6,11 +6,14 @@ snapped <- function(times, grid) {
   ifelse(abs(times - nearest) <= 1e-12 * times, nearest, times)
 }
 
-curve_of <- function(time, event) survfit(Surv(time, event) ~ 1, conf.type = "log-log")
+curve_of <- function(own, time = own$time) {
+  if (is.null(own$weights)) return(survfit(Surv(time, own$event) ~ 1, conf.type = "log-log"))
+  survfit(Surv(time, own$event) ~ 1, weights = own$weights, id = seq_along(time), robust = TRUE, conf.type = "log-log")
+}
 
 # Kaplan-Meier's estimate at these times. Without any event its interval is the point 1, where R has none.
-estimates_at <- function(time, event, times) {
-  at <- summary(curve_of(time, event), times = times, extend = TRUE)
+estimates_at <- function(time, own, times) {
+  at <- summary(curve_of(own, time), times = times, extend = TRUE)
   list(survival = at$surv, error = at$std.err, low = ifelse(at$surv == 1, 1, at$lower), high = ifelse(at$surv == 1, 1, at$upper))
 }
 
@@ -23,9 +26,9 @@ coarsened <- function(time, event, grid, are_censored_first) {
 
 # The columns of estimates at grid times. On a coarse grid they lie between those of the two orders, as the true ones do.
 estimates_on <- function(own, grid, times, result, shown) {
-  if (isTRUE(result$exact)) return(setNames(estimates_at(own$time, own$event, times), c("survival", "std. error", "low", "high")))
-  least <- estimates_at(coarsened(own$time, own$event, grid, TRUE), own$event, times)
-  most <- estimates_at(coarsened(own$time, own$event, grid, FALSE), own$event, times)
+  if (isTRUE(result$exact)) return(setNames(estimates_at(own$time, own, times), c("survival", "std. error", "low", "high")))
+  least <- estimates_at(coarsened(own$time, own$event, grid, TRUE), own, times)
+  most <- estimates_at(coarsened(own$time, own$event, grid, FALSE), own, times)
   survival <- shown("survival")
   relative <- function(at) ifelse(at$survival > 0, at$error / at$survival, NA)
   spread <- ifelse(survival == 1, 0, qnorm(0.975) * shown("std. error") / (survival * -log(survival)))
@@ -36,14 +39,14 @@ estimates_on <- function(own, grid, times, result, shown) {
 at_risk <- function(time, times) length(time) - findInterval(times, sort(time), left.open = TRUE)
 
 medians_of <- function(own, grid, result, stated, shown) {
-  true <- unlist(quantile(curve_of(own$time, own$event), 0.5), use.names = FALSE)
+  true <- unlist(quantile(curve_of(own), 0.5), use.names = FALSE)
   # A curve that ends at exactly one half gives only a lower bound.
   if (isTRUE(result$exact) && abs(tail(shown("survival"), 1) - 0.5) > 1e-9) {
     true[true > max(grid) * (1 + 1e-12)] <- NA
     return(list(median = true[1], "median from" = true[1], "median to" = true[1], "median low" = true[2], "median high" = true[3]))
   }
   # The range holds the true median, and is no wider than the intervals in which the two orders pass one half.
-  bound <- function(are_censored_first) estimates_at(coarsened(own$time, own$event, grid, are_censored_first), own$event, grid)$survival
+  bound <- function(are_censored_first) estimates_at(coarsened(own$time, own$event, grid, are_censored_first), own, grid)$survival
   reached <- function(values) which(values <= 0.5 + 1e-9)[1]
   around <- function(index) between(grid[max(1, index - 1)], grid[index])
   from <- between(around(reached(bound(TRUE)))$low, min(true[1], max(grid), na.rm = TRUE))
@@ -89,7 +92,7 @@ expect_survival <- function(question, result, merged) {
   # Curves have no reference category, so naming one need not change their order.
   if (is.character(question$variables$by$reference)) groups <- groups[order(match(names(groups), result$`groups:group`))]
   for (group in names(groups)) expect_curve(question, cohort, result, group, groups[[group]])
-  if (!is.null(rows$by)) {
+  if (!is.null(rows$by) && is.null(question$propensity)) {
     test <- survdiff(Surv(time, event) ~ by + strata(site), rows)
     df <- length(groups) - 1
     expect_rows("tests", cohort, statistic = between(test$chisq, scale = 1), df = df, p = pchisq(test$chisq, df, lower.tail = FALSE))

@@ -67,6 +67,7 @@ def draw_study_table(seed):
         rows["left"] = rows.entered + pd.to_timedelta(rows.time, unit="D")
     if random.random() < 0.25:
         rows["stay"] = pd.to_timedelta(random.integers(1, 60, size), unit="D")
+    rows = rows.assign(**_repeated(np.random.default_rng([seed, 13]), rows, site, outcome))
     for name in ("age", "stage", "outcome", "time", "status", "weight"):
         if random.random() < 0.15:
             rows[name] = rows[name].mask(random.random(size) < random.choice([0.004, 0.08]))
@@ -99,6 +100,15 @@ def _baseline(random, size, is_last):
         "weight": random.integers(1, 5, size).astype(float) if random.random() < 0.5 else random.lognormal(0, 0.6, size).round(4),
         "exposure": random.uniform(0.5, 6, size).round(2),
     }
+
+
+def _repeated(random, rows, site, outcome):
+    """Patients have up to seven rows with similar outcomes, and each site counts them from 0. A row may enter at another's time."""
+    likeness = outcome + 2 * (rows.response == "yes") + np.log1p(rows.visits) + random.normal(0, random.choice([1, 2, 30]), len(rows))
+    rank = likeness.groupby(site).rank(method="first")
+    patient = np.searchsorted(np.cumsum(random.integers(1, 8, len(rows))), rank)
+    other = random.permutation(rows.time)
+    return {"patient": [f"P{number:04}" for number in patient], "start": np.where(other < rows.time, other, 0)}
 
 
 def _follow_up(random, risk, is_last):
