@@ -22,10 +22,8 @@ internal static class DisclosurePreview
     {
         var book = OwnerBook.Open(source.Book);
         var log = new WeightLog(source, book);
-        var earlier = log.Read();
-        bool IsAnswered(StudyQuestion question) =>
-            Array.Exists(earlier, entry => (entry.Name, entry.Schema) == ($"{question}", question.Schema));
-        questions = [.. questions.Where(question => !skipsAnswered || !IsAnswered(question.Question))];
+        var earlier = WeightLog.Read(source);
+        questions = [.. questions.Where(question => !skipsAnswered || !Array.Exists(earlier, entry => entry.IsOf(question.Question)))];
         if (questions is [])
         {
             return [];
@@ -69,6 +67,9 @@ internal static class DisclosurePreview
                 $"{Names(found)} singles out {Rows(found)} of your rows. That reveals their {Columns(found)}, unless other sites have "
                 + "similar rows or a rare category is merged."
             ),
+            .. from question in questions[firstNew..]
+            where Array.Exists(question.Sets, set => set.Groups is { BySize: true })
+            select $"'{question.Name}' has a random intercept. That reveals a group's totals if no other group has as many rows.",
         ];
 
         string Names(Exposure[] found) =>

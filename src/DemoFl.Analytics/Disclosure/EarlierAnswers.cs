@@ -28,7 +28,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// <summary>Checks a question, and the digest of its noisy counts if it has any. Records nothing.</summary>
     /// <returns>Whether it passes only by the owner's approval.</returns>
     /// <exception cref="NoAnswerException">It needs an approval, and has none.</exception>
-    public bool Check(RoundOrder order, TableQuery query, ulong? noisy = null) => Check(order, query, noisy, _weights.Read());
+    public bool Check(RoundOrder order, TableQuery query, ulong? noisy = null) => Check(order, query, noisy, WeightLog.Read(source));
 
     /// <summary>Checks and records a question before its exact sums leave.</summary>
     /// <inheritdoc cref="Check(RoundOrder, TableQuery, ulong?)" path="/exception"/>
@@ -38,13 +38,13 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         QuestionWeights[] earlier;
         do
         {
-            earlier = _weights.Read();
+            earlier = WeightLog.Read(source);
             book.Enter(EntryOf(order, query), isApproved: Check(order, query, null, earlier));
         } while (WeightsOf(query) is { } weights && !book.TryEnterWeights(weights.ToJson(), earlier.Length));
     }
 
     /// <summary>Whether the linear test lets these weights pass unasked.</summary>
-    public bool Admits(TableQuery query) => ObjectionTo(query, _weights.Read()) is null;
+    public bool Admits(TableQuery query) => ObjectionTo(query, WeightLog.Read(source)) is null;
 
     /// <summary>Returns if the owner has approved the question; otherwise leaves a request.</summary>
     /// <param name="order">The round request.</param>
@@ -134,7 +134,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// </summary>
     private string[] Disclosures(TableQuery query)
     {
-        var earlier = _weights.Read();
+        var earlier = WeightLog.Read(source);
         if (Located(query.Provisional, query) is not { } weights || Array.Exists(earlier, weights.IsOfSameQuestion))
         {
             return [];

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Tables;
 
@@ -66,7 +66,7 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
     public static string AcceptedOf(string book) => $"{book}.accepted";
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static ReadingPins Read(string path) => JsonLines.ReadWhole(path, ReadingPinsJson.Default.ReadingPins) ?? new([], []);
+    public static ReadingPins Read(string path) => JsonLines.ReadWhole(path, StudyJson.Default.ReadingPins) ?? new([], []);
 
     /// <summary>Changes the node's file under the log's lock.</summary>
     public static void Update(OwnerBook book, string path, Action<ReadingPins> change) =>
@@ -110,13 +110,5 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
     public ColumnKeys KeysOf(string column, SchemaField field) =>
         Keys.TryGetValue(column, out var keys) ? keys : Keys[column] = new ColumnKeys(field.Name, [.. field.Levels], []);
 
-    private byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, ReadingPinsJson.Default.ReadingPins);
+    private byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, StudyJson.Default.ReadingPins);
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(ReadingPins))]
-internal sealed partial class ReadingPinsJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -17,6 +18,9 @@ namespace DemoFl.Analytics.Plans;
 internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source, int minRows) : IPartySubject
 {
     private OpenQuestion? _question;
+
+    /// <summary>The logged answers outside the plan when it was last found to reveal no more than its owner was told.</summary>
+    private int? _otherAnswers;
 
     private PlanOffer Offer => offer ?? throw new NoAnswerException("the job has announced no plan");
 
@@ -87,11 +91,9 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             throw new NoAnswerException("its owner has not approved the plan");
         }
 
-        // Other questions may have been answered since the owner read what this plan reveals.
-        if (Offer.NeedsApproval && new PlanReview(Offer, source(), cancellation).RevealsMore() is { } request)
+        if (ObjectionAfterOtherAnswers(isStart: true, cancellation) is { } objection)
         {
-            source().Requests.Submit(request);
-            throw new NoAnswerException($"after other answers, the plan needs approval again; {request.HowToApprove}");
+            throw new NoAnswerException(objection);
         }
 
         if (Offer.Plan.Sites is [])
@@ -102,6 +104,26 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         long[] words = new long[order.Length];
         words[Array.IndexOf(Offer.Plan.Sites, Offer.Site)] = order.Participants.IndexOf(self) + 1;
         return new ExactAnswer(words);
+    }
+
+    /// <summary>Leaves a request if the plan reveals more than its owner was told, because other questions have been answered since.</summary>
+    private string? ObjectionAfterOtherAnswers(bool isStart, CancellationToken cancellation)
+    {
+        if (!Offer.NeedsApproval)
+        {
+            return null;
+        }
+
+        var (dataset, own) = (source(), Offer.Own.Select(Offer.Plan.QuestionOf));
+        int others = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
+        if ((isStart || others != (_otherAnswers ?? others)) && new PlanReview(Offer, dataset, cancellation).RevealsMore() is { } request)
+        {
+            dataset.Requests.Submit(request);
+            return $"after other answers, the plan needs approval again; {request.HowToApprove}";
+        }
+
+        _otherAnswers = others;
+        return null;
     }
 
     /// <summary>Answers as if the question's sites were the round's only parties, behind a header of zeros.</summary>
@@ -116,6 +138,11 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             KMin = own.Parties.Length,
         };
         var question = _question = _question?.Name == planned.Name ? _question : Open(planned);
+        if (await HeavyWork.OnThreadOfItsOwn(() => ObjectionAfterOtherAnswers(isStart: false, cancellation)) is { } objection)
+        {
+            throw new UnapprovedException(objection);
+        }
+
         var answer = await question.Party.AnswerAsync(inner, own, cancellation);
         if (question.UncheckedVersion is { } approved)
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
@@ -77,7 +78,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     private static TableSchema SchemaOf(StudyPlan plan) => TableSchema.Parse(Encoding.UTF8.GetBytes(plan.Schema));
 
-    private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, PlanJson.Default.ColumnNotesArray);
+    private static string NotesOf(StudyPlan plan) => JsonSerializer.Serialize(plan.Notes, StudyJson.Default.ColumnNotesArray);
 
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
     private bool IsAmended(OwnerRequest request) =>

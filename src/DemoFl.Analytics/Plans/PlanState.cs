@@ -24,7 +24,7 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
     {
         try
         {
-            return JsonSerializer.Deserialize(content.Span, PlanJson.Default.PlanState) is { Format: StudyState.Current } state
+            return JsonSerializer.Deserialize(content.Span, StudyJson.Default.PlanState) is { Format: StudyState.Current } state
                 ? state
                 : throw StudyState.Invalid();
         }
@@ -53,7 +53,7 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
             Sums = [],
         };
 
-    public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, PlanJson.Default.PlanState));
+    public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, StudyJson.Default.PlanState));
 }
 
 /// <param name="Sums">The aggregates from which the result follows.</param>

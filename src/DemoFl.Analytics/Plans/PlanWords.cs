@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Analytics.Studies;
 
 namespace DemoFl.Analytics.Plans;
 
@@ -19,7 +20,7 @@ internal static class PlanWords
     /// <summary>A question in one line. It lists every key that is set, also those that this class does not know.</summary>
     public static string Of(PlannedQuestion planned)
     {
-        var keys = JsonSerializer.SerializeToNode(planned.Keys, PlanJson.Default.StudyQuestion)!.AsObject();
+        var keys = JsonSerializer.SerializeToNode(planned.Keys, StudyJson.Default.StudyQuestion)!.AsObject();
         var phrases = keys.Where(key => !NoKeys.Contains(key.Key)).OrderBy(key => key.Key is not ("formula" or "columns")).Select(PhraseOf);
         return $"'{planned.Name}': {planned.Declaration.Title}{string.Concat(phrases)}; at {string.Join(", ", planned.Sites)}.";
     }

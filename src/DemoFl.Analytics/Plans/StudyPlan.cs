@@ -37,7 +37,7 @@ internal sealed record StudyPlan(
 
     /// <summary>The canonical JSON.</summary>
     [JsonIgnore]
-    public string Text => JsonSerializer.Serialize(this, PlanJson.Default.StudyPlan);
+    public string Text => JsonSerializer.Serialize(this, StudyJson.Default.StudyPlan);
 
     /// <summary>The names of the questions' tasks, as owners allow them.</summary>
     [JsonIgnore]
@@ -48,7 +48,7 @@ internal sealed record StudyPlan(
     {
         try
         {
-            var plan = JsonSerializer.Deserialize(text, PlanJson.Default.StudyPlan);
+            var plan = JsonSerializer.Deserialize(text, StudyJson.Default.StudyPlan);
             return plan?.Text == text && plan.IsValid() ? plan : null;
         }
         catch (Exception e) when (e is JsonException or FormatException or InvalidDataException)
@@ -105,12 +105,3 @@ internal sealed record PlannedQuestion(string Name, string[] Sites, StudyQuestio
     public static PlannedQuestion Of(string name, IEnumerable<string> sites, StudyQuestion question) =>
         new(name, [.. sites.Order(StringComparer.Ordinal)], question with { Schema = "", IsStrict = false, MinRows = 0 });
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(PlanState))]
-internal sealed partial class PlanJson : JsonSerializerContext;

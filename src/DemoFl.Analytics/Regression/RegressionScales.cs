@@ -41,7 +41,7 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// <summary>Starts Newton's method at the intercept-only model.</summary>
     public NewtonFit Begin() =>
         new(
-            [RowExpression.One with { Name = Regression.Intercept }, .. plan.Columns.Select(ExpressionOf)],
+            [RowExpression.One with { Name = Regression.Intercept }, .. plan.Columns.Select((column, i) => ExpressionOf(column, $"column {i}", ScaleOf(i)))],
             [RowFit.EffectsOf(plan.Family, moments[^3]), .. new double[plan.Columns.Length]]
         )
         {
@@ -55,16 +55,20 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
             rows.Cancellation
         );
 
-    private RowExpression ExpressionOf(RegressionColumn column, int index)
+    /// <summary>The columns in their own units, for the linear test, which precedes the moments.</summary>
+    public static IEnumerable<RowExpression> Unscaled(RegressionPlan plan) =>
+        plan.Columns.Select((column, i) => ExpressionOf(column, $"unscaled column {i}", (0, 1)));
+
+    private static RowExpression ExpressionOf(RegressionColumn column, string key, (double, double) scale)
     {
-        var ((term, levels, name), (center, factor)) = (column, ScaleOf(index));
+        var ((term, levels, name), (center, factor)) = (column, scale);
         Func<double[], double> evaluate = term.HasLevels
             ? row => levels.Contains((int)term.ValueOf(row[term.Field])) ? 1 : 0
             : row => (row[term.Field] - center) * factor;
         return new RowExpression(term.HasLevels ? FieldType.YesNo : FieldType.Number, evaluate)
         {
             Name = name,
-            Key = $"column {index}",
+            Key = key,
             Fields = [term.Field],
         };
     }

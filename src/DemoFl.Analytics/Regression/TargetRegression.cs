@@ -79,13 +79,13 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
             await study.AskAsync(StudyRound.DryRun);
         }
 
+        var target = Scope.Bind(_plan.Target.Name);
+        RowExpression[] design = [.. RegressionScales.Unscaled(_plan), .. target.HasLevels ? [target] : (RowExpression[])[]];
+        await IsolationTest.RequireAsync(study, design, Variables.Where(variable => !variable.HasLevels));
+        await study.DeclareWeightsAsync();
         var scales = new RegressionScales(_plan, await study.AskAsync(new RegressionScales.Moments(_plan)));
         Refuse(scales.Refusal);
         var fit = scales.Begin();
-        var target = Scope.Bind(_plan.Target.Name);
-        RowExpression[] design = [.. fit.Columns, .. target.HasLevels ? [target] : (RowExpression[])[]];
-        await IsolationTest.RequireAsync(study, design, Variables.Where(variable => !variable.HasLevels));
-        await study.DeclareWeightsAsync();
         await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
         return RegressionResult.Of(Fitted, _plan, study.IsStrict ? Protection.Strict : Protection.Audited, _plan.Screening.Sites);

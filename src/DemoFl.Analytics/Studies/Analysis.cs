@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -110,6 +111,9 @@ internal abstract class Analysis
 internal sealed record Products(RowExpression[][] Terms, RowExpression[] Values)
 {
     public RowExpression[] Complete { get; init; } = [];
+
+    /// <inheritdoc cref="WeightSet.Groups"/>
+    public WeightGroups? Groups { get; init; }
 }
 
 /// <summary>Ends a question without a result. The message gives the cause and a way out.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
@@ -49,12 +48,3 @@ internal sealed record StudyState(int Format, StudyQuestion Question, string[] P
 
     public SubjectState ToState() => new(JsonSerializer.SerializeToUtf8Bytes(this, StudyJson.Default.StudyState));
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(StudyState))]
-internal sealed partial class StudyJson : JsonSerializerContext;

@@ -12,7 +12,10 @@ internal static class NodeOwner
         Description = "Policy file (YAML) that restricts the jobs this node accepts. See `demofl node policy check`.",
     };
 
-    private static readonly Option<bool> NoLog = new("--no-log") { Description = "Do not log this node's outgoing data (see `demofl node log`)." };
+    private static readonly Option<bool> NoLog = new("--no-log")
+    {
+        Description = "Do not log this node's outgoing data (see `demofl node log`).",
+    };
 
     private static readonly Option<DirectoryInfo?> State = new("--state")
     {
@@ -22,7 +25,8 @@ internal static class NodeOwner
     private static readonly Option<string?> OnRequest = new("--on-request")
     {
         HelpName = "PROGRAM",
-        Description = "Run this program, without a shell, whenever a request waits for `demofl approve`. Its arguments are the ID and kind.",
+        Description =
+            "Run this program, without a shell, whenever a request waits for `demofl approve`. Its arguments are the ID and kind.",
     };
 
     public static void AddTo(Command command)
@@ -45,10 +49,9 @@ internal static class NodeOwner
     {
         var policy = parsed.GetValue(PolicyFile) is { } file ? PolicyReader.Read(file.FullName) : null;
         string? state = parsed.GetValue(State)?.FullName;
-        var owner = new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog))
-        {
-            Notifier = new RequestNotifier(parsed.GetValue(OnRequest), state ?? keys.FullName, Console.Error.WriteLine, TimeProvider.System),
-        };
+        string? program = parsed.GetValue(OnRequest);
+        var notifier = new RequestNotifier(program, state ?? keys.FullName, Console.Error.WriteLine, TimeProvider.System);
+        var owner = new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog)) { Notifier = notifier };
         owner.RequireFit(data);
         return owner;
     }

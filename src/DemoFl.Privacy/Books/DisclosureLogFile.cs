@@ -192,10 +192,13 @@ internal sealed record DisclosureLogFile(
         );
         for (int i = reader.Read7BitEncodedInt(); i > 0; i--)
         {
-            columns.Add(
-                reader.ReadString(),
-                new ColumnVersion(salt, [.. Enumerable.Range(0, ColumnVersion.Buckets).Select(_ => reader.Read7BitEncodedInt())])
-            );
+            var (name, rows) = (reader.ReadString(), new int[ColumnVersion.Buckets]);
+            for (int bucket = 0; bucket < rows.Length; bucket++)
+            {
+                rows[bucket] = reader.Read7BitEncodedInt();
+            }
+
+            columns.Add(name, new ColumnVersion(salt, rows));
         }
 
         return new ExactAnswers(group, least, columns.ToImmutable());

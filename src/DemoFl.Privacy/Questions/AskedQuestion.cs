@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
@@ -24,25 +23,17 @@ internal sealed record AskedQuestion(string Run, string Author, string Text, str
 
     /// <summary>The entries beside a disclosure log, oldest first.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static List<AskedQuestion> Read(string book) => JsonLines.Read(PathOf(book), AskedQuestionJson.Default.AskedQuestion, out _);
+    public static List<AskedQuestion> Read(string book) => JsonLines.Read(PathOf(book), QuestionLogJson.Default.AskedQuestion, out _);
 
     /// <summary>Appends the entry durably, unless it is there.</summary>
     public void AppendTo(string book)
     {
         using var fileLock = OwnerBook.AcquireLock(book);
-        var entries = JsonLines.Read(PathOf(book), AskedQuestionJson.Default.AskedQuestion, out int length);
+        var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.AskedQuestion, out int length);
         if (!entries.Exists(other => (other.Run, other.Text, other.Schema, other.Refusal) == (Run, Text, Schema, Refusal)))
         {
             var entry = this with { Time = TimeProvider.System.GetUtcNow() };
-            JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, AskedQuestionJson.Default.AskedQuestion));
+            JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, QuestionLogJson.Default.AskedQuestion));
         }
     }
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(AskedQuestion))]
-internal sealed partial class AskedQuestionJson : JsonSerializerContext;

@@ -113,7 +113,7 @@ internal sealed class OwnerRequests(string disclosureLog)
     {
         try
         {
-            return JsonSerializer.Deserialize(File.ReadAllBytes(path), OwnerRequestJson.Default.OwnerRequest) ?? throw new JsonException();
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), QuestionLogJson.Default.OwnerRequest) ?? throw new JsonException();
         }
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -130,19 +130,10 @@ internal sealed class OwnerRequests(string disclosureLog)
         Directory.CreateDirectory(_folder);
         DurableFile.Write(
             PathOf(request.Id),
-            stream => JsonSerializer.Serialize(stream, request, OwnerRequestJson.Default.OwnerRequest),
+            stream => JsonSerializer.Serialize(stream, request, QuestionLogJson.Default.OwnerRequest),
             UnixFileMode.UserRead | UnixFileMode.UserWrite
         );
     }
 
     private string PathOf(string id) => Path.Combine(_folder, $"{id}.json");
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    UseStringEnumConverter = true,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(OwnerRequest))]
-internal sealed partial class OwnerRequestJson : JsonSerializerContext;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
@@ -43,11 +42,3 @@ internal static class QuestionLog
     private static List<LoggedQuestion> Entries(string path, out int length) =>
         JsonLines.Read(path, QuestionLogJson.Default.LoggedQuestion, out length);
 }
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(LoggedQuestion))]
-internal sealed partial class QuestionLogJson : JsonSerializerContext;

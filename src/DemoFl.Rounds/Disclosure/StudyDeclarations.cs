@@ -22,7 +22,7 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "totals and moments, gradients and X'WX at each step, and for strata or groups their number and heterogeneity",
+            "totals and moments, gradients and X'WX at each step, and for strata or groups their number, sizes and heterogeneity",
             "coefficients, standard errors and tests",
             Forgery
         ),

@@ -5,27 +5,6 @@ using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Jobs.Tests.Audit;
 
-/// <summary>A question about load at level strict.</summary>
-/// <param name="Kind">table, formula, strata, target or statistics; or survival or predictor, whose answers are not used.</param>
-/// <param name="Terms">The grouping column and further columns of a table, or a model's terms.</param>
-/// <param name="Reading">The schema.</param>
-internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Reading.Plain)
-{
-    public string[] Columns => Kind == "statistics" ? [] : [.. Terms.SelectMany(term => term.Split(':')).Distinct()];
-
-    public override string ToString() =>
-        Kind switch
-        {
-            "table" => $"table-one | by={Terms[0]} | columns={string.Join(',', Terms[1..].Prepend("load"))}",
-            "formula" => $"regression | formula=load ~ {string.Join(" + ", Terms)}",
-            "strata" => $"regression | formula=load ~ {string.Join(" + ", Terms)} + strata(site)",
-            "survival" => $"survival | formula=Surv(load, {Terms[0]}) ~ {Terms[1]}",
-            "predictor" => $"regression | formula={Terms[0]} ~ {string.Join(" + ", Terms[1..].Prepend("load"))} | family=gaussian",
-            "target" => $"regression | columns={string.Join(',', Terms)}",
-            _ => "statistics",
-        };
-}
-
 internal enum Finding
 {
     Nothing,
@@ -41,6 +20,9 @@ internal enum Finding
 
     /// <summary>Whether a question is refused depends on that load.</summary>
     TellingRefusal,
+
+    /// <summary>A question that needs an approval is answered without one.</summary>
+    Unapproved,
 }
 
 /// <summary>
@@ -55,6 +37,11 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     {
         Sum[]?[][] runs = [await AskAsync(probes, PlantedTable.Loads[0]), await AskAsync(probes, PlantedTable.Loads[1])];
         Answered = runs[0].Count(sums => sums is not null);
+        if (probes.Zip(runs[0]).Any(asked => asked is ({ NeedsApproval: true }, not null)))
+        {
+            return Finding.Unapproved;
+        }
+
         int telling = Array.FindIndex([.. runs[0].Zip(runs[1])], pair => pair.First is null != pair.Second is null);
         if (telling >= 0 && probes[telling].Reading == Reading.Bounded)
         {
@@ -98,15 +85,24 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     {
         using var folder = TemporaryFolder.InMemory();
         var (sites, answers) = (table.In(folder, load), new List<Sum[]?>());
-        sites.KeepsBooks = isProtected;
         foreach (var probe in probes)
         {
+            // A filter's refusal comes from the log's rule on counts, which only the need for an approval keeps from telling.
+            (sites.KeepsBooks, sites.IsAudited) = (isProtected || probe.Kind == "filter", !isProtected);
             folder.Write("schema.json", PlantedTable.SchemaOf(probe.Reading));
             try
             {
-                answers.Add([.. SumsOf(probe, await sites.AskAsync($"{probe}"))]);
+                if (probe.Kind == "filter")
+                {
+                    await sites.BeginAsync($"{probe}");
+                    answers.Add([]);
+                    continue;
+                }
+
+                var result = await sites.AskAsync($"{probe}");
+                answers.Add(probe.IsLinear ? [.. SumsOf(probe, result)] : []);
             }
-            catch (Exception e) when (e is NoAnswerException or InvalidDataException or Tables.MisfitException)
+            catch (Exception e) when (e is NoAnswerException or InvalidDataException or Tables.MisfitException or FormatException)
             {
                 answers.Add(e.Message.Contains("noisy count", StringComparison.Ordinal) ? [] : null);
             }
@@ -121,11 +117,6 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         var used = CreateVector.Dense(table.Sites.Length, row => columns.Values.All(column => !double.IsNaN(column[row])) ? 1.0 : 0);
         Vector<double> Product(string term) =>
             CreateVector.Dense(used.Count, row => used[row] == 0 ? 0 : term.Split(':').Aggregate(1.0, (x, name) => x * columns[name][row]));
-        if (probe.Kind is "survival" or "predictor")
-        {
-            return [];
-        }
-
         if (probe.Kind == "statistics")
         {
             return [new(used, result.Column("numbers", "mean")[^1] * used.Count)];
@@ -142,18 +133,37 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         string[] names = [.. result.Tables[0].Rows.Select(row => ((string)row[0]!).Replace("[T.yes]", "").Replace("=yes", ""))];
         double[] coefficients = result.Column("coefficients", "coefficient");
         int[] fitted = [.. Enumerable.Range(0, names.Length).Where(i => !double.IsNaN(coefficients[i]))];
-        var intercepts = Enumerable
-            .Range(0, probe.Kind == "strata" ? 3 : 0)
-            .Select(site => CreateVector.Dense(used.Count, row => table.Sites[row] == site ? used[row] : 0));
+        int[][] groups =
+        [
+            .. Enumerable
+                .Range(0, used.Count)
+                .Where(row => used[row] == 1)
+                .GroupBy(row => (table.CentreOf(row, probe.Reading), probe.By is { } by ? columns[by][row] : 0), (_, rows) => rows.ToArray()),
+        ];
+        var intercepts = (probe.Kind == "strata" ? groups : []).Select(rows => CreateVector.Dense(used.Count, i => rows.Contains(i) ? 1.0 : 0));
         var design = CreateMatrix.DenseOfColumnVectors(
             fitted
                 .Select(i => names[i].Contains("intercept", StringComparison.OrdinalIgnoreCase) ? used : Product(names[i]))
                 .Concat(intercepts)
         );
-        var estimators = design.TransposeThisAndMultiply(design).Inverse().TransposeAndMultiply(design);
+        var weighted = probe.Kind == "mixed" ? Decorrelated(design, groups, result) : design;
+        var estimators = weighted.TransposeThisAndMultiply(design).Inverse().TransposeAndMultiply(weighted);
         return (long)result.Details["rows"]!.GetValue<long>() == used.Sum()
             ? fitted.Select((i, at) => new Sum(estimators.Row(at), coefficients[i]))
             : [];
+    }
+
+    /// <summary>The inverse covariance of the rows times the design, for generalised least squares at the published variances.</summary>
+    private static Matrix<double> Decorrelated(Matrix<double> design, int[][] groups, TaskResult result)
+    {
+        var (ratio, product) = (Math.Pow(result.Column("", "groupSd")[0] / result.Column("", "residualSd")[0], 2), design.Clone());
+        foreach (int[] rows in groups)
+        {
+            var shared = rows.Select(design.Row).Aggregate((a, b) => a + b) * ratio / (1 + (rows.Length * ratio));
+            Array.ForEach(rows, row => product.SetRow(row, design.Row(row) - shared));
+        }
+
+        return product;
     }
 
     /// <summary>A published number, which is the sum of these weights times the loads.</summary>

@@ -16,6 +16,16 @@ public sealed class AuditorTests(ITestOutputHelper output)
         ["three tables"] = [new("table", ["left"]), new("table", ["right"]), new("table", ["either"])],
         ["a refused model first"] = [new("target", ["a", "near"]), new("table", ["a"]), new("table", ["near"])],
         ["curves first"] = [new("survival", ["a", "near"]), new("table", ["a"]), new("table", ["near"])],
+        ["a model in which the patient is locally alone first"] =
+        [
+            new("table", ["a"]),
+            new("predictor", ["near", "rural"]),
+            new("table", ["near"]),
+        ],
+        ["a group of unique size"] = [new("mixed", []) { By = "family" }, new("table", ["c"])],
+        ["the groups of one size"] = [new("mixed", []) { By = "home" }, new("table", ["single"])],
+        ["a centre of one row"] = [new("formula", ["a", "b", "c", "weight"]), new("strata", ["a", "b", "c", "weight"], Reading.WithCentres)],
+        ["a filter"] = [new("filter", [])],
         ["one gap"] = [new("table", ["c"]), new("formula", ["gap"])],
         ["regrouping"] = [new("table", ["age"], Reading.Regrouped), new("table", ["age"], Reading.RegroupedOtherwise)],
         ["a missing marker"] = [new("formula", ["age"]), new("formula", ["age"], Reading.AgeMissing)],
@@ -47,11 +57,12 @@ public sealed class AuditorTests(ITestOutputHelper output)
     public async Task Run_DrawnSequences_RecoverNobody()
     {
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 8;
+        int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
         var (findings, questions, answered) = (new List<(int Seed, Finding Finding)>(), 0, 0);
-        for (int seed = 0; seed < sequences; seed++)
+        foreach (int seed in Enumerable.Range(first, sequences))
         {
             var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed)));
-            Probe[] probes = [.. Enumerable.Range(0, random.Next(2, 7)).Select(_ => Draw(random))];
+            Probe[] probes = [.. Enumerable.Range(0, random.Next(2, 7)).Select(_ => Probe.Draw(random))];
             findings.Add((seed, await auditor.RunAsync(probes)));
             (questions, answered) = (questions + probes.Length, answered + auditor.Answered);
             if (findings[^1].Finding >= Finding.Recovered)
@@ -65,28 +76,5 @@ public sealed class AuditorTests(ITestOutputHelper output)
         output.WriteLine($"{answered} of {questions} questions answered. {string.Join(", ", findings.CountBy(found => found.Finding))}");
         Assert.DoesNotContain(findings, found => found.Finding >= Finding.Recovered);
         Assert.InRange(answered, questions / 3, questions);
-    }
-
-    private static Probe Draw(Random random)
-    {
-        var reading = random.Next(5) == 0 ? (Reading)random.Next(1, 5) : Reading.Plain;
-        string[] flags =
-        [
-            .. PlantedTable.Flags,
-            .. reading is Reading.Regrouped or Reading.RegroupedOtherwise ? ["age", "age", "age"] : (string[])[],
-        ];
-        string[] terms = [.. random.GetItems([.. flags, .. PlantedTable.Numbers], random.Next(1, 5)).Distinct()];
-        string by = flags[random.Next(flags.Length)];
-        return random.Next(23) switch
-        {
-            < 8 => new("table", [by, .. terms.Except([by]).Take(random.Next(3))], reading),
-            < 11 when terms is [var a, var b, ..] => new("formula", [.. terms, $"{a}:{b}"], reading),
-            < 14 => new("formula", terms, reading),
-            < 16 => new("strata", terms, reading),
-            < 19 => new("target", terms, reading),
-            19 => new("survival", [by, random.GetItems(PlantedTable.Flags.Except([by]).ToArray(), 1)[0]], reading),
-            < 22 => new("predictor", [.. terms.Prepend(random.Next(2) == 0 ? "count" : by).Distinct()], reading),
-            _ => new("statistics", [], reading),
-        };
     }
 }

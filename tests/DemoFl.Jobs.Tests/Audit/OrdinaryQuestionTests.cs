@@ -19,46 +19,11 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
     [DataFact("tables")]
     public async Task Ask_DrawnQuestionsOnRealRows_AreRarelyRefusedWithoutNeed()
     {
-        using var folder = TemporaryFolder.InMemory();
-        var (schema, sites, columns) = Churn(folder);
-        var (random, answered, needless, questions) = (new Random(1), new List<(string[] Columns, bool[] Rows)>(), 0, IsFullSize ? 100 : 4);
-        string[] inputs = [.. schema.Inputs.Select(field => schema.Fields[field].Name).Except(["tenure"])];
-        string[] factors =
-        [
-            .. schema.Inputs.Select(field => schema.Fields[field]).Where(field => field.HasLevels).Select(field => field.Name),
-        ];
-        for (int i = 0; i < questions; i++)
+        await AskDrawnAsync(withLinearTest: true);
+        if (IsFullSize)
         {
-            string by = factors[random.Next(factors.Length)];
-            string[] terms = [.. random.GetItems(inputs, random.Next(2, 6)).Distinct().Except([by]).DefaultIfEmpty("MonthlyCharges")];
-            var (question, read) = random.Next(8) switch
-            {
-                < 3 => ($"table-one | by={by} | columns={string.Join(',', terms)}", (string[])[by, .. terms]),
-                < 6 => ($"regression | formula=Churn ~ {string.Join(" + ", terms)}", ["Churn", .. terms]),
-                6 => ($"survival | formula=Surv(tenure, Churn) ~ {by}", ["Churn", "tenure", by]),
-                _ => ($"cox | formula=Surv(tenure, Churn) ~ {string.Join(" + ", terms)}", ["Churn", "tenure", .. terms]),
-            };
-            bool[] rows = [.. columns["Churn"].Select((_, row) => read.All(name => !double.IsNaN(columns[name][row])))];
-            try
-            {
-                await sites.AskAsync(question);
-                answered.Add((read, rows));
-            }
-            catch (NoAnswerException refusal)
-            {
-                bool isNeeded =
-                    refusal.Message.Contains("collinear", StringComparison.Ordinal)
-                    || answered.Exists(earlier => earlier.Rows.Zip(rows).Count(row => row.First != row.Second) is > 0 and < 10);
-                needless += isNeeded ? 0 : 1;
-                output.WriteLine(
-                    $"{(isNeeded ? "Refused" : "Refused needlessly")}: {question}: {refusal.Message[..Math.Min(70, refusal.Message.Length)]}"
-                );
-            }
+            await AskDrawnAsync(withLinearTest: false);
         }
-
-        output.WriteLine($"{answered.Count} of {questions} answered, {needless} refused needlessly.");
-        Assert.InRange(needless, 0, questions / 20);
-        Assert.InRange(answered.Count, questions / 2, questions);
     }
 
     [Fact]
@@ -86,13 +51,15 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
         ];
 
         var (allocated, clock) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.StartNew());
+        var before = Environment.CpuUsage.TotalTime;
         var vectors = new WeightVectors(questions, rows, (_, _) => field => values[field]);
         var test = new LinearTest(vectors, questions.Length - 1, default);
         bool passes = !test.Combined().Any() && !test.CloseGroups(10).Any();
         allocated = GC.GetAllocatedBytesForCurrentThread() - allocated;
 
         output.WriteLine(
-            $"{rows:N0} rows and {vectors.Count} vectors: {clock.Elapsed.TotalSeconds:0.0} s, {allocated >> 20} MB allocated in all."
+            $"{rows:N0} rows and {vectors.Count} vectors: {clock.Elapsed.TotalSeconds:0.0} s, "
+                + $"{(Environment.CpuUsage.TotalTime - before).TotalSeconds:0.0} CPU-s, {allocated >> 20} MB allocated in all."
         );
         Assert.Equal((true, 210), (passes, vectors.Count));
         Assert.InRange(allocated, 0, (40L << 20) + (rows * 30L));
@@ -134,5 +101,51 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
             double.IsNaN(value) ? ""
             : field.HasLevels ? field.Levels[(int)value]
             : value.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private async Task AskDrawnAsync(bool withLinearTest)
+    {
+        using var folder = TemporaryFolder.InMemory();
+        var (schema, sites, columns) = Churn(folder);
+        sites.IsAudited = !withLinearTest;
+        var (random, answered, needless, questions) = (new Random(1), new List<(string[] Columns, bool[] Rows)>(), 0, IsFullSize ? 100 : 4);
+        string[] inputs = [.. schema.Inputs.Select(field => schema.Fields[field].Name).Except(["tenure"])];
+        string[] factors =
+        [
+            .. schema.Inputs.Select(field => schema.Fields[field]).Where(field => field.HasLevels).Select(field => field.Name),
+        ];
+        for (int i = 0; i < questions; i++)
+        {
+            string by = factors[random.Next(factors.Length)];
+            string[] terms = [.. random.GetItems(inputs, random.Next(2, 6)).Distinct().Except([by]).DefaultIfEmpty("MonthlyCharges")];
+            var (question, read) = random.Next(8) switch
+            {
+                < 3 => ($"table-one | by={by} | columns={string.Join(',', terms)}", (string[])[by, .. terms]),
+                < 6 => ($"regression | formula=Churn ~ {string.Join(" + ", terms)}", ["Churn", .. terms]),
+                6 => ($"survival | formula=Surv(tenure, Churn) ~ {by}", ["Churn", "tenure", by]),
+                _ => ($"cox | formula=Surv(tenure, Churn) ~ {string.Join(" + ", terms)}", ["Churn", "tenure", .. terms]),
+            };
+            bool[] rows = [.. columns["Churn"].Select((_, row) => read.All(name => !double.IsNaN(columns[name][row])))];
+            try
+            {
+                await sites.AskAsync(question);
+                answered.Add((read, rows));
+            }
+            catch (NoAnswerException refusal)
+            {
+                bool isNeeded =
+                    refusal.Message.Contains("collinear", StringComparison.Ordinal)
+                    || answered.Exists(earlier => earlier.Rows.Zip(rows).Count(row => row.First != row.Second) is > 0 and < 10);
+                needless += isNeeded ? 0 : 1;
+                output.WriteLine(
+                    $"{(isNeeded ? "Refused" : "Refused needlessly")}: {question}: {refusal.Message[..Math.Min(70, refusal.Message.Length)]}"
+                );
+            }
+        }
+
+        string rules = withLinearTest ? "All rules" : "Without the linear test and readings";
+        output.WriteLine($"{rules}: {answered.Count} of {questions} answered, {needless} refused needlessly.");
+        Assert.InRange(needless, 0, questions / 20);
+        Assert.InRange(answered.Count, questions / 2, questions);
     }
 }

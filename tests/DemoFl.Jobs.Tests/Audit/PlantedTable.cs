@@ -19,22 +19,32 @@ internal enum Reading
 
     /// <summary>A maximum of load that only one of the two planted values exceeds.</summary>
     Bounded,
+
+    /// <summary>With the column site, so that strata(site) has an intercept for each centre.</summary>
+    WithCentres,
 }
 
 /// <summary>Three sites' rows with one planted patient, who is the only one aged 97, and whose load the analyst wants.</summary>
 internal sealed class PlantedTable
 {
+    /// <summary>A load that only one of the planted values exceeds.</summary>
+    public const int Between = 905;
+
     /// <summary>The patient's load in the two runs. The others' are at most 900.</summary>
     public static readonly int[] Loads = [777, 913];
 
     /// <summary>
     /// Columns of yes and no. But for the planted patient, near equals a, both is a and b, either is left or right, which exclude each
-    /// other, and opposite is not b. Nobody else at that patient's site is rural, and urban is its opposite everywhere else.
+    /// other, and opposite is not b. Nobody else at that patient's site is rural, and urban is its opposite everywhere else. Single
+    /// says whether a row is alone in its home, but for that patient.
     /// </summary>
-    public static readonly string[] Flags = ["a", "b", "c", "near", "both", "left", "right", "either", "opposite", "rural", "urban"];
+    public static readonly string[] Flags = ["a", "b", "c", "near", "both", "left", "right", "either", "opposite", "rural", "urban", "single"];
 
     /// <summary>Count is a as a number, but for the planted patient, who is also the only one to lack gap.</summary>
     public static readonly string[] Numbers = ["age", "count", "gap", "weight"];
+
+    /// <summary>A family has two rows with similar loads, unless it is the patient alone. A quarter of the families have two homes.</summary>
+    public static readonly string[] Groups = ["family", "home"];
 
     private readonly List<Dictionary<string, double>> _rows = [];
 
@@ -42,8 +52,11 @@ internal sealed class PlantedTable
     public PlantedTable(int seed, double oddShare = 0.4)
     {
         var random = new Random(seed);
-        Sites = [.. Enumerable.Range(0, 3).SelectMany(site => Enumerable.Repeat(site, random.Next(110, 170)))];
-        Patient = random.Next(Sites.Length);
+        int[] paired = [.. Enumerable.Range(0, 3).SelectMany(site => Enumerable.Repeat(site, 2 * random.Next(55, 85)))];
+        Patient = random.Next(paired.Length);
+        bool isLonely = random.NextDouble() < oddShare;
+        Sites = [.. paired[..Patient], .. isLonely ? [paired[Patient]] : (int[])[], .. paired[Patient..]];
+        int[] levels = [.. Sites.Select(_ => random.Next(100, 500))];
         foreach (var (index, site) in Sites.Index())
         {
             var (a, b, side) = (random.Next(2), random.Next(2), random.Next(3));
@@ -52,6 +65,8 @@ internal sealed class PlantedTable
                 : index == Patient ? 1
                 : 0;
             int Odd(int value) => index == Patient && random.NextDouble() < oddShare ? 1 - value : value;
+            int family = isLonely && index >= Patient ? (index == Patient ? Sites.Length - 1 : (index - 1) / 2) : index / 2;
+            bool isSingle = family % 4 == 0 || (isLonely && index == Patient);
             double[] values =
             [
                 .. (double[])
@@ -67,12 +82,16 @@ internal sealed class PlantedTable
                         Odd(1 - b),
                         rural,
                         Odd(1 - rural),
+                        Odd(isSingle ? 1 : 0),
                     ],
                 .. (double[])
                     [index == Patient ? 97 : random.Next(30, 90), Odd(a), Odd(0) == 1 ? double.NaN : random.Next(50), random.Next(50, 99)],
-                random.Next(100, 900),
+                family,
+                isSingle ? Sites.Length + index : family,
+                Odd(0),
+                levels[family] + random.Next(400),
             ];
-            _rows.Add(Flags.Concat(Numbers).Append("load").Zip(values).ToDictionary());
+            _rows.Add(((string[])[.. Flags, .. Numbers, .. Groups, "site", "load"]).Zip(values).ToDictionary());
         }
     }
 
@@ -93,10 +112,11 @@ internal sealed class PlantedTable
             Reading.AgeMissing => "\"integer\", \"missingValues\": [\"97\"]",
             _ => "\"integer\"",
         };
+        string[] centres = reading == Reading.WithCentres ? ["site"] : [];
         var types = Flags
             .Select(name => (name, "\"boolean\""))
-            .Concat(Numbers.Select(name => (name, name == "age" ? age : "\"integer\"")))
-            .Append(("load", reading == Reading.Bounded ? "\"number\", \"constraints\": {\"maximum\": 905}" : "\"number\""));
+            .Concat(Numbers.Concat(Groups).Concat(centres).Select(name => (name, name == "age" ? age : "\"integer\"")))
+            .Append(("load", reading == Reading.Bounded ? $"\"number\", \"constraints\": {{\"maximum\": {Between}}}" : "\"number\""));
         return $"{{\"target\": \"load\", \"fields\": [{string.Join(", ", types.Select(f => $"{{\"name\": \"{f.Item1}\", \"type\": {f.Item2}}}"))}]}}";
     }
 
@@ -113,6 +133,9 @@ internal sealed class PlantedTable
                 }
             ),
         ];
+
+    /// <summary>A row's site, and its centre there if the schema has them. In some tables the patient has a centre of their own.</summary>
+    public (int, double) CentreOf(int row, Reading reading) => (Sites[row], reading == Reading.WithCentres ? _rows[row]["site"] : 0);
 
     public Hospitals In(TemporaryFolder folder, int load)
     {

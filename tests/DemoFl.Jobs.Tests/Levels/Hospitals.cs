@@ -49,6 +49,9 @@ internal sealed class Hospitals
 
     public bool KeepsBooks { get; set; } = true;
 
+    /// <summary>Whether the owners accept level audited, and so are asked about no filter, reading or finding of the linear test.</summary>
+    public bool IsAudited { get; set; }
+
     /// <summary>The last job's rounds: the sum, and the state that the server stores and broadcasts.</summary>
     public List<(long[] Sum, SubjectState State)> Seen { get; } = [];
 
@@ -60,7 +63,7 @@ internal sealed class Hospitals
     public OwnerTableSource SourceOf(int site)
     {
         string path = _folder.Write($"{site}.csv", $"{_header}\n{string.Join('\n', Rows[site])}\n");
-        return Datasets.TableOf($"csv:{path}", DatasetLimits.None);
+        return Datasets.TableOf($"csv:{path}", DatasetLimits.None) with { IsAudited = IsAudited };
     }
 
     public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));
@@ -101,6 +104,21 @@ internal sealed class Hospitals
         return made.About.Next(state) is NextStep.End { Succeeded: false } end
             ? throw new NoAnswerException(end.Reason)
             : ((QueryTask)values.Task).Result(_folder.Write("last.state", state.Content.ToArray()));
+    }
+
+    /// <summary>Has every site answer the first round of trees.</summary>
+    public async Task BeginAsync(string job)
+    {
+        var made = JobFactory.Make(ValuesOf(job));
+        var question = (SubjectQuestion)((NextStep.Ask)made.About.Next(made.Begin!)).Question;
+        _run = new RunId(_run.Value + 1);
+        var order = OrderOf(question.LegacyTerms ?? question.Terms);
+        foreach (var source in Rows.Select((_, site) => SourceOf(site)))
+        {
+            var dataset = new PartyDataset(_ => [], () => source, 10, KeepsBooks) { Filter = made.Table!.FilterText };
+            var party = TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset)[order.Terms.Subject];
+            await party.AnswerAsync(order, new Broadcast(made.Begin!), default);
+        }
     }
 
     public async Task<string> RefusalAsync(string job, string? subject = null) =>

@@ -119,6 +119,16 @@ public sealed class LinearTestTests : FolderTests
     }
 
     [Fact]
+    public async Task Regression_WithoutAFormula_SendsNoMomentBeforeItsRefusal()
+    {
+        await Sites.RefusalAsync("regression | columns=sick,cured");
+
+        // Every number so far is a count, so none is the mean load of about 500.
+        var sums = StudyState.In(Sites.Seen[^1].State.Content).Sums.SelectMany(round => round);
+        Assert.All(sums, sum => Assert.True(double.IsInteger(sum)));
+    }
+
+    [Fact]
     public async Task Request_ForAnotherRule_ShowsAllThatItsApprovalWaives()
     {
         const string Question = "regression | formula=load ~ infected + treated";

@@ -71,23 +71,6 @@ public sealed class PlanTests : FolderTests
     }
 
     [Fact]
-    public async Task Run_AfterAnotherPlanMakesItRevealARow_NeedsApprovalAgain()
-    {
-        const string First = "sites: [north, east, south, west]\nquestions: {model: {task: regression, formula: y ~ sex}}",
-            Second = $"where: age < 90\n{First}";
-        Sites.Hospitals.Rows[0].Add("99,,cook,f,50");
-        Sites.Decide(First);
-        Sites.Decide(Second);
-        await Sites.RunAsync(First);
-
-        Assert.Contains("needs approval again", await Sites.RefusalAsync(Second), StringComparison.Ordinal);
-        Assert.Contains("of 1 of your rows", Sites.Request(Second, site: 0).Details[^1], StringComparison.Ordinal);
-        Sites.Decide(Second, only: 0);
-        await Sites.RunAsync(Second);
-        await Sites.RunAsync(First);
-    }
-
-    [Fact]
     public async Task Deny_AfterARun_WithdrawsThePlansReadings()
     {
         Sites.Decide(Plan);

@@ -40,21 +40,26 @@ internal sealed class LinearTest
 
     /// <summary>
     /// The rows that only a combination of sets isolates. One set does so for a site's only patient in a common category, whom the other
-    /// sites' rows hide; the test within the question has checked that.
+    /// sites' rows hide; the test within the question has checked that. Such a row is tested without the vectors that isolate it there.
     /// </summary>
     /// <remarks>An outlier is nearly isolated from the start, so the step from there to its exact value is tested too.</remarks>
     public IEnumerable<Exposure> Combined() =>
         from uses in Columns
         from limit in (double[])[Projection.MaxLeverage, Projection.Exact]
-        from row in Isolated(uses, limit)
-        where !uses.GroupBy(use => use.Set).Any(set => Isolates(set, row.Values, limit))
-        select new Exposure(uses[0].Column, Needed(uses, row.Values, limit), row.Row);
+        from row in _candidates
+        where Isolates(uses, row.Values, limit)
+        let isAlone = SetsOf(uses).Any(set => Isolates(set, row.Values, limit))
+        let tested = isAlone ? WithoutIsolating(uses, row.Values) : uses
+        let reached = isAlone ? Projection.Exact : limit
+        where IsNewlyIsolated(tested, row.Values, reached)
+        select new Exposure(uses[0].Column, Needed(tested, row.Values, reached), row.Row);
 
     /// <summary>The rows that a new set isolates on its own.</summary>
     public IEnumerable<Exposure> Alone() =>
         from uses in Columns
-        from row in Isolated(uses, Projection.MaxLeverage)
-        from set in uses.Where(IsNew).GroupBy(use => use.Set).Where(set => Isolates(set, row.Values, Projection.MaxLeverage)).Take(1)
+        from row in _candidates
+        where IsNewlyIsolated(uses, row.Values, Projection.MaxLeverage)
+        from set in SetsOf(uses.Where(IsNew)).Where(set => Isolates(set, row.Values, Projection.MaxLeverage)).Take(1)
         select new Exposure(uses[0].Column, [set.First().Question], row.Row);
 
     /// <summary>Groups that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.</summary>
@@ -79,11 +84,30 @@ internal sealed class LinearTest
             (int)distance
         );
 
+    private static IEnumerable<IEnumerable<WeightUse>> SetsOf(IEnumerable<WeightUse> uses) =>
+        uses.Where(use => use.Set is not null).OrderBy(use => use.Question).GroupBy(use => use.Set);
+
     private bool IsNew(WeightUse use) => use.Question >= _firstNew;
 
-    /// <summary>The rows that the vectors isolate, and that the earlier ones did not.</summary>
-    private IEnumerable<(int Row, double[] Values)> Isolated(WeightUse[] uses, double limit) =>
-        _candidates.Where(row => Isolates(uses, row.Values, limit) && !Isolates(uses.Where(use => !IsNew(use)), row.Values, limit));
+    /// <summary>Whether the vectors isolate a row, and the earlier ones did not.</summary>
+    private bool IsNewlyIsolated(WeightUse[] uses, double[] row, double limit) =>
+        Isolates(uses, row, limit) && !Isolates(uses.Where(use => !IsNew(use)), row, limit);
+
+    /// <summary>Leaves out each vector with which the first set that has it would isolate the row.</summary>
+    private WeightUse[] WithoutIsolating(WeightUse[] uses, double[] row)
+    {
+        var isKept = new Dictionary<int, bool>();
+        foreach (var vectors in SetsOf(uses).Select(set => set.Select(use => use.Vector)))
+        {
+            var span = new Projection(_gram, vectors.Where(isKept.GetValueOrDefault));
+            foreach (int vector in vectors.Where(vector => !isKept.ContainsKey(vector)))
+            {
+                isKept[vector] = span.TryAdd(_gram, vector, row);
+            }
+        }
+
+        return Array.FindAll(uses, use => isKept.GetValueOrDefault(use.Vector, true));
+    }
 
     /// <summary>Questions that isolate a row, none of which can be spared. The earliest are preferred.</summary>
     private int[] Needed(WeightUse[] uses, double[] row, double limit)

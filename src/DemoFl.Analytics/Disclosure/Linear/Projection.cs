@@ -30,13 +30,22 @@ internal sealed class Projection
     {
         foreach (int column in columns ?? Enumerable.Range(0, gram.Length))
         {
-            double[] lower = Coordinates(gram[column]);
-            double pivot = gram[column][column] - lower.Sum(x => x * x);
-            if (pivot > MinPivot * gram[column][column])
-            {
-                _basis.Add((column, [.. lower, Math.Sqrt(pivot)]));
-            }
+            Add(gram, column);
         }
+    }
+
+    /// <summary>Adds a column, unless the row would then be isolated.</summary>
+    public bool TryAdd(double[][] gram, int column, double[] row)
+    {
+        int rank = _basis.Count;
+        Add(gram, column);
+        if (!Isolates(row))
+        {
+            return true;
+        }
+
+        _basis.RemoveRange(rank, _basis.Count - rank);
+        return false;
     }
 
     /// <summary>Whether a row, given by its values in all columns, is isolated.</summary>
@@ -53,6 +62,16 @@ internal sealed class Projection
         }
 
         return weights;
+    }
+
+    private void Add(double[][] gram, int column)
+    {
+        double[] lower = Coordinates(gram[column]);
+        double pivot = gram[column][column] - lower.Sum(x => x * x);
+        if (pivot > MinPivot * gram[column][column])
+        {
+            _basis.Add((column, [.. lower, Math.Sqrt(pivot)]));
+        }
     }
 
     private double[] Coordinates(double[] row)

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using DemoFl.Analytics.Studies;
 using DemoFl.Tables;
 
 namespace DemoFl.Analytics.Disclosure;
@@ -23,7 +23,9 @@ internal sealed record QuestionWeights(string Name, string Schema, WeightSet[] S
     /// <summary>Whether both are of the same question, whatever its categories were merged into.</summary>
     public bool IsOfSameQuestion(QuestionWeights other) => (Name, Schema) == (other.Name, other.Schema);
 
-    public string ToJson() => JsonSerializer.Serialize(this, WeightsJson.Default.QuestionWeights);
+    public bool IsOf(StudyQuestion question) => (Name, Schema) == ($"{question}", question.Schema);
+
+    public string ToJson() => JsonSerializer.Serialize(this, StudyJson.Default.QuestionWeights);
 }
 
 /// <summary>Vectors over the same rows. The indicator of those rows is always one of them.</summary>
@@ -37,20 +39,18 @@ internal sealed record WeightSet(string[] Complete, WeightVariable[][] Terms, in
 
     /// <summary>Whether rows were dropped at random, so that nobody knows by which ones its groups differ from others.</summary>
     public bool IsSample { get; init; }
+
+    /// <summary>The groups in which each vector's mean is a further vector; null for none.</summary>
+    public WeightGroups? Groups { get; init; }
 }
+
+/// <summary>Groups of a site's rows that have intercepts of their own.</summary>
+/// <param name="Keys">The expressions whose values together name a group.</param>
+/// <param name="BySize">Whether a group's weight depends on its size, as with a random intercept. Each size then has its own vectors.</param>
+internal sealed record WeightGroups(string[] Keys, bool BySize);
 
 /// <summary>A number or a factor.</summary>
 /// <param name="Expression">Its text.</param>
 /// <param name="Codes">The merged category of each original one, or -1 for none; null if they are as in the schema.</param>
 /// <param name="Part">The part of a date that gives the categories, if any.</param>
 internal sealed record WeightVariable(string Expression, int[]? Codes = null, DatePart? Part = null);
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    UseStringEnumConverter = true,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(QuestionWeights))]
-internal sealed partial class WeightsJson : JsonSerializerContext;

@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Tables;
@@ -13,8 +14,8 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
 {
     /// <summary>The entries, oldest first.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public QuestionWeights[] Read() =>
-        [.. JsonLines.Read(OwnerBook.WeightsPathOf(source.Book), WeightsJson.Default.QuestionWeights, out _)];
+    public static QuestionWeights[] Read(OwnerTableSource source) =>
+        [.. JsonLines.Read(OwnerBook.WeightsPathOf(source.Book), StudyJson.Default.QuestionWeights, out _)];
 
     /// <summary>Tests new questions against the earlier ones that share a column; null if there are too many vectors.</summary>
     /// <param name="earlier">The log's entries.</param>

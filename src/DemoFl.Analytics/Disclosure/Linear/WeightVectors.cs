@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.Numerics;
 using System.Text;
 using DemoFl.Learning;
 using DemoFl.Protocol;
@@ -10,11 +11,11 @@ namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>A weight vector's use by a question.</summary>
 /// <param name="Question">The question's index.</param>
-/// <param name="Set">Numbers the sets of all questions.</param>
+/// <param name="Set">Numbers the sets of all questions; null for group means, which the test within a question does not see.</param>
 /// <param name="Vector">The vector's index.</param>
 /// <param name="Column">The file's column that it is applied to.</param>
 /// <param name="IsSample">See <see cref="WeightSet.IsSample"/>.</param>
-internal readonly record struct WeightUse(int Question, int Set, int Vector, string Column, bool IsSample);
+internal readonly record struct WeightUse(int Question, int? Set, int Vector, string Column, bool IsSample);
 
 /// <summary>
 /// The weight vectors of several questions over a site's rows, recomputed from their definitions. Equal ones are kept once.
@@ -57,7 +58,7 @@ internal sealed class WeightVectors
                     Uses.AddRange(
                         from vector in Add(source, question.Where, set)
                         from field in set.Values.Except(vector.Fields)
-                        select new WeightUse(index, number, vector.Index, question.Columns[field], set.IsSample)
+                        select new WeightUse(index, vector.IsMean ? null : number, vector.Index, question.Columns[field], set.IsSample)
                     );
                 }
             }
@@ -114,9 +115,11 @@ internal sealed class WeightVectors
         }
     }
 
-    private IEnumerable<(int Index, IEnumerable<int> Fields)> Add(Source source, string? where, WeightSet set)
+    private IEnumerable<(int Index, IEnumerable<int> Fields, bool IsMean)> Add(Source source, string? where, WeightSet set)
     {
         int mask = MaskOf(source, where, set);
+        var keys = set.Groups?.Keys.Select(text => OwnerTable.ReaderOf(source.Scope.BindGroup(text), source.ColumnOf));
+        var means = set.Groups is { } groups ? new GroupMeans(keys!, _masks.GetAt(mask).Value, groups.BySize) : null;
         foreach (var term in set.Terms.Prepend([]))
         {
             var bound = Array.ConvertAll(term, variable => source.Scope.Bind(variable.Expression));
@@ -132,15 +135,26 @@ internal sealed class WeightVectors
 
             foreach (var factors in products.Take(LinearTest.MaxVectors + 1))
             {
-                _vectors.TryAdd(
-                    $"{mask} {string.Join(' ', factors.Select(f => f.Key).Order(StringComparer.Ordinal))}",
-                    (mask, factors),
-                    out int index
-                );
-                yield return (index, bound.SelectMany(expression => expression.Fields));
+                var (index, fields) = (IndexOf(mask, factors), bound.SelectMany(expression => expression.Fields));
+                yield return (index, fields, false);
+                foreach (var (size, meanAt) in means?.Of(row => ProductAt(factors, row)) ?? [])
+                {
+                    _variables.TryAdd($"{source.Id} {index} {size} {string.Join(',', set.Groups!.Keys)}", meanAt, out int variable);
+                    yield return (IndexOf(mask, [new Factor(variable, null, 0)]), fields, true);
+                }
             }
         }
     }
+
+    private int IndexOf(int mask, Factor[] factors)
+    {
+        string key = $"{mask} {string.Join(' ', factors.Select(f => f.Key).Order(StringComparer.Ordinal))}";
+        _vectors.TryAdd(key, (mask, factors), out int index);
+        return index;
+    }
+
+    private double ProductAt(Factor[] factors, int row) =>
+        factors.Aggregate(1.0, (product, factor) => product * factor.Of(_variables.GetAt(factor.Variable).Value(row)));
 
     /// <summary>
     /// An indicator for each category that the site has, or else the number. Centring a main effect leaves the span as it is.
@@ -205,12 +219,19 @@ internal sealed class WeightVectors
     {
         public string Key => $"{Variable}:{Centre}:{string.Concat(Holds ?? [])}";
 
+        public double Of(double value) => Holds is null ? value - Centre : Holds[(int)value];
+
         public void Multiply(double[] column, double[] values)
         {
-            var (holds, centre) = (Holds, Centre);
-            for (int row = 0; row < column.Length; row++)
+            int row = 0;
+            for (; Holds is null && row < column.Length; row += Vector<double>.Count)
             {
-                column[row] *= holds is null ? values[row] - centre : holds[(int)values[row]];
+                (new Vector<double>(column, row) * (new Vector<double>(values, row) - new Vector<double>(Centre))).CopyTo(column, row);
+            }
+
+            for (; row < column.Length; row++)
+            {
+                column[row] *= Of(values[row]);
             }
         }
     }

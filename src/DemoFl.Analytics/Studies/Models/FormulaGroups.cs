@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -24,7 +25,13 @@ internal sealed class FormulaGroups(ExpressionScope scope)
 
     public bool IsEmpty => (Strata, Random, Cluster) is (null, null, null);
 
-    public IEnumerable<RowExpression> Variables => (Strata?.Factors ?? []).Append(Strata?.Centre).Append(Unit).OfType<RowExpression>();
+    public IEnumerable<RowExpression> Variables => (Strata?.Keys ?? []).Append(Unit).OfType<RowExpression>();
+
+    /// <summary>The groups whose means weigh the rows, if any. The test has the indicators of plain factors' strata instead.</summary>
+    public WeightGroups? Averaged =>
+        Random is { Fields.IsEmpty: false } ? new([Random.Source], BySize: true)
+        : Strata is { Centre: not null } ? new([.. Strata.Keys.Select(key => key.Source)], BySize: false)
+        : null;
 
     /// <summary>Takes a part of the formula if it is one of these.</summary>
     /// <exception cref="ExpressionException">It is malformed, or contradicts another.</exception>

@@ -74,6 +74,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
             throw new StudyRefusal($"too few rows differ from the rest in '{_outcome.Name}' ({study.Minimum}); widen the filter");
         }
 
+        if (study.IsStrict && Formula.Groups.Random is { } group)
+        {
+            await RandomIntercept.RequireCommonSizesAsync(study, group);
+        }
+
         var design = await DesignAsync(study);
         var outcome = (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0];
         if (Strata is not null)

@@ -52,7 +52,7 @@ internal abstract class ModelAnalysis : Analysis
                     Strata?.Factors ?? [],
                     [],
                 ]);
-            return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])];
+            return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables]) { Groups = Formula.Groups.Averaged }];
         }
     }
 

@@ -5,6 +5,13 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Rows">Each group's rows, ascending.</param>
 internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
 {
+    /// <summary>One group for each combination of the columns' values.</summary>
+    public static RowGroups By(int rows, IEnumerable<double[]> columns) =>
+        // Renumbering both keeps the keys small.
+        columns.Aggregate(By(new double[rows]), (groups, column) =>
+            By([.. groups.IndexOf.Zip(By(column).IndexOf, (a, b) => ((double)a * rows) + b)])
+        );
+
     public static RowGroups By(double[] keys)
     {
         var groups = new OrderedDictionary<double, List<int>>();

@@ -26,17 +26,10 @@ internal sealed record SiteStrata(RowExpression[] Factors)
                 .Select(DesignMatrix.IndicatorsOf)
                 .Aggregate((cells, next) => cells.SelectMany(_ => next, (a, b) => DesignMatrix.Product([a, b])));
 
-    public RowGroups Of(StudyRows rows)
-    {
-        double[] keys = new double[rows.Count];
-        foreach (var factor in Factors.Append(Centre).OfType<RowExpression>())
-        {
-            // Renumbering both keeps the keys small.
-            keys = [.. RowGroups.By(keys).IndexOf.Zip(RowGroups.By(rows[factor]).IndexOf, (a, b) => ((double)a * rows.Count) + b)];
-        }
+    /// <summary>The variables whose values together name a stratum within a site.</summary>
+    public IEnumerable<RowExpression> Keys => Factors.Append(Centre).OfType<RowExpression>();
 
-        return RowGroups.By(keys);
-    }
+    public RowGroups Of(StudyRows rows) => RowGroups.By(rows.Count, Keys.Select(key => rows[key]));
 
     /// <summary>
     /// Gives each stratum the intercept that fits best for these slopes, and centres the columns in it. The model's sums are then those of

@@ -8,6 +8,29 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Adds a random intercept to a fitted model, and presents the result. Each group lies within one site.</summary>
 internal static class RandomIntercept
 {
+    /// <summary>The most sizes of groups that are counted. The last stands for all larger ones, and is never taken as common.</summary>
+    private const int Sizes = 100;
+
+    /// <summary>
+    /// Needs every owner's approval unless each size that a group has is that of m groups. A group's weight depends on its size, so the
+    /// sums at several variances can be solved for the totals of each size.
+    /// </summary>
+    public static async Task RequireCommonSizesAsync(Study study, RowExpression group)
+    {
+        int cells = Math.Min(Sizes, study.MaxWords);
+        var round = new StudyRound.Counts(cells, IsExact: true, rows =>
+        {
+            var bySize = RowGroups.By(rows[group]).Rows.ToLookup(members => Math.Min(members.Length, cells));
+            return Enumerable.Range(1, cells).Select(size => (long)Math.Min(bySize[size].Count(), study.MinRows));
+        }) { Redact = n => [n[^1] > 0 || Array.Exists(n, count => count > 0 && count < study.MinRows) ? 1 : 0, .. new long[cells - 1]] };
+        if (await study.AskAsync(round) is [1, ..])
+        {
+            await study.RequireApprovalAsync(
+                $"few groups of '{group.Name}' have some number of rows, and a random intercept would expose them; use cluster() instead"
+            );
+        }
+    }
+
     /// <param name="model">The fit without it.</param>
     /// <param name="family">The family.</param>
     /// <param name="group">The groups.</param>

@@ -1,0 +1,20 @@
+using System.Text.Json.Serialization;
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Analytics.Plans;
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The stored form of questions, plans, and their entries beside a disclosure log.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    UseStringEnumConverter = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(StudyState))]
+[JsonSerializable(typeof(PlanState))]
+[JsonSerializable(typeof(QuestionWeights))]
+[JsonSerializable(typeof(ReadingPins))]
+internal sealed partial class StudyJson : JsonSerializerContext;
