@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
 
@@ -16,28 +15,20 @@ internal sealed record OwnValidation(string Run, string Text, int Rows, OwnFigur
 
     /// <summary>The entries beside a disclosure log, oldest first.</summary>
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public static List<OwnValidation> Read(string book) => JsonLines.Read(PathOf(book), OwnValidationJson.Default.OwnValidation, out _);
+    public static List<OwnValidation> Read(string book) => JsonLines.Read(PathOf(book), QuestionLogJson.Default.OwnValidation, out _);
 
     /// <summary>Appends the entry durably, unless a repeated round has done so.</summary>
     public void AppendTo(string book)
     {
         using var fileLock = OwnerBook.AcquireLock(book);
-        var entries = JsonLines.Read(PathOf(book), OwnValidationJson.Default.OwnValidation, out int length);
+        var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.OwnValidation, out int length);
         if (!entries.Exists(other => (other.Run, other.Text) == (Run, Text)))
         {
             var entry = this with { Time = TimeProvider.System.GetUtcNow() };
-            JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, OwnValidationJson.Default.OwnValidation));
+            JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, QuestionLogJson.Default.OwnValidation));
         }
     }
 }
 
 /// <summary>One measure: the site's estimate with its 95 % interval, and the pooled estimate. Null is undefined.</summary>
 internal sealed record OwnFigure(string Measure, double? Own, double? Low, double? High, double? Pooled);
-
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
-    RespectNullableAnnotations = true,
-    RespectRequiredConstructorParameters = true
-)]
-[JsonSerializable(typeof(OwnValidation))]
-internal sealed partial class OwnValidationJson : JsonSerializerContext;

@@ -12,4 +12,5 @@ namespace DemoFl.Privacy;
 [JsonSerializable(typeof(AskedQuestion))]
 [JsonSerializable(typeof(LoggedQuestion))]
 [JsonSerializable(typeof(OwnerRequest))]
+[JsonSerializable(typeof(OwnValidation))]
 internal sealed partial class QuestionLogJson : JsonSerializerContext;

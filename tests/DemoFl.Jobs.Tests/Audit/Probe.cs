@@ -16,7 +16,7 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
     public bool IsLinear => Kind is "table" or "formula" or "strata" or "mixed" or "cluster" or "target" or "statistics";
 
     /// <summary>Whether the analyst could aim it at a person, so that only an owner may allow it.</summary>
-    public bool NeedsApproval => Kind is "spline" or "propensity";
+    public bool NeedsApproval => Kind is "spline" or "propensity" or "score" or "folds";
 
     private string Model => $"regression | formula=load ~ {string.Join(" + ", Terms.DefaultIfEmpty("1"))}";
 
@@ -51,6 +51,7 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
             30 => new(random.Next(3) == 0 ? "aimed entry" : "entry", [by, .. others], reading) { By = stratum },
             31 => new(random.Next(2) == 0 ? "spline" : "propensity", [by, .. others], reading),
             32 => new("filter", [], reading),
+            33 when random.Next(2) == 0 => new(random.Next(2) == 0 ? "score" : "folds", terms, reading),
             _ => new("statistics", [], reading),
         };
     }
@@ -71,6 +72,8 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
             "aimed entry" => $"cox | formula=Surv(load, {PlantedTable.Between}, {Terms[0]}) {Hazards}",
             "predictor" => $"regression | formula={Terms[0]} ~ {string.Join(" + ", Terms[1..].Prepend("load"))} | family=gaussian",
             "target" => $"regression | columns={string.Join(',', Terms)}",
+            "score" => $"validate | score={string.Join(" + ", Terms)} | outcome=load",
+            "folds" => $"validate | formula=load ~ {string.Join(" + ", Terms)}",
             "filter" => $"trees | where=load < {PlantedTable.Between}",
             _ => "statistics",
         };

@@ -23,7 +23,7 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
     /// <summary>The family of an outcome that is no survival time.</summary>
     public RegressionFamily Regression => Enum.Parse<RegressionFamily>(Family, ignoreCase: true);
 
-    public IEnumerable<RowExpression> Variables => [.. Times?.Variables ?? [Value], .. Strata.Factors, .. Strata.Centre is { } c ? [c] : (RowExpression[])[]];
+    public IEnumerable<RowExpression> Variables => [.. Times?.Variables ?? [Value], .. Strata.Keys];
 
     /// <summary>Binds the key outcome.</summary>
     /// <param name="scope">The question's columns.</param>

@@ -76,7 +76,7 @@ internal static class QuestionLines
     }
 
     public static JsonArray ToJson(List<OwnValidation> validations) =>
-        [.. validations.Select(validation => JsonSerializer.SerializeToNode(validation, OwnValidationJson.Default.OwnValidation))];
+        [.. validations.Select(validation => JsonSerializer.SerializeToNode(validation, QuestionLogJson.Default.OwnValidation))];
 
     /// <summary>Writes the site's own figures beside the pooled ones.</summary>
     public static void Write(List<OwnValidation> validations, TextWriter output)

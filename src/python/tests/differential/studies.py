@@ -18,12 +18,14 @@ from study_reference import Reference, has_r
 from study_site_questions import SiteDraw, journal_cox, random_intercept, site_effects, weighted_description, weighted_model
 from study_sites import Refusal, StudySites
 from study_tables import draw_study_table
+from study_validation import cross_validation, published_score, with_predictions
 from table_formats import HAS_PARQUET
 
 # The questions about one table, in their order.
 KINDS = [
     *[(Draw, kind) for kind in (table_one, regression, survival, cox, regression, statistics, table_one, regression, survival, cox)],
     *[(SiteDraw, kind) for kind in (site_effects, random_intercept, journal_cox, weighted_model, weighted_description)],
+    *[(SiteDraw, kind) for kind in (published_score, cross_validation)],
 ]
 
 # The words of each reason that study_refusals.R can verify. Any other refusal is a failure.
@@ -34,6 +36,7 @@ SMALL_CELLS = {
     "nearly constant": "too few rows differ from the rest in '([^']*)'",
     "small cell": "a coefficient of '([^']*)' would rest on too few rows",
     "small piece": "a piece of '([^']*)' would rest on too few rows",
+    "thin fold": r"in one of \d+ folds, '([^']*)' would rest on too few rows",
     "few sites": "the outcome varies at fewer than 3 sites",
 }
 REASONS = {
@@ -99,6 +102,7 @@ def _check_question(outcome, sites, reference, question):
     except Refusal as refusal:
         outcome.refusal = str(refusal)
     else:
+        result = with_predictions(sites, f"question-{outcome.number}", question, result)
         outcome.faults, outcome.numbers = reference.compare(question, result)
         outcome.faults += [f"no warning names the open question of '{name}'" for name in sites.unwarned(question, result)]
         return

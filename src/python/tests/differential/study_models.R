@@ -100,6 +100,7 @@ expect_coefficients <- function(cohort, result, design, model, ratio, freedom, s
     expect_ratio <- function(column, x) expect(paste0("coefficients:", column), exp(x), scale = exp(x) * pmax(1, abs(x), scale) + 1e-290)
     Map(expect_ratio, c(ratio, "ratio low", "ratio high"), list(b, low, high))
   }
+  expect_fitted(cohort, result, design, model, shown, scale)
   shown
 }
 

@@ -63,7 +63,8 @@ cohort_of <- function(question) {
   passes <- if (is.null(question$where)) rep(TRUE, nrow(rows)) else eval(str2lang(question$where), rows)
   rows <- rows[passes | is.na(passes), ]
   eligible <- nrow(rows)
-  values <- function() data.frame(lapply(question$variables, function(variable) value_of(variable$code)), site = rows$site)
+  values <- function() data.frame(lapply(question$variables, function(variable) value_of(variable$code)), site = rows$site,
+                                  row.names = rownames(rows))
   frame <- values()
   required <- if ("required" %in% names(question)) question$required else names(frame)
   lost <- sapply(names(question$variables), function(key) {
@@ -118,7 +119,8 @@ answered_cohort <- function(question, result, merged, compared = names(question$
 
 answer <- function(kind, question, result, merged) get(paste0("expect_", kind))(question, result, merged)
 
-for (part in c("descriptive", "models", "site_effects", "survival", "refusals")) source(paste0(commandArgs(TRUE), "/study_", part, ".R"))
+for (part in c("descriptive", "models", "site_effects", "survival", "refusals", "validation"))
+  source(paste0(commandArgs(TRUE), "/study_", part, ".R"))
 input <- file("stdin", "r")
 while (length(line <- readLines(input, 1))) {
   tryCatch(suppressWarnings(eval(str2lang(line))), error = function(e) send("error", paste(conditionMessage(e), deparse(e$call)[1])))
