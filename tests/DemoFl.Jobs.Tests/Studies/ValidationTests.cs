@@ -165,7 +165,7 @@ public sealed class ValidationTests : FolderTests
         Assert.Contains(reason, await Trial.In(Folder).RefusalAsync($"validate | {question} | level=audited"), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("formula=died ~ age + (1 | w)", "not cross-validated")]
+    [InlineData("formula=died ~ age + (1|w)", "not cross-validated")]
     [InlineData("formula=score ~ age + strata(site)", "predicts no number")]
     [InlineData("score=age | score-type=points | outcome=score", "points rank the risk")]
     [InlineData("score=age | outcome=Surv(time, died) | family=poisson", "must not be Surv")]

@@ -40,7 +40,7 @@ predictions <- list(
   of_slopes("regression | formula=died ~ arm + age + strata(site) + offset(time / 50)",
             glm(died ~ arm + age + factor(site) + offset(time / 50), binomial, d, control = tight),
             ~ arm + age, function(p) p * NA, new$time / 50),
-  predicted("regression | formula=pain ~ arm * week + (1 | patient)", predict(mixed, new, re.form = NA),
+  predicted("regression | formula=pain ~ arm * week + (1|patient)", predict(mixed, new, re.form = NA),
             sqrt(rowSums((x %*% as.matrix(vcov(mixed))) * x)), vcov(mixed)))
 
 auc <- function(y, s) {

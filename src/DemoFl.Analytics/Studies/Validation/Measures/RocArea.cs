@@ -15,32 +15,59 @@ internal static class RocArea
             [bins.Of(rows[scored.Score]).Zip(scored.Outcome.ValuesOf(rows), (bin, y) => y * ranks[bin]).Sum()]
         );
         double area = (sum[0] - (events * (events + 1) / 2)) / (events * (study.Rows - events));
-        return Measure.OfShare(Name, area, Of(Spread(area, bins, groups)).Error);
+        var placements = PlacementsOf(Spread(area, bins, groups));
+        double[] moments = await study.SumAsync(4, rows => MomentsOf(bins.Of(rows[scored.Score]), scored.Outcome.ValuesOf(rows), placements));
+        return Measure.OfShare(Name, area, ErrorOf(moments, events, study.Rows - events));
     }
 
     /// <summary>The exact area of one site's rows.</summary>
     public static Measure At(StudyRows rows, ScoredRows scored)
     {
-        double[] outcomes = scored.Outcome.ValuesOf(rows);
-        var ties = RowGroups.By(rows[scored.Score]).Rows.OrderBy(tied => rows[scored.Score][tied[0]]);
-        return Of([.. ties.Select(tied => (tied.Sum(row => outcomes[row]), tied.Sum(row => 1 - outcomes[row])))]);
+        var (outcomes, distinct) = (scored.Outcome.ValuesOf(rows), rows[scored.Score].Distinct().Order().ToArray());
+        int[] ranks = Array.ConvertAll(rows[scored.Score], score => Array.BinarySearch(distinct, score));
+        var classes = new (double Events, double Others)[distinct.Length];
+        foreach (var (rank, y) in ranks.Zip(outcomes))
+        {
+            classes[rank] = (classes[rank].Events + y, classes[rank].Others + 1 - y);
+        }
+
+        var (moments, events) = (MomentsOf(ranks, outcomes, PlacementsOf(classes)), outcomes.Sum());
+        return Measure.OfShare(Name, moments[0] / events, ErrorOf(moments, events, rows.Count - events));
     }
 
-    /// <param name="bins">The rows with and without the event, by ascending score. Those of one bin are tied.</param>
-    private static Measure Of((double Events, double Others)[] bins)
+    /// <summary>For a row of each bin and class, the share of the other class that it is ordered correctly against. Ties count half.</summary>
+    /// <param name="bins">The rows with and without the event, by ascending score.</param>
+    private static (double Event, double Other)[] PlacementsOf((double Events, double Others)[] bins)
     {
         var (events, others) = (bins.Sum(bin => bin.Events), bins.Sum(bin => bin.Others));
-        var (above, below, area, ofEvents, ofOthers) = (events, 0.0, 0.0, 0.0, 0.0);
-        foreach (var bin in bins)
+        var (placements, above, below) = (new (double, double)[bins.Length], events, 0.0);
+        foreach (var (index, bin) in bins.Index())
         {
-            // A row's placement is the share of the other class that it is ordered correctly against.
-            var (high, low) = ((below + (bin.Others / 2)) / others, (above - (bin.Events / 2)) / events);
-            (area, ofEvents, ofOthers) = (area + (bin.Events * high / events), ofEvents + (bin.Events * high * high), ofOthers + (bin.Others * low * low));
+            placements[index] = ((below + (bin.Others / 2)) / others, (above - (bin.Events / 2)) / events);
             (above, below) = (above - bin.Events, below + bin.Others);
         }
 
-        double variance = (((ofEvents / events) - (area * area)) / (events - 1)) + (((ofOthers / others) - (area * area)) / (others - 1));
-        return Measure.OfShare(Name, bins is [] ? double.NaN : area, Math.Sqrt(Math.Max(0, variance)));
+        return placements;
+    }
+
+    /// <summary>The sums of the placements and of their squares: for rows with the event, then for the others.</summary>
+    private static double[] MomentsOf(int[] bins, double[] outcomes, (double Event, double Other)[] placements)
+    {
+        double[] sums = new double[4];
+        foreach (var (bin, y) in bins.Zip(outcomes))
+        {
+            var (at, placement) = y == 1 ? (0, placements[bin].Event) : (2, placements[bin].Other);
+            (sums[at], sums[at + 1]) = (sums[at] + placement, sums[at + 1] + (placement * placement));
+        }
+
+        return sums;
+    }
+
+    private static double ErrorOf(double[] moments, double events, double others)
+    {
+        return Math.Sqrt(Math.Max(0, OfMean(moments[0], moments[1], events) + OfMean(moments[2], moments[3], others)));
+
+        static double OfMean(double sum, double squares, double n) => (squares - (sum * sum / n)) / (n * (n - 1));
     }
 
     /// <summary>
