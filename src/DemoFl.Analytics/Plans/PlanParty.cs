@@ -172,7 +172,11 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     private OpenQuestion Open(PlannedQuestion planned)
     {
-        var question = new OpenQuestion(planned.Name, new StudyParty(source, minRows) { IsForPlan = true, Runner = Runner }, UncheckedVersion: null);
+        var question = new OpenQuestion(
+            planned.Name,
+            new StudyParty(source, minRows) { IsForPlan = true, Runner = Runner },
+            UncheckedVersion: null
+        );
         if (!Offer.NeedsApproval)
         {
             return question;

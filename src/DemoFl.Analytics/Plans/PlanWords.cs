@@ -26,7 +26,9 @@ internal static class PlanWords
             keys["fitted"] = $"{model}";
         }
 
-        var phrases = keys.Where(key => !NoKeys.Contains(key.Key)).OrderBy(key => key.Key is not ("formula" or "columns" or "fitted" or "score")).Select(PhraseOf);
+        var phrases = keys.Where(key => !NoKeys.Contains(key.Key))
+            .OrderBy(key => key.Key is not ("formula" or "columns" or "fitted" or "score"))
+            .Select(PhraseOf);
         return $"'{planned.Name}': {planned.Declaration.Title}{string.Concat(phrases)}; at {string.Join(", ", planned.Sites)}.";
     }
 

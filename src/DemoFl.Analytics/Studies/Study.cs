@@ -124,7 +124,10 @@ internal sealed class Study
                     ),
                 ],
                 [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
-            ) { Groups = set.Groups });
+            )
+            {
+                Groups = set.Groups,
+            });
         var question = State.Question;
         return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
     }
@@ -141,12 +144,12 @@ internal sealed class Study
         }
     }
 
-    /// <summary>A variable that a site computes from all of its rows at once. Only the indexer of <see cref="StudyRows"/> can read it.</summary>
+    /// <summary>A variable that a site computes from all its rows at once. Only the indexer of <see cref="StudyRows"/> reads it.</summary>
     public RowExpression Define(string name, Func<StudyRows, double[]> compute)
     {
-        string key = $"defined {SiteVariables.Count}";
-        SiteVariables[key] = compute;
-        return new RowExpression(FieldType.Number, _ => double.NaN) { Name = name, Key = key };
+        var variable = new RowExpression(FieldType.Number, _ => double.NaN) { Name = name, Key = $"defined {SiteVariables.Count}" };
+        SiteVariables[variable.Key] = compute;
+        return variable;
     }
 
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
@@ -280,11 +283,13 @@ internal sealed class Study
             Tables =
             [
                 .. result.Tables.Select(table =>
-                    table.Name == FittedModel.CovarianceTable ? table : table with
-                    {
-                        Columns = [.. table.Columns, "rows used", "rows missing", "sites", "level"],
-                        Rows = [.. table.Rows.Select(row => (object?[])[.. row, Rows, missing.Rows, sites, question.Level])],
-                    }
+                    table.Name == FittedModel.CovarianceTable
+                        ? table
+                        : table with
+                        {
+                            Columns = [.. table.Columns, "rows used", "rows missing", "sites", "level"],
+                            Rows = [.. table.Rows.Select(row => (object?[])[.. row, Rows, missing.Rows, sites, question.Level])],
+                        }
                 ),
             ],
             Warnings = [.. Warnings.Distinct()],

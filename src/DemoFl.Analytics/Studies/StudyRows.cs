@@ -71,7 +71,7 @@ internal sealed class StudyRows
         get
         {
             Cancellation.ThrowIfCancellationRequested();
-            return _columns.TryGetValue(variable.Key, out double[]? known) 
+            return _columns.TryGetValue(variable.Key, out double[]? known)
                 ? known
                 : _columns[variable.Key] = Supplier?.Invoke(variable) ?? Evaluate(variable);
         }

@@ -23,7 +23,8 @@ internal sealed class JobBundle
         };
         foreach (var (input, path) in _files)
         {
-            _ = input == JobInput.Schema ? values.ReadSchema(path)
+            _ =
+                input == JobInput.Schema ? values.ReadSchema(path)
                 : input == JobInput.Fitted ? FittedFile.Read(path)
                 : (object?)StartModel.Of(values);
             Submission.Inputs.Add(new JobFileInfo(JobFolder.Describe("", path)) { Name = input.Name });

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace DemoFl.Privacy;
 
-/// <summary>A validation's measures on one site's rows, beside the pooled ones. They are for that site's owner, and are never sent.</summary>
+/// <summary>A validation's measures on one site's rows, beside the pooled ones. They are for its owner, and never sent.</summary>
 /// <param name="Run">The run's id.</param>
 /// <param name="Text">The question.</param>
 /// <param name="Rows">The site's rows in it.</param>

@@ -51,7 +51,8 @@ def run(
         Other options of ``demofl run``, such as ``{"http_port": 8080}``.
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame,
-        ``start`` a dict of arrays, and ``fitted`` a :class:`Result`. By default, the first trainer's ``save_start(path)`` writes the start model.
+        ``start`` a dict of arrays, and ``fitted`` a :class:`Result`. By default, the first trainer's ``save_start(path)``
+        writes the start model.
 
     With an explicit ``seed`` and no ``epsilon``, trainers that take turns get seeded global generators, so the run can be repeated.
 

@@ -130,7 +130,7 @@ class Result:
         return {path.stem[len("result-"):]: self._read(path.name) for path in sorted(self.folder.glob("result-*.tex"))}
 
     def fitted(self, question: Optional[str] = None) -> Path:
-        """The file of the final model or of a fitted formula, for the key ``fitted`` of the task ``validate``. After a plan, name the question."""
+        """The file of the model or fitted formula, such as a plan's ``question``. The task ``validate`` takes it as ``fitted``."""
         formula = self.folder / (f"result-{question}-model.json" if question else "result-model.json")
         path = formula if formula.is_file() else None if question else self.model_path
         if path is None:
@@ -140,7 +140,7 @@ class Result:
         return path
 
     def predict(self, table: Any, question: Optional[str] = None) -> Table:
-        """The predictions for the rows of a DataFrame or a file: of a built-in model, trees, or a fitted formula such as a plan's ``question``.
+        """Predicts the rows of a DataFrame or a file with a built-in model, trees, or a fitted formula such as a plan's ``question``.
 
         A number beyond the schema's bounds is used as it is, and an unknown category counts as missing. Both give a warning.
         """
@@ -200,7 +200,8 @@ def _table(columns: Sequence[str], rows: Iterable[Sequence[Any]]) -> Table:
 
 def _prediction(column: str, text: str) -> Any:
     """Identifiers and class names stay text, even if they look like numbers."""
-    if not text or not (column in ("index", "label", "predicted", "row", "linear predictor", "std. error") or column.startswith("probability")):
+    numbers = ("index", "label", "predicted", "row", "linear predictor", "std. error")
+    if not text or not (column in numbers or column.startswith("probability")):
         return text or None
     try:
         return json.loads(text)

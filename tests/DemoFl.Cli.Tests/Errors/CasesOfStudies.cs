@@ -20,21 +20,32 @@ internal static class CasesOfStudies
             ["privacy", "cohort", f.Write("t.csv", "age"), "--approve", Cohort(f)],
         ["There is no cohort or file {id}. Run the command without options to list the cohorts."] = f =>
             ["privacy", "cohort", f.Write("t.csv", "age"), "--revoke", "5d41"],
-        ["A score can single out a row, so task validate has no level strict. Ask in a plan that the owners approve, or "
-+ "at level audited."] = f => ["stats", "validate", "--cohort", Cohort(f), "--score", "age", "--outcome", "age"],
+        [
+            "A score can single out a row, so task validate has no level strict. Ask in a plan that the owners approve, or "
+                + "at level audited."
+        ] = f => ["stats", "validate", "--cohort", Cohort(f), "--score", "age", "--outcome", "age"],
         ["score-type is set, and score is not. Leave it out."] = f => Validate(f, "--score-type", "link"),
         ["folds is set, and formula is not. Leave it out."] = f => Validate(f, "--folds", "3"),
-        ["formula and outcome are both set. Leave outcome out: the formula names it."] = f => Validate(f, "--formula", "age ~ 1", "--outcome", "age"),
-        ["fitted and family are both set. Leave family out: the model has one."] = f => Validate(f, "--fitted", Fitted(f), "--family", "poisson"),
+        ["formula and outcome are both set. Leave outcome out: the formula names it."] = f =>
+            Validate(f, "--formula", "age ~ 1", "--outcome", "age"),
+        ["fitted and family are both set. Leave family out: the model has one."] = f =>
+            Validate(f, "--fitted", Fitted(f), "--family", "poisson"),
         ["score is set, and outcome is not. Set it to a column, or to Surv(time, event)."] = f => Validate(f, "--score", "age"),
-        ["Task validate needs exactly one of fitted (a model's file), score (an expression) and formula (to cross-validate)."] = f => Validate(f),
+        ["Task validate needs exactly one of fitted (a model's file), score (an expression) and formula (to cross-validate)."] = f =>
+            Validate(f),
         ["fitted: {file} is not a file of at most {n} MiB. Name a finished job's model."] = f => Validate(f, "--fitted", f["none.json"]),
-        ["fitted: {file} is neither a fitted formula nor a model with a schema that predicts two classes or a number. "
-+ "Name a result-model.json, model.json or safetensors file."] = f => Validate(f, "--fitted", Bad.Checkpoint(f)),
-        ["question '{name}': set fitted beside questions. It is the model of each validation without a score or formula."] = f => ["stats", "study", Cohort(f), "--set", "questions={a: {task: validate, fitted: model.json}}"],
-        ["The fitted formula is damaged, or of a later release. Use the file as the run wrote it."] = f => Validate(f, "--fitted", f.Write("model.json", """{"formulaModel": 2}""")),
-        ["A fitted formula predicts every row of a table. Give a table, without --split and --model."] = f => ["model", "predict", Fitted(f), "--data", Bad.Grey, "--index", "0"],
-        ["A fitted formula is evaluated at the sites. Use `demofl stats validate --fitted FILE`."] = f => ["model", "evaluate", Fitted(f), "--data", f.Write("t.csv", "age\n1")],
+        [
+            "fitted: {file} is neither a fitted formula nor a model with a schema that predicts two classes or a number. "
+                + "Name a result-model.json, model.json or safetensors file."
+        ] = f => Validate(f, "--fitted", Bad.Checkpoint(f)),
+        ["question '{name}': set fitted beside questions. It is the model of each validation without a score or formula."] = f =>
+            ["stats", "study", Cohort(f), "--set", "questions={a: {task: validate, fitted: model.json}}"],
+        ["The fitted formula is damaged, or of a later release. Use the file as the run wrote it."] = f =>
+            Validate(f, "--fitted", f.Write("model.json", """{"formulaModel": 2}""")),
+        ["A fitted formula predicts every row of a table. Give a table, without --split and --model."] = f =>
+            ["model", "predict", Fitted(f), "--data", Bad.Grey, "--index", "0"],
+        ["A fitted formula is evaluated at the sites. Use `demofl stats validate --fitted FILE`."] = f =>
+            ["model", "evaluate", Fitted(f), "--data", f.Write("t.csv", "age\n1")],
     };
 
     /// <summary>The file of the formula age ~ 1.</summary>

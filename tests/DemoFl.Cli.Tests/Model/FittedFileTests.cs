@@ -24,7 +24,10 @@ public sealed class FittedFileTests : FolderTests
         var (all, _) = await ModelCommand.Create().RunAsync([.. predict, "--all", "--out", Folder["out.csv"]]);
         var (one, _) = await ModelCommand.Create().RunAsync([.. predict, "--index", "0"]);
 
-        Assert.Equal(["index,predicted,linear predictor,std. error,row,id", "0,0.5,0,3,2,'=a", "1,,,,3,b"], File.ReadAllLines(Folder["out.csv"]));
+        Assert.Equal(
+            ["index,predicted,linear predictor,std. error,row,id", "0,0.5,0,3,2,'=a", "1,,,,3,b"],
+            File.ReadAllLines(Folder["out.csv"])
+        );
         Assert.Contains("1 row has no prediction", all, StringComparison.Ordinal);
         Assert.Contains("\"predicted\":0.5,\"linearPredictor\":0,\"error\":3", one, StringComparison.Ordinal);
     }
@@ -52,6 +55,8 @@ public sealed class FittedFileTests : FolderTests
             FittedFile.Run(file, values, default),
             (a, b) => Math.Abs(a - b) < 1e-5
         );
-        Assert.Throws<NoAnswerException>(() => FittedFile.Run(file with { Trained = file.Trained! with { Family = "gaussian" } }, values, default));
+        Assert.Throws<NoAnswerException>(() =>
+            FittedFile.Run(file with { Trained = file.Trained! with { Family = "gaussian" } }, values, default)
+        );
     }
 }

@@ -13,7 +13,9 @@ public sealed class PredictionTests : FolderTests
     public static TheoryData<string> Jobs => [.. Cases.Keys];
 
     internal static Dictionary<string, JsonNode> CasesOf(string kind) =>
-        JsonNode.Parse(File.ReadAllText(Trial.PathOf("validation.json")))![kind]!.AsArray().ToDictionary(c => (string)c!["job"]![0]!, c => c!);
+        JsonNode.Parse(File.ReadAllText(Trial.PathOf("validation.json")))![kind]!
+            .AsArray()
+            .ToDictionary(c => (string)c!["job"]![0]!, c => c!);
 
     internal static double[] NumbersOf(JsonNode? array) => [.. array!.AsArray().Select(number => (double?)number ?? double.NaN)];
 
@@ -56,7 +58,10 @@ public sealed class PredictionTests : FolderTests
             {"fields": [{"name": "died", "type": "integer"}, {"name": "arm", "type": "string", "categories": ["a", "b"]},
               {"name": "stage", "type": "string", "categories": ["x", "y"]}, {"name": "nearly", "type": "boolean"}]}
             """;
-        string[][] tables = [.. Enumerable.Range(0, 900).Select(Row).Chunk(300).Select(rows => rows.Prepend("died,arm,stage,nearly").ToArray())];
+        string[][] tables =
+        [
+            .. Enumerable.Range(0, 900).Select(Row).Chunk(300).Select(rows => rows.Prepend("died,arm,stage,nearly").ToArray()),
+        ];
 
         var result = await new Levels.Hospitals(Folder, schema, tables).AskAsync($"regression | formula={formula}");
 

@@ -23,7 +23,9 @@ public sealed class ValidationTests : FolderTests
         var sites = job.Contains("patient", StringComparison.Ordinal) ? Trial.VisitsIn(Folder) : Trial.In(Folder);
         string fitted = Cases[job]["fitted"] is { } fit ? $" | fitted={await FitAsync(sites, (string)fit[0]!)}" : "";
 
-        var result = await sites.AskAsync($"validate | {job}{fitted}{(job.Contains("level", StringComparison.Ordinal) ? "" : " | level=audited")}");
+        var result = await sites.AskAsync(
+            $"validate | {job}{fitted}{(job.Contains("level", StringComparison.Ordinal) ? "" : " | level=audited")}"
+        );
 
         var expected = Cases[job]["measures"]!.AsObject();
         Assert.Equal(expected.Select(measure => measure.Key), result.Tables[0].Rows.Select(row => (string)row[0]!));
@@ -54,7 +56,10 @@ public sealed class ValidationTests : FolderTests
         var result = await sites.AskAsync(Risk);
 
         // Columns 3, 7 and 8 are age, time and died.
-        double[][] rows = [.. sites.Rows[1].Select(line => line.Split(',')).Select(c => new[] { c[3], c[7], c[8] }.Select(double.Parse).ToArray())];
+        double[][] rows =
+        [
+            .. sites.Rows[1].Select(line => line.Split(',')).Select(c => new[] { c[3], c[7], c[8] }.Select(double.Parse).ToArray()),
+        ];
         var scored = rows.ToLookup(row => row[2] == 1, row => 1 / (1 + Math.Exp((row[1] / 5) - 3 + (row[0] / 999))));
         double area = scored[true].SelectMany(_ => scored[false], (a, b) => (Math.Sign(a - b) + 1) / 2.0).Average();
         double brier = (scored[true].Sum(p => (1 - p) * (1 - p)) + scored[false].Sum(p => p * p)) / rows.Length;
@@ -78,7 +83,9 @@ public sealed class ValidationTests : FolderTests
         Assert.InRange(rows.Length, 2, 9);
 
         // The rounds of the histogram count below seventeen points of each stretch, and store twice the counts that they keep.
-        var histogram = StudyState.In(sites.Seen[^1].State.Content).Sums.Where((sum, i) => sum.Length % 17 == 0 && sites.Seen[i].Sum.Length == sum.Length);
+        var histogram = StudyState
+            .In(sites.Seen[^1].State.Content)
+            .Sums.Where((sum, i) => sum.Length % 17 == 0 && sites.Seen[i].Sum.Length == sum.Length);
         long[] edges = [0, .. histogram.SelectMany(sum => sum).Select(value => (long)value / 2).Where(below => below > 0).Order(), 450];
         Assert.Equal((int)result.Details["bins"]!, edges.Length - 1);
         Assert.All(edges.Zip(edges.Skip(1)), bin => Assert.InRange(bin.Second - bin.First, minRows, 3 * minRows));
@@ -91,8 +98,9 @@ public sealed class ValidationTests : FolderTests
         string job = $"validate | fitted={await FitAsync(sites, "regression | formula=died ~ stage + age + arm")} | level=audited";
         var before = await sites.AskAsync(job);
         string schema = """
-            {"fields": [{"name": "died", "type": "integer", "constraints": {"minimum": 0, "maximum": 1}}, {"name": "years", "type": "number"},
-              {"name": "stage", "type": "string", "categories": ["III", "I", "II"]}, {"name": "arm", "type": "string", "categories": ["b", "a"]}]}
+            {"fields": [{"name": "died", "type": "integer", "constraints": {"minimum": 0, "maximum": 1}},
+              {"name": "years", "type": "number"}, {"name": "stage", "type": "string", "categories": ["III", "I", "II"]},
+              {"name": "arm", "type": "string", "categories": ["b", "a"]}]}
             """;
         string header = "id,arm,stage,years,marker,w,entry,time,died,exit,visits,score";
         var others = new Hospitals(Folder, schema, [.. sites.Rows.Select(rows => rows.Prepend(header).ToArray())]) { KeepsBooks = false };
@@ -100,7 +108,11 @@ public sealed class ValidationTests : FolderTests
         var after = await others.AskAsync($"{job} | derive=age = years");
 
         Assert.Equal(before.Column("measures", "estimate"), after.Column("measures", "estimate"));
-        Assert.Contains("needs this column", (await Assert.ThrowsAnyAsync<FormatException>(() => others.AskAsync(job))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "needs this column",
+            (await Assert.ThrowsAnyAsync<FormatException>(() => others.AskAsync(job))).Message,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -118,7 +130,9 @@ public sealed class ValidationTests : FolderTests
             """;
 
         Assert.Contains("not approved", await sites.RefusalAsync(plan), StringComparison.Ordinal);
-        Assert.Contains(sites.Request(plan, 0).Details, line => line.Contains("'external': Validation of the fitted formula", StringComparison.Ordinal));
+        Assert.Contains(sites.Request(plan, 0).Details, line =>
+            line.Contains("'external': Validation of the fitted formula", StringComparison.Ordinal)
+        );
         sites.Decide(plan);
         var result = await sites.RunAsync(plan);
 
@@ -135,7 +149,9 @@ public sealed class ValidationTests : FolderTests
     [Fact]
     public async Task Validate_AScoreThatSeparates_HasAnAucButNoSlope()
     {
-        var result = await Trial.In(Folder).AskAsync("validate | score=died * 3 + age / 100 - 2 | score-type=link | outcome=died | level=audited");
+        var result = await Trial
+            .In(Folder)
+            .AskAsync("validate | score=died * 3 + age / 100 - 2 | score-type=link | outcome=died | level=audited");
 
         Assert.Equal(1, result.Column("measures", "estimate")[0], 0.002);
         Assert.Equal(double.NaN, result.Column("measures", "estimate")[2]);
@@ -147,7 +163,9 @@ public sealed class ValidationTests : FolderTests
     {
         var sites = Trial.In(Folder);
 
-        var result = await sites.AskAsync($"validate | fitted={await FitAsync(sites, "cox | formula=Surv(time, died) ~ arm")} | level=audited");
+        var result = await sites.AskAsync(
+            $"validate | fitted={await FitAsync(sites, "cox | formula=Surv(time, died) ~ arm")} | level=audited"
+        );
 
         AssertClose(result.Column("calibration", "observed"), result.Column("calibration", "predicted"));
         Assert.Equal(2, result.Column("calibration", "n").Length);

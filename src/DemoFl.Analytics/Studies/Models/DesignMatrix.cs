@@ -182,25 +182,6 @@ internal sealed class DesignMatrix
         return tests.Where((_, i) => passed[i].Contains(false)).Select(test => NameOf(test.term)).FirstOrDefault();
     }
 
-    /// <summary>Standardises the variables that are written <c>scale(x)</c>, by the mean and standard deviation of the rows used.</summary>
-    public static async Task<RowExpression[]> ScaleAsync(Study study, ModelFormula formula, params RowExpression[] variables)
-    {
-        var moments = new Queue<GroupMoments[]>(
-            await GroupMoments.OfAsync(study, Array.FindAll(variables, formula.IsScaled), Tabulation.Of())
-        );
-        return Array.ConvertAll(variables, x =>
-            formula.IsScaled(x) && moments.Dequeue() is [var of] ? Standardised(x, of.Mean, of.StandardDeviation) : x
-        );
-    }
-
-    public static RowExpression Standardised(RowExpression x, double center, double scale) =>
-        x with
-        {
-            Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - center) / scale).Evaluate,
-            Key = $"{x.Key} applied",
-            Scaling = (center, scale),
-        };
-
     private static int WidthOf(ModelFormula formula, RowExpression variable) =>
         formula.Splines.TryGetValue(variable.Key, out var spline) ? spline.Columns.Length : Math.Max(1, variable.Levels.Length);
 

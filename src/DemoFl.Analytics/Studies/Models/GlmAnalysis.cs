@@ -87,7 +87,7 @@ internal sealed class GlmAnalysis : ModelAnalysis
         }
 
         var design = await DesignAsync(study);
-        var outcome = (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0];
+        var outcome = (await ScaledVariables.ScaleAsync(study, Formula, _outcome))[0];
         if (Strata is not null)
         {
             _strata = await Strata.CountAsync(study, design.Columns.Length, rows =>
@@ -107,7 +107,8 @@ internal sealed class GlmAnalysis : ModelAnalysis
     public override async Task<FittedModel> FitAloneAsync(Study study)
     {
         var (model, outcome) = await FitAsync(study, withTests: false);
-        var scatter = _family == RegressionFamily.Gaussian && !IsRobust ? model.Fit.Deviance / (study.Rows - model.Fit.Columns.Length - _strata) : 1;
+        var scatter =
+            _family == RegressionFamily.Gaussian && !IsRobust ? model.Fit.Deviance / (study.Rows - model.Fit.Columns.Length - _strata) : 1;
         return model with { Outcome = BinaryOutcome.Oriented(study, outcome, followsWords: false), Dispersion = scatter };
     }
 

@@ -52,7 +52,13 @@ internal abstract class ModelAnalysis : Analysis
                     Strata?.Factors ?? [],
                     [],
                 ]);
-            return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables]) { Groups = Formula.Groups.Averaged }];
+            return
+            [
+                new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])
+                {
+                    Groups = Formula.Groups.Averaged,
+                },
+            ];
         }
     }
 
@@ -129,7 +135,7 @@ internal abstract class ModelAnalysis : Analysis
         }
 
         await study.DeclareWeightsAsync();
-        return new DesignMatrix(Formula, await DesignMatrix.ScaleAsync(study, Formula, design.Variables), hasBaseline);
+        return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
 
     /// <summary>A site's sums for one model.</summary>

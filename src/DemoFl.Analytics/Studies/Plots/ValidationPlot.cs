@@ -2,7 +2,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
 
-/// <summary>The ROC curve and the calibration plot, side by side. The diagonal is chance in one, and perfect calibration in the other.</summary>
+/// <summary>The ROC curve and the calibration plot. The diagonal is chance in one, and perfect calibration in the other.</summary>
 internal static class ValidationPlot
 {
     private const int Side = 300,

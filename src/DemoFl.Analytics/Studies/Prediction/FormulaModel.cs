@@ -99,14 +99,20 @@ internal sealed record VariableCoding(
 )
 {
     public static VariableCoding Of(RowExpression variable) =>
-        new(variable.Name, variable.Codes is null ? null : [.. variable.Levels], variable.Codes, variable.Scaling?.Center, variable.Scaling?.Scale);
+        new(
+            variable.Name,
+            variable.Codes is null ? null : [.. variable.Levels],
+            variable.Codes,
+            variable.Scaling?.Center,
+            variable.Scaling?.Scale
+        );
 
     /// <summary>Does the same to the variable as the formula binds it.</summary>
     /// <exception cref="InvalidDataException">The coding is that of another variable.</exception>
     public RowExpression Apply(RowExpression variable) =>
         this switch
         {
-            { Codes: null, Center: { } center, Scale: { } scale } => DesignMatrix.Standardised(variable, center, scale),
+            { Codes: null, Center: { } center, Scale: { } scale } => ScaledVariables.Standardised(variable, center, scale),
             { Codes: null } => variable,
             { Categories.Length: > 0 and int count } when Codes.Length == variable.Levels.Length && Codes.All(code => code < count) =>
                 RareCategories.Recode(variable, level => Codes[level], Categories),

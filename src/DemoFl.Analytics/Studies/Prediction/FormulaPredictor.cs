@@ -34,9 +34,15 @@ internal sealed class FormulaPredictor
         }
 
         Require(model.Family is "gaussian" or "binomial" or "poisson" or FormulaModel.Cox);
-        Require(model.Variables.Length == Formula.Variables.Length && !model.Variables.Contains(null) && !model.Coefficients.Contains(null));
+        Require(
+            model.Variables.Length == Formula.Variables.Length && !model.Variables.Contains(null) && !model.Coefficients.Contains(null)
+        );
         Outcome = model.Outcome.Apply(Outcome);
-        _columns = new DesignMatrix(Formula, [.. model.Variables.Zip(Formula.Variables, (coding, v) => coding.Apply(v))], IsRelative).Columns;
+        _columns = new DesignMatrix(
+            Formula,
+            [.. model.Variables.Zip(Formula.Variables, (coding, v) => coding.Apply(v))],
+            IsRelative
+        ).Columns;
         int width = _columns.Length;
         Require(model.Coefficients.Length == width);
         Require(model.Covariance is not { } matrix || (matrix.Length == width && matrix.All(row => row?.Length == width)));

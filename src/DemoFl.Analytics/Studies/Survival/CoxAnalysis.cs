@@ -66,7 +66,9 @@ internal sealed class CoxAnalysis : ModelAnalysis
             );
         }
 
-        var model = await FitAsync(study, design, intercept: 0, withTests, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
+        var model = await FitAsync(study, design, intercept: 0, withTests, (rows, fit, ofResiduals) =>
+            SumsOf(rows, outcome, fit, ofResiduals)
+        );
         return (model with { Outcome = outcome.Event }, outcome, events);
     }
 

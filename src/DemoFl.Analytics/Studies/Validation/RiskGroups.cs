@@ -24,7 +24,9 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
         int[] tenthOf = Array.ConvertAll(bins.MidRanks, rank => Math.Clamp((int)(Tenths * (rank - 0.5) / study.Rows), 0, Tenths - 1));
         var tenth = Variable("tenth", tenthOf) with { Levels = [.. Enumerable.Range(1, Tenths).Select(i => $"{i}")] };
         var cells = Array.ConvertAll(scored.Outcome.CellsOf(Tabulation.Of(tenth)), table => table with { IsScreen = true });
-        var round = new StudyRound.Counts(2 * Tenths, IsExact: true, rows => cells.SelectMany(table => rows.Tabulate(table, withNoise: false)))
+        var round = new StudyRound.Counts(2 * Tenths, IsExact: true, rows =>
+            cells.SelectMany(table => rows.Tabulate(table, withNoise: false))
+        )
         {
             Redact = counts => Merge(study, counts),
         };
@@ -43,7 +45,8 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
         bool hasEvents = Scored.Outcome.HasEvents;
         string[] events = hasEvents ? ["events"] : [];
         var rows = Totals.Select(
-            (g, i) => (object?[])[i + 1, (long)g.Rows, .. events.Select(_ => (object)(long)g.Observed), g.Predicted / g.Rows, g.Observed / g.Rows]
+            (g, i) =>
+                (object?[])[i + 1, (long)g.Rows, .. events.Select(_ => (object)(long)g.Observed), g.Predicted / g.Rows, g.Observed / g.Rows]
         );
         string[] columns = ["group", "n", .. events, Scored.IsCalibrated ? "predicted" : "mean score", "observed"];
         return new ResultTable("calibration", "Groups by score", columns, [.. rows]);

@@ -24,7 +24,12 @@ internal sealed class ScoreBins
     private readonly long _least;
 
     private ScoreBins(Study study, double mean, double deviation) =>
-        (Mean, Deviation, _edges, _least) = (mean, deviation, [(0, 0), (GridPoints, study.Rows)], Math.Max(study.MinRows, 1 + (study.Rows / MaxBins)));
+        (Mean, Deviation, _edges, _least) = (
+            mean,
+            deviation,
+            [(0, 0), (GridPoints, study.Rows)],
+            Math.Max(study.MinRows, 1 + (study.Rows / MaxBins))
+        );
 
     public double Mean { get; }
 
@@ -77,7 +82,7 @@ internal sealed class ScoreBins
         return Array.ConvertAll(scores, score => ~Array.BinarySearch(starts, (double)PointOf(score)) - 1);
     }
 
-    /// <summary>Maps all real numbers to the grid in their order. Near the mean, a step is two millionths of a standard deviation.</summary>
+    /// <summary>Maps all real numbers to the grid in their order. Near the mean, a step is 2e-6 standard deviations.</summary>
     private int PointOf(double score)
     {
         double z = (score - Mean) / Deviation;

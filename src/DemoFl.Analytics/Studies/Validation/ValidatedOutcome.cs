@@ -32,12 +32,16 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
     /// <exception cref="ExpressionException">The outcome is malformed, or not of that family.</exception>
     public static ValidatedOutcome Of(ExpressionScope scope, string text, string? family)
     {
-        var times = !scope.Has(text) && ExpressionParser.Parse(text) is var syntax && (syntax.IsCall("Surv") || family == FormulaModel.Cox)
-            ? SurvivalOutcome.Of(scope, syntax)
-            : null;
+        var times =
+            !scope.Has(text) && ExpressionParser.Parse(text) is var syntax && (syntax.IsCall("Surv") || family == FormulaModel.Cox)
+                ? SurvivalOutcome.Of(scope, syntax)
+                : null;
         if (family is not (null or "auto") && times is null == (family == FormulaModel.Cox))
         {
-            throw new ExpressionException(text, $"the outcome of the family {family} must {(times is null ? "" : "not ")}be Surv(time, event)");
+            throw new ExpressionException(
+                text,
+                $"the outcome of the family {family} must {(times is null ? "" : "not ")}be Surv(time, event)"
+            );
         }
 
         return times is null ? Of(scope.Bind(text), family) : new ValidatedOutcome(FormulaModel.Cox, times.Event) { Times = times };
@@ -52,7 +56,12 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
     }
 
     /// <summary>The outcome with another coding of its value or event.</summary>
-    public ValidatedOutcome With(RowExpression value) => this with { Value = value, Times = Times is null ? null : Times with { Event = value } };
+    public ValidatedOutcome With(RowExpression value) =>
+        this with
+        {
+            Value = value,
+            Times = Times is null ? null : Times with { Event = value },
+        };
 
     /// <inheritdoc cref="BinaryOutcome.Oriented" path="/summary"/>
     public ValidatedOutcome Oriented(Study study) => With(BinaryOutcome.Oriented(study, Value, followsWords: Times is not null));
@@ -70,7 +79,7 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
         return rows[Value];
     }
 
-    /// <summary>The cells of some groups that must be large enough: rows with and without the event, or else all and varying ones.</summary>
+    /// <summary>The cells of groups that must be large enough: rows with and without the event, or else all and varying ones.</summary>
     public Tabulation[] CellsOf(Tabulation groups) =>
         HasEvents
             ? [groups.Where(Value, "no event", y => y == 0), groups.Where(Value, "event", y => y != 0)]

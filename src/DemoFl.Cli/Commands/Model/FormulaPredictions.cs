@@ -35,7 +35,8 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
                 ["warnings"] = Warn(rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0),
             };
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
-            string text = $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
+            string text =
+                $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
             Facts.Write(parsed, json, facts, output => output.WriteLine(TextTable.Printable(text)));
             return;
         }
@@ -53,7 +54,12 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             Line(["index", .. Numbers, "row", .. KeyIn(rows).Select(field => _model.Schema.Fields[field].Name)]);
             foreach (double[] numbers in Predict(rows, cancellation))
             {
-                Line([$"{count++}", .. numbers.Select(n => ResultTable.ExactTextOf(n)), $"{rows.Line}", .. KeyIn(rows).Select(rows.TextOf)]);
+                Line([
+                    $"{count++}",
+                    .. numbers.Select(n => ResultTable.ExactTextOf(n)),
+                    $"{rows.Line}",
+                    .. KeyIn(rows).Select(rows.TextOf),
+                ]);
                 undefined += double.IsNaN(numbers[1]) ? 1 : 0;
             }
 
@@ -66,7 +72,9 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             ["warnings"] = Warn(rows, undefined),
         };
         Facts.Write(parsed, json, facts, output =>
-            output.WriteLine(TextTable.Printable($"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order."))
+            output.WriteLine(
+                TextTable.Printable($"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.")
+            )
         );
     }
 

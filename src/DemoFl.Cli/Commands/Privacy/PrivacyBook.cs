@@ -28,7 +28,8 @@ internal static class PrivacyBook
             Show the privacy budget (epsilon) that a dataset has spent over all jobs, from its disclosure log. The log is next
             to the data or, if that folder is read-only, in the node's state folder.
             Also lists the questions answered exactly, and flags pairs that differ by a few rows or one site. Then it lists the questions
-            that were refused or changed a reading, and each validation's figures on your own rows. The JSON has every question with its schema.
+            that were refused or changed a reading, and each validation's figures on your own rows.
+            The JSON has every question with its schema.
 
             Example:
               demofl privacy book patients.csv

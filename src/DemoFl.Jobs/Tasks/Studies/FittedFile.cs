@@ -48,7 +48,9 @@ internal static class FittedFile
         return
         [
             .. outputs.Select(output =>
-                output.Span is [var no, var yes] && no < yes ? -PublishedScore.LinkOf(family, no) : PublishedScore.LinkOf(family, output.Span[^1])
+                output.Span is [var no, var yes] && no < yes
+                    ? -PublishedScore.LinkOf(family, no)
+                    : PublishedScore.LinkOf(family, output.Span[^1])
             ),
         ];
     }

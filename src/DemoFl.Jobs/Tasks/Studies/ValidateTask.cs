@@ -27,16 +27,23 @@ internal sealed class ValidateTask : StudyTask
         QueryKey.Text("score", "EXPRESSION", "a published score to validate, such as -5 + 0.04 * age + 0.7 * smoker"),
         QueryKey.Choice(
             "score-type",
-            "prediction: a probability, a number, or for survival a prognostic index; link: log odds or a log count; points: only a ranking",
+            "prediction: a probability, a number, or for survival a prognostic index; link: log odds or a log count; points: a ranking",
             PublishedScore.Prediction,
             PublishedScore.Link,
             PublishedScore.Points
         ),
         QueryKey.Text("outcome", "COLUMN, EXPRESSION or Surv(TIME, EVENT)", "the outcome of a score; none for a fitted model's own"),
-        QueryKey.Integer("folds", CrossValidation.DefaultFolds, 2, CrossValidation.MaxFolds, "the folds in which a formula is cross-validated"),
+        QueryKey.Integer(
+            "folds",
+            CrossValidation.DefaultFolds,
+            2,
+            CrossValidation.MaxFolds,
+            "the folds in which a formula is cross-validated"
+        ),
     ];
 
-    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys.Except(["propensity", "max-weight", Fitted.Key]), "formula", "family"];
+    public override IReadOnlyList<string> SharedKeys =>
+        [.. base.SharedKeys.Except(["propensity", "max-weight", Fitted.Key]), "formula", "family"];
 
     public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, Fitted.Key];
 

@@ -115,7 +115,13 @@ public sealed class TableModel : ITableModel
     {
         var names = new TableNames([.. Task.Inputs.All.Select(i => i.Name)], null, null);
         var block = new Dataset(features, new int[count], Model.Classes, names);
-        return Evaluator.PredictOutputs(Model, _parameters, _scale?.Apply(block, asked: true) ?? block, cancellation, Environment.ProcessorCount);
+        return Evaluator.PredictOutputs(
+            Model,
+            _parameters,
+            _scale?.Apply(block, asked: true) ?? block,
+            cancellation,
+            Environment.ProcessorCount
+        );
     }
 
     private void RequireValues(SchemaRows rows)

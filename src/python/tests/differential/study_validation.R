@@ -67,7 +67,8 @@ expect_auc <- function(cohort, result, y, s) {
   placements <- list((rank(s)[y == 1] - rank(s[y == 1])) / sum(y == 0), (rank(s)[y == 0] - rank(s[y == 0])) / sum(y == 1))
   margin <- 0.002 + 10 * sqrt(length(y)) / prod(lengths(placements))
   error <- sqrt(sum(sapply(placements, function(own) var(own) / length(own))))
-  expect_share(cohort, result, "AUC", between(mean(placements[[1]]) - margin, mean(placements[[1]]) + margin), between(0.85 * error, 1.15 * error))
+  expect_share(cohort, result, "AUC", between(mean(placements[[1]]) - margin, mean(placements[[1]]) + margin),
+               between(0.85 * error, 1.15 * error))
 }
 
 expect_groups <- function(question, cohort, result, s, predicted) {
@@ -76,7 +77,8 @@ expect_groups <- function(question, cohort, result, s, predicted) {
   group <- rep(seq_along(n), n)[order(order(s))]
   check(sum(n) == length(s) && all(n >= MIN_ROWS), "the groups have ", toString(n), " rows")
   expect_rows("calibration", cohort, group = seq_along(n), n = n, observed = between(tapply(y, group, mean), scale = sd(y)))
-  expect(paste0("calibration:", if (question$is_calibrated) "predicted" else "mean score"), tapply(predicted, group, mean), scale = sd(predicted))
+  expect(paste0("calibration:", if (question$is_calibrated) "predicted" else "mean score"),
+         tapply(predicted, group, mean), scale = sd(predicted))
   if (isTRUE(question$family %in% c("gaussian", "poisson"))) return(expect("events", NA))
 
   events <- c(tapply(y, group, sum))
@@ -84,7 +86,8 @@ expect_groups <- function(question, cohort, result, s, predicted) {
   Map(expect, c("events", "calibration:events"), list(sum(y), events))
   if (is.null(question$family)) return()
   rate <- function(counts) c(0, cumsum(rev(counts))) / sum(counts)
-  expect_rows("roc", cohort, "from group" = c(NA, rev(seq_along(n))), "false positive rate" = rate(n - events), "true positive rate" = rate(events))
+  expect_rows("roc", cohort, "from group" = c(NA, rev(seq_along(n))), "false positive rate" = rate(n - events),
+              "true positive rate" = rate(events))
 }
 
 expect_validate <- function(question, result, merged) {
@@ -129,7 +132,8 @@ REASONS[["thin fold"]] <- function(question, cohort, name) {
     own <- replace(cohort, "rows", list(rows))
     y <- outcome_of(rows)
     has_events <- !isTRUE(question$family %in% c("gaussian", "poisson"))
-    is_rare <- if (has_events) any(count_units(units_of(rows), factor(y, 0:1)) < MIN_ROWS) else varying(y, rows$site, units_of(rows)) < MIN_ROWS
+    is_rare <- if (has_events) any(count_units(units_of(rows), factor(y, 0:1)) < MIN_ROWS)
+               else varying(y, rows$site, units_of(rows)) < MIN_ROWS
     is_rare || REASONS[["small cell"]](question, own, name)
   }))
 }

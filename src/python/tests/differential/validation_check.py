@@ -122,7 +122,8 @@ def scaling(check, rows):
         for size, sites in parties.items():
             sets = [f"--set={key}={value}" for key, value in {"task": "validate", "level": "audited", "schema": schema, **keys}.items()]
             folder, start = check.folder / f"{name} {size}", time.monotonic()
-            run = subprocess.Popen([*shlex.split(check.host.program), "run", f"--folder={folder}", *sites, *sets], stdout=subprocess.DEVNULL)
+            command = [*shlex.split(check.host.program), "run", f"--folder={folder}", *sites, *sets]
+            run = subprocess.Popen(command, stdout=subprocess.DEVNULL)
             _, status, usage = os.wait4(run.pid, 0)
             if status:
                 raise RuntimeError(f"the {name} failed")
@@ -135,7 +136,7 @@ def scaling(check, rows):
 
 def _patients(folder, rows, site):
     random, path = np.random.default_rng([rows, site]), folder / f"patients-{rows}-{site}.csv"
-    table = pd.DataFrame({"arm": random.integers(2, size=rows), "age": random.integers(30, 90, rows), "marker": random.integers(1, 500, rows)})
+    table = pd.DataFrame({key: random.integers(*span, rows) for key, span in [("arm", (0, 2)), ("age", (30, 90)), ("marker", (1, 500))]})
     death, follow_up = random.exponential(5000 / np.exp(0.02 * table.age - 0.4 * table.arm)).astype(int), random.integers(1, 3000, rows)
     table.assign(days=np.minimum(death, follow_up), died=death < follow_up).to_csv(path, index=False)
     return path

@@ -38,7 +38,11 @@ internal static class Concordance
     {
         double[] distinct = [.. scores.Distinct().Order()];
         int[] ranks = Array.ConvertAll(scores, score => Array.BinarySearch(distinct, score));
-        var (atRisk, failed, result) = (new RankCounts(distinct.Length), new RankCounts(distinct.Length), new (double, double)[times.Length]);
+        var (atRisk, failed, result) = (
+            new RankCounts(distinct.Length),
+            new RankCounts(distinct.Length),
+            new (double, double)[times.Length]
+        );
         var all = Enumerable.Range(0, times.Length);
         var leaving = new Queue<int>(starts is null ? all : all.OrderByDescending(row => starts[row]));
         foreach (var (first, end) in SurvivalOutcome.Ties(times))

@@ -16,7 +16,9 @@ internal static class RocArea
         );
         double area = (sum[0] - (events * (events + 1) / 2)) / (events * (study.Rows - events));
         var placements = PlacementsOf(Spread(area, bins, groups));
-        double[] moments = await study.SumAsync(4, rows => MomentsOf(bins.Of(rows[scored.Score]), scored.Outcome.ValuesOf(rows), placements));
+        double[] moments = await study.SumAsync(4, rows =>
+            MomentsOf(bins.Of(rows[scored.Score]), scored.Outcome.ValuesOf(rows), placements)
+        );
         return Measure.OfShare(Name, area, ErrorOf(moments, events, study.Rows - events));
     }
 
@@ -35,7 +37,7 @@ internal static class RocArea
         return Measure.OfShare(Name, moments[0] / events, ErrorOf(moments, events, rows.Count - events));
     }
 
-    /// <summary>For a row of each bin and class, the share of the other class that it is ordered correctly against. Ties count half.</summary>
+    /// <summary>By bin and class, the share of the other class that a row is ordered correctly against. Ties count half.</summary>
     /// <param name="bins">The rows with and without the event, by ascending score.</param>
     private static (double Event, double Other)[] PlacementsOf((double Events, double Others)[] bins)
     {
@@ -82,10 +84,12 @@ internal static class RocArea
             spread = Math.Sqrt(1 + (share * (1 - share) * distance * distance));
         (int Group, double Events, double Others)[] shape =
         [
-            .. bins.MidRanks.Zip(bins.Sizes, groups.OfBin)
+            .. bins
+                .MidRanks.Zip(bins.Sizes, groups.OfBin)
                 .Select(bin =>
                 {
-                    double score = (share * distance) + (spread * Normal.InvCDF(0, 1, Math.Clamp((bin.First - 0.5) / rows, 1e-9, 1 - 1e-9)));
+                    double score =
+                        (share * distance) + (spread * Normal.InvCDF(0, 1, Math.Clamp((bin.First - 0.5) / rows, 1e-9, 1 - 1e-9)));
                     double odds = share / (1 - share) * Math.Exp(distance * (score - (distance / 2)));
                     return (bin.Third, bin.Second * odds / (1 + odds), bin.Second / (1 + odds));
                 }),
@@ -94,7 +98,10 @@ internal static class RocArea
         return Array.ConvertAll(shape, bin =>
         {
             var (known, all) = (groups.Totals[bin.Group], byGroup[bin.Group]);
-            return (known.Observed * bin.Events / all.Sum(b => b.Events), (known.Rows - known.Observed) * bin.Others / all.Sum(b => b.Others));
+            return (
+                known.Observed * bin.Events / all.Sum(b => b.Events),
+                (known.Rows - known.Observed) * bin.Others / all.Sum(b => b.Others)
+            );
         });
     }
 }

@@ -76,9 +76,10 @@ internal static class ScoreMeasures
         await TryFitAsync(over, outcome.IsBinary ? [level, slope] : [slope], (rows, fit) =>
         {
             double[] z = Standardised(rows, scored, bins);
-            var model = fit == slope
-                ? new GlmRows(family, outcome.ValuesOf(rows), [_ => 1, row => z[row]])
-                : new GlmRows(family, outcome.ValuesOf(rows), [_ => 1], Offsets: rows[scored.Score]);
+            var model =
+                fit == slope
+                    ? new GlmRows(family, outcome.ValuesOf(rows), [_ => 1, row => z[row]])
+                    : new GlmRows(family, outcome.ValuesOf(rows), [_ => 1], Offsets: rows[scored.Score]);
             return model.SumsAt(fit.Coefficients, rows.Cancellation);
         });
         var calibration = LastOf(Slope, slope, bins.Deviation, family == RegressionFamily.Gaussian ? slope.Deviance / (n - 2) : 1);

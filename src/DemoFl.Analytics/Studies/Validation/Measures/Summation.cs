@@ -2,7 +2,7 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>The rows that measures are computed on: those of all sites by rounds, or one site's own, without any message.</summary>
 /// <param name="SumAsync">Sums a number of values.</param>
-/// <param name="IterateAsync">Takes Newton steps. It throws a <see cref="StudyRefusal"/>, or leaves a fit unfinished, if that diverges.</param>
+/// <param name="IterateAsync">Takes Newton steps. A fit that diverges is left unfinished, or throws a <see cref="StudyRefusal"/>.</param>
 internal sealed record Summation(
     Func<int, Func<StudyRows, double[]>, Task<double[]>> SumAsync,
     Func<NewtonFit[], Func<StudyRows, NewtonFit, LikelihoodSums>, Task> IterateAsync

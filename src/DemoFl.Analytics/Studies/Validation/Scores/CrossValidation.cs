@@ -21,14 +21,20 @@ internal sealed class CrossValidation : ScoreSource
         var times = formula.Response.IsCall("Surv") ? SurvivalOutcome.Of(analysis.Scope, formula.Response) : null;
         if (formula.Groups.Random is not null)
         {
-            throw new ExpressionException(question.Formula!, "a random intercept is not cross-validated; cluster() keeps a group in one fold");
+            throw new ExpressionException(
+                question.Formula!,
+                "a random intercept is not cross-validated; cluster() keeps a group in one fold"
+            );
         }
 
         _folds = question.Folds is >= 2 and <= MaxFolds ? question.Folds.Value : throw StudyState.Invalid();
         _model = times is null ? new GlmAnalysis(question) : new CoxAnalysis(question);
         Outcome = times is null
             ? ValidatedOutcome.Of(formula.Bind(formula.Response), question.Family)
-            : ValidatedOutcome.Of(analysis.Scope, formula.Response.Source, question.Family) with { Strata = formula.Groups.Strata ?? new([]) };
+            : ValidatedOutcome.Of(analysis.Scope, formula.Response.Source, question.Family) with
+            {
+                Strata = formula.Groups.Strata ?? new([]),
+            };
         FittedScore.RequireRanking(IsRelative, Outcome, question.Formula!);
     }
 

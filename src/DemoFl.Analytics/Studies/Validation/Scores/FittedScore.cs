@@ -81,7 +81,10 @@ internal sealed class FittedScore : ScoreSource
     {
         if (lacksIntercept && !outcome.HasEvents)
         {
-            throw new ExpressionException(formula, "the intercepts of strata stay at the sites, so the model predicts no number; leave strata out");
+            throw new ExpressionException(
+                formula,
+                "the intercepts of strata stay at the sites, so the model predicts no number; leave strata out"
+            );
         }
     }
 
@@ -89,8 +92,9 @@ internal sealed class FittedScore : ScoreSource
     {
         await study.DeclareWeightsAsync();
         bool isCalibrated = _formula is not { IsRelative: true, Times: null };
+        string model = _formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}";
         return new ScoredRows(
-            $"Validation of {(_formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}")}",
+            $"Validation of {model}",
             _predictor ?? study.Define("the model's prediction", Run),
             study.State.Question.Outcome is null ? Outcome : Outcome.Oriented(study),
             isCalibrated
@@ -105,7 +109,9 @@ internal sealed class FittedScore : ScoreSource
         double[][] columns = Array.ConvertAll(_inputs, input => rows[input.Value]);
         var run = rows.Runner ?? throw new NoAnswerException("it cannot run a trained model");
         double[] scores = run(_file, Enumerable.Range(0, rows.Count).Select(RowAt), rows.Cancellation);
-        return Array.TrueForAll(scores, double.IsFinite) ? scores : throw new NoAnswerException("the model's predictions are not all finite");
+        return Array.TrueForAll(scores, double.IsFinite)
+            ? scores
+            : throw new NoAnswerException("the model's predictions are not all finite");
 
         double[] RowAt(int row)
         {

@@ -36,7 +36,10 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
         };
         if (!isSame)
         {
-            string kind = own.HasLevels ? $"the categories {string.Join(", ", own.Levels)}" : own.IsNumeric ? "a number" : "a date";
+            string kind =
+                own.HasLevels ? $"the categories {string.Join(", ", own.Levels)}"
+                : own.IsNumeric ? "a number"
+                : "a date";
             throw new ExpressionException(own.Name, $"the model needs {kind} here; give the column that type in the schema");
         }
 

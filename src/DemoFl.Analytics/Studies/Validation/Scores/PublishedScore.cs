@@ -32,7 +32,16 @@ internal sealed class PublishedScore : ScoreSource
 
     public override IEnumerable<RowExpression> Variables => [.. Outcome.Variables, _score];
 
-    public override IEnumerable<Products> Weights => [new([[_score], [Outcome.Value]], [.. Variables])];
+    public override IEnumerable<Products> Weights =>
+        [
+            new(
+                [
+                    [_score],
+                    [Outcome.Value],
+                ],
+                [.. Variables]
+            ),
+        ];
 
     /// <summary>The linear predictor of a probability, count or number.</summary>
     public static double LinkOf(RegressionFamily family, double prediction) =>

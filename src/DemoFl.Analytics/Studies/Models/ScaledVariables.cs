@@ -1,0 +1,27 @@
+using DemoFl.Tables;
+using DemoFl.Tables.Expressions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The variables of a formula that are written <c>scale(x)</c>.</summary>
+internal static class ScaledVariables
+{
+    /// <summary>Standardises those among these variables, by the mean and standard deviation of the rows used.</summary>
+    public static async Task<RowExpression[]> ScaleAsync(Study study, ModelFormula formula, params RowExpression[] variables)
+    {
+        var moments = new Queue<GroupMoments[]>(
+            await GroupMoments.OfAsync(study, Array.FindAll(variables, formula.IsScaled), Tabulation.Of())
+        );
+        return Array.ConvertAll(variables, x =>
+            formula.IsScaled(x) && moments.Dequeue() is [var of] ? Standardised(x, of.Mean, of.StandardDeviation) : x
+        );
+    }
+
+    public static RowExpression Standardised(RowExpression x, double center, double scale) =>
+        x with
+        {
+            Evaluate = ExpressionOperators.Map(FieldType.Number, x, value => (value - center) / scale).Evaluate,
+            Key = $"{x.Key} applied",
+            Scaling = (center, scale),
+        };
+}
