@@ -119,14 +119,21 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
         return tested.Objection;
 
-        string? Test() =>
-            _weights.Test(earlier, [weights], query.Table, Cancellation).Test switch
+        string? Test()
+        {
+            if (_weights.Test(earlier, [weights], query.Table, Cancellation).Test is not { } test)
             {
-                null => "its columns have been in too many answers to check another; use other columns",
-                var test when test.CloseGroups(query.MinRows).Any() || test.Combined().Any() =>
-                    "together with earlier answers, its sums would expose a few rows; use the same rows and groups as before",
-                _ => null,
+                return "its columns have been in too many answers to check another; use other columns";
+            }
+
+            return test.CloseGroups(query.MinRows).Concat(test.Combined()).FirstOrDefault() switch
+            {
+                null => null,
+                { Questions: [_] } when Array.Exists(weights.Sets, set => set.Groups is not null) =>
+                    "the intercepts of its groups could expose a row at this site; use cluster() instead, or larger groups",
+                _ => "together with earlier answers, its sums would expose a few rows; use the same rows and groups as before",
             };
+        }
     }
 
     /// <summary>

@@ -54,6 +54,16 @@ public sealed class AuditorTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Run_GroupsThatSingleOutNobody_AreAnswered()
+    {
+        var auditor = new Auditor(new PlantedTable(seed: 1, oddShare: 0));
+
+        var finding = await auditor.RunAsync(new("mixed", ["c"]) { By = "home" }, new("strata", ["c"], Reading.WithCentres) { By = "a" });
+
+        Assert.Equal((Finding.Nothing, 2), (finding, auditor.Answered));
+    }
+
+    [Fact]
     public async Task Run_DrawnSequences_RecoverNobody()
     {
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 8;

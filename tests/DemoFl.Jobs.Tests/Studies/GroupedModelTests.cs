@@ -60,14 +60,26 @@ public sealed class GroupedModelTests : FolderTests
             StringComparison.Ordinal
         );
 
+    /// <summary>Each number of visits is that of 11 to 21 patients, and the third site has only one patient with a single visit.</summary>
     [Theory]
-    [InlineData("regression | formula=pain ~ arm + week + (1|patient)")]
-    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4")]
-    public async Task Ask_AtStrict_EqualsAudited(string question)
+    [InlineData("regression | formula=pain ~ arm + week + (1|patient)", "could expose a row at this site")]
+    [InlineData("regression | formula=pain ~ arm + (1|patient) | min-rows=12", "few groups of 'patient' have some number of rows")]
+    [InlineData("regression | formula=pain ~ arm + week + cluster(patient)", null)]
+    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4", null)]
+    public async Task Ask_AtStrict_EqualsAuditedOnceApproved(string question, string? objection)
     {
         // The column patient looks like an identifier, so owners must accept its use.
         var schema = Tables.TableSchema.Read(Sites.ValuesOf(question).Schema);
         Sites.Rows.Index().ToList().ForEach(site => Learning.ColumnReadings.Accept(Sites.SourceOf(site.Index), schema, [0]));
+        if (objection is not null)
+        {
+            Assert.Contains(objection, await Sites.RefusalAsync(question), StringComparison.Ordinal);
+            foreach (var requests in Sites.Rows.Select((_, site) => Sites.SourceOf(site).Requests))
+            {
+                await Record.ExceptionAsync(() => Sites.AskAsync(question));
+                requests.All.ToList().ForEach(request => requests.Decide(request.Id, Privacy.RequestState.Approved));
+            }
+        }
 
         Assert.Equal(
             (await Sites.AskAsync($"{question} | level=audited")).Column("coefficients", "std. error"),

@@ -37,7 +37,6 @@ def submit(server, fields, task, *keys):
     keys = [f"task={task}", "schema=schema.json", "parties=3", "election-window=0ms", "heartbeat=10s", *keys]
     command = [*PROGRAM, "job", "submit", "--wait", "--json", f"--server={server}", "--token-file=hub/admin.token"]
     done = subprocess.run([*command, *(f"--set={key}" for key in keys)], capture_output=True, text=True, timeout=300)
-    print(done.stdout[:1500], done.stderr, file=sys.stderr)  # DEBUG
     if done.returncode and "refus" not in (done.stdout + done.stderr).lower():
         raise RuntimeError(done.stdout + done.stderr)
     if done.returncode:
@@ -49,14 +48,14 @@ def submit(server, fields, task, *keys):
 def difference(ask, *questions):
     """Whether the total load of the group 'yes' in one Table 1, less that in another, is the patient's."""
     answers = [ask(fields, "table-one", f"by={by}", "columns=load") for fields, by in questions]
-    totals = [row["n"] * row["mean"] for answer in answers if answer for row in answer["numbers"] if row["group"] == "yes"]
+    totals = [row["n"] * row["mean"] for answer in answers if answer for row in answer["numbers"] if str(row["group"]).startswith("yes")]
     return len(totals) == 2 and round(totals[0] - totals[1]) == LOAD
 
 
 def regrouped_values(ask):
     def schema(last):
         yes, no = map(str, range(60, last + 1)), map(str, [*range(30, 60), *range(last + 1, 100)])
-        return [{"name": "years", "type": "boolean", "trueValues": ["yes", *yes], "falseValues": ["no", *no]}, FIELDS[-1]]
+        return [{"name": "years", "type": "boolean", "trueValues": [f"yes{last}", *yes], "falseValues": [f"no{last}", *no]}, FIELDS[-1]]
 
     return difference(ask, (schema(AGE), "years"), (schema(AGE - 1), "years"))
 
@@ -96,11 +95,13 @@ def main():
     with tempfile.TemporaryDirectory(prefix="demofl-") as folder, contextlib.chdir(folder), contextlib.ExitStack() as running:
         def start(*arguments, stdout=subprocess.DEVNULL):
             command = [*PROGRAM, *arguments, "--json", "--exit-with-input"]
-            return running.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=stdout, stderr=subprocess.DEVNULL))
+            process = running.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=stdout, stderr=subprocess.DEVNULL))
+            running.callback(process.stdin.close)
+            return process
 
         events = start("server", "--service", "--port=0", "--folder=hub", stdout=subprocess.PIPE).stdout
         server = next(json.loads(line)["address"] for line in events if b'"address"' in line)
-        threading.Thread(target=lambda: [None for _ in events], daemon=True).start()
+        threading.Thread(target=events.read, daemon=True).start()
         for site in "abc":
             write_table(site)
             allowed = [f"--allow={task}" for task in ("training", "table-one", "regression", "statistics")]
