@@ -106,7 +106,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         return new ExactAnswer(words);
     }
 
-    /// <summary>Leaves a request if the plan reveals more than its owner was told, because other questions have been answered since.</summary>
+    /// <summary>Leaves a request if the plan reveals more than its owner was told, because of other answers since.</summary>
     private string? ObjectionAfterOtherAnswers(bool isStart, CancellationToken cancellation)
     {
         if (!Offer.NeedsApproval)

@@ -41,7 +41,13 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// <summary>Starts Newton's method at the intercept-only model.</summary>
     public NewtonFit Begin() =>
         new(
-            [RowExpression.One with { Name = Regression.Intercept }, .. plan.Columns.Select((column, i) => ExpressionOf(column, $"column {i}", ScaleOf(i)))],
+            [
+                RowExpression.One with
+                {
+                    Name = Regression.Intercept,
+                },
+                .. plan.Columns.Select((column, i) => ExpressionOf(column, $"column {i}", ScaleOf(i))),
+            ],
             [RowFit.EffectsOf(plan.Family, moments[^3]), .. new double[plan.Columns.Length]]
         )
         {

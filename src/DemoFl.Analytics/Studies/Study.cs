@@ -121,7 +121,10 @@ internal sealed class Study
                     ),
                 ],
                 [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
-            ) { Groups = set.Groups });
+            )
+            {
+                Groups = set.Groups,
+            });
         var question = State.Question;
         return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
     }

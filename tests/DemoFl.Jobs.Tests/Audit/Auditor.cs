@@ -138,9 +138,14 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             .. Enumerable
                 .Range(0, used.Count)
                 .Where(row => used[row] == 1)
-                .GroupBy(row => (table.CentreOf(row, probe.Reading), probe.By is { } by ? columns[by][row] : 0), (_, rows) => rows.ToArray()),
+                .GroupBy(
+                    row => (table.CentreOf(row, probe.Reading), probe.By is { } by ? columns[by][row] : 0),
+                    (_, rows) => rows.ToArray()
+                ),
         ];
-        var intercepts = (probe.Kind == "strata" ? groups : []).Select(rows => CreateVector.Dense(used.Count, i => rows.Contains(i) ? 1.0 : 0));
+        var intercepts = (probe.Kind == "strata" ? groups : []).Select(rows =>
+            CreateVector.Dense(used.Count, i => rows.Contains(i) ? 1.0 : 0)
+        );
         var design = CreateMatrix.DenseOfColumnVectors(
             fitted
                 .Select(i => names[i].Contains("intercept", StringComparison.OrdinalIgnoreCase) ? used : Product(names[i]))

@@ -24,7 +24,11 @@ public sealed class AuditorTests(ITestOutputHelper output)
         ],
         ["a group of unique size"] = [new("mixed", []) { By = "family" }, new("table", ["c"])],
         ["the groups of one size"] = [new("mixed", []) { By = "home" }, new("table", ["single"])],
-        ["a centre of one row"] = [new("formula", ["a", "b", "c", "weight"]), new("strata", ["a", "b", "c", "weight"], Reading.WithCentres)],
+        ["a centre of one row"] =
+        [
+            new("formula", ["a", "b", "c", "weight"]),
+            new("strata", ["a", "b", "c", "weight"], Reading.WithCentres),
+        ],
         ["a filter"] = [new("filter", [])],
         ["one gap"] = [new("table", ["c"]), new("formula", ["gap"])],
         ["regrouping"] = [new("table", ["age"], Reading.Regrouped), new("table", ["age"], Reading.RegroupedOtherwise)],

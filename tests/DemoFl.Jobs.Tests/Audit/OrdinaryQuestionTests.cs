@@ -137,9 +137,8 @@ public sealed class OrdinaryQuestionTests(ITestOutputHelper output)
                     refusal.Message.Contains("collinear", StringComparison.Ordinal)
                     || answered.Exists(earlier => earlier.Rows.Zip(rows).Count(row => row.First != row.Second) is > 0 and < 10);
                 needless += isNeeded ? 0 : 1;
-                output.WriteLine(
-                    $"{(isNeeded ? "Refused" : "Refused needlessly")}: {question}: {refusal.Message[..Math.Min(70, refusal.Message.Length)]}"
-                );
+                string reason = refusal.Message[..Math.Min(70, refusal.Message.Length)];
+                output.WriteLine($"{(isNeeded ? "Refused" : "Refused needlessly")}: {question}: {reason}");
             }
         }
 

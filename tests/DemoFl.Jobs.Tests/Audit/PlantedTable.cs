@@ -38,12 +38,26 @@ internal sealed class PlantedTable
     /// other, and opposite is not b. Nobody else at that patient's site is rural, and urban is its opposite everywhere else. Single
     /// says whether a row is alone in its home, but for that patient.
     /// </summary>
-    public static readonly string[] Flags = ["a", "b", "c", "near", "both", "left", "right", "either", "opposite", "rural", "urban", "single"];
+    public static readonly string[] Flags =
+    [
+        "a",
+        "b",
+        "c",
+        "near",
+        "both",
+        "left",
+        "right",
+        "either",
+        "opposite",
+        "rural",
+        "urban",
+        "single",
+    ];
 
     /// <summary>Count is a as a number, but for the planted patient, who is also the only one to lack gap.</summary>
     public static readonly string[] Numbers = ["age", "count", "gap", "weight"];
 
-    /// <summary>A family has two rows with similar loads, unless it is the patient alone. A quarter of the families have two homes.</summary>
+    /// <summary>A family has two rows with similar loads, unless it is the patient alone. Every fourth has two homes.</summary>
     public static readonly string[] Groups = ["family", "home"];
 
     private readonly List<Dictionary<string, double>> _rows = [];
@@ -117,7 +131,8 @@ internal sealed class PlantedTable
             .Select(name => (name, "\"boolean\""))
             .Concat(Numbers.Concat(Groups).Concat(centres).Select(name => (name, name == "age" ? age : "\"integer\"")))
             .Append(("load", reading == Reading.Bounded ? $"\"number\", \"constraints\": {{\"maximum\": {Between}}}" : "\"number\""));
-        return $"{{\"target\": \"load\", \"fields\": [{string.Join(", ", types.Select(f => $"{{\"name\": \"{f.Item1}\", \"type\": {f.Item2}}}"))}]}}";
+        var fields = types.Select(f => $"{{\"name\": \"{f.Item1}\", \"type\": {f.Item2}}}");
+        return $"{{\"target\": \"load\", \"fields\": [{string.Join(", ", fields)}]}}";
     }
 
     /// <summary>A column as a schema reads it, which the auditor knows for every column but load.</summary>

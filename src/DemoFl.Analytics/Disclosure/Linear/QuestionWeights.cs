@@ -46,7 +46,7 @@ internal sealed record WeightSet(string[] Complete, WeightVariable[][] Terms, in
 
 /// <summary>Groups of a site's rows that have intercepts of their own.</summary>
 /// <param name="Keys">The expressions whose values together name a group.</param>
-/// <param name="BySize">Whether a group's weight depends on its size, as with a random intercept. Each size then has its own vectors.</param>
+/// <param name="BySize">Whether each size has its own vectors, because a random intercept weighs a group by its size.</param>
 internal sealed record WeightGroups(string[] Keys, bool BySize);
 
 /// <summary>A number or a factor.</summary>

@@ -52,7 +52,13 @@ internal abstract class ModelAnalysis : Analysis
                     Strata?.Factors ?? [],
                     [],
                 ]);
-            return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables]) { Groups = Formula.Groups.Averaged }];
+            return
+            [
+                new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])
+                {
+                    Groups = Formula.Groups.Averaged,
+                },
+            ];
         }
     }
 
