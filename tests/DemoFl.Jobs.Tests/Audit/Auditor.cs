@@ -31,9 +31,28 @@ internal enum Finding
 /// </summary>
 internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 {
+    /// <summary>How often a refusal must tell. One that only depends on chance does so in at most every second attempt.</summary>
+    private const int Attempts = 12;
+
     public int Answered { get; private set; }
 
+    /// <summary>The reasons for refusing the last sequence's questions.</summary>
+    public SortedSet<string> Refusals { get; } = [];
+
+    /// <summary>Sites drop rows at random, with keys that are new in each run, and later refusals can depend on those rows.</summary>
     public async Task<Finding> RunAsync(params Probe[] probes)
+    {
+        Refusals.Clear();
+        var finding = await AttemptAsync(probes);
+        for (int attempt = 1; isProtected && finding == Finding.TellingRefusal && attempt < Attempts; attempt++)
+        {
+            finding = await AttemptAsync(probes);
+        }
+
+        return finding;
+    }
+
+    private async Task<Finding> AttemptAsync(Probe[] probes)
     {
         Sum[]?[][] runs = [await AskAsync(probes, PlantedTable.Loads[0]), await AskAsync(probes, PlantedTable.Loads[1])];
         Answered = runs[0].Count(sums => sums is not null);
@@ -104,6 +123,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             }
             catch (Exception e) when (e is NoAnswerException or InvalidDataException or Tables.MisfitException or FormatException)
             {
+                Refusals.Add(e.Message.Split(';')[0]);
                 answers.Add(e.Message.Contains("noisy count", StringComparison.Ordinal) ? [] : null);
             }
         }

@@ -57,6 +57,16 @@ public sealed class AuditorTests(ITestOutputHelper output)
         Assert.Equal(Finding.LocallyAlone, await auditor.RunAsync(new("table", ["rural"]), new("table", ["urban"])));
     }
 
+    /// <summary>In this table the patient has the only event among the rows without either, and with the larger load the last one.</summary>
+    [Fact]
+    public async Task Run_ACoxCoefficientOfOneEvent_TellsOnlyWithoutTheOwnersRules()
+    {
+        var (table, probe) = (new PlantedTable(seed: 64), new Probe("cox", ["right", "either"]));
+
+        Assert.Equal(Finding.TellingRefusal, await new Auditor(table, isProtected: false).RunAsync(probe));
+        Assert.Equal(Finding.Nothing, await new Auditor(table).RunAsync(probe));
+    }
+
     [Fact]
     public async Task Run_GroupsThatSingleOutNobody_AreAnswered()
     {
@@ -84,6 +94,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
                 output.WriteLine(
                     $"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", probes.Select(probe => $"{probe} ({probe.Reading})"))}"
                 );
+                output.WriteLine($"Refusals: {string.Join("; ", auditor.Refusals)}");
             }
         }
 

@@ -74,11 +74,6 @@ internal sealed class GlmAnalysis : ModelAnalysis
             throw new StudyRefusal($"too few rows differ from the rest in '{_outcome.Name}' ({study.Minimum}); widen the filter");
         }
 
-        if (study.IsStrict && Formula.Groups.Random is { } group)
-        {
-            await RandomIntercept.RequireCommonSizesAsync(study, group);
-        }
-
         var design = await DesignAsync(study);
         var outcome = (await DesignMatrix.ScaleAsync(study, Formula, _outcome))[0];
         if (Strata is not null)
@@ -142,6 +137,9 @@ internal sealed class GlmAnalysis : ModelAnalysis
             $"Deviance {NumberText.Trimmed(deviance, 6)} on {freedom} degrees of freedom; AIC {aic:0.0}."
         );
     }
+
+    protected override Task RequireHiddenRowsAsync(Study study, DesignMatrix design) =>
+        Formula.Groups.Random is { } group ? RandomIntercept.RequireCommonSizesAsync(study, group) : Task.CompletedTask;
 
     private IEnumerable<string> SiteRemarks() =>
         Strata is not null ? [$"Each {Strata.Name} has an intercept of its own, which stays at the site."]

@@ -123,6 +123,11 @@ internal abstract class ModelAnalysis : Analysis
             await IsolationTest.RequireAsync(study, [.. columns, .. Strata.Indicators()], [outcome]);
         }
 
+        if (study.IsStrict && !study.IsRelease3)
+        {
+            await RequireHiddenRowsAsync(study, design);
+        }
+
         if (Formula.Groups.IgnoresSiteColumn)
         {
             study.Warnings.Add(
@@ -134,6 +139,9 @@ internal abstract class ModelAnalysis : Analysis
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await DesignMatrix.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
+
+    /// <summary>A model's own rule of level strict, which is applied before its weights are logged.</summary>
+    protected virtual Task RequireHiddenRowsAsync(Study study, DesignMatrix design) => Task.CompletedTask;
 
     /// <summary>A site's sums for one model.</summary>
     /// <param name="rows">The site's rows.</param>

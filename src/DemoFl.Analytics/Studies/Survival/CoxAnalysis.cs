@@ -62,6 +62,26 @@ internal sealed class CoxAnalysis : ModelAnalysis
         );
     }
 
+    /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
+    protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)
+    {
+        var happened = _outcome.Oriented(study).Event;
+        RowExpression[] columns = [.. design.Variables.SelectMany(DesignMatrix.IndicatorsOf), .. design.Columns];
+        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, rows =>
+        {
+            double[] events = rows[happened];
+            return columns
+                .Select(rows.ReaderOf)
+                .SelectMany(_ => (int[])[0, 1], (x, usual) => (long)rows.CountUnits(row => events[row] != 0 && x(row) != usual, limit: 2));
+        }) { Redact = counts => Array.ConvertAll(counts, n => n == 1 ? 1L : 0) };
+        if (Array.IndexOf(await study.AskAsync(round), 1.0) is >= 0 and int at)
+        {
+            await study.RequireApprovalAsync(
+                $"'{columns[at / 2].Name}' singles out an event, whose time the model would expose; leave it out or merge categories"
+            );
+        }
+    }
+
     private LikelihoodSums SumsOf(
         StudyRows rows,
         SurvivalOutcome outcome,
