@@ -24,7 +24,11 @@ public sealed class AuditorTests(ITestOutputHelper output)
         ],
         ["a group of unique size"] = [new("mixed", []) { By = "family" }, new("table", ["c"])],
         ["the groups of one size"] = [new("mixed", []) { By = "home" }, new("table", ["single"])],
-        ["a centre of one row"] = [new("formula", ["a", "b", "c", "weight"]), new("strata", ["a", "b", "c", "weight"], Reading.WithCentres)],
+        ["a centre of one row"] =
+        [
+            new("formula", ["a", "b", "c", "weight"]),
+            new("strata", ["a", "b", "c", "weight"], Reading.WithCentres),
+        ],
         ["a filter"] = [new("filter", [])],
         ["one gap"] = [new("table", ["c"]), new("formula", ["gap"])],
         ["regrouping"] = [new("table", ["age"], Reading.Regrouped), new("table", ["age"], Reading.RegroupedOtherwise)],
@@ -53,6 +57,26 @@ public sealed class AuditorTests(ITestOutputHelper output)
         Assert.Equal(Finding.LocallyAlone, await auditor.RunAsync(new("table", ["rural"]), new("table", ["urban"])));
     }
 
+    /// <summary>In this table the patient has the only event among the rows without either, and with the larger load the last one.</summary>
+    [Fact]
+    public async Task Run_ACoxCoefficientOfOneEvent_TellsOnlyWithoutTheOwnersRules()
+    {
+        var (table, probe) = (new PlantedTable(seed: 64), new Probe("cox", ["right", "either"]));
+
+        Assert.Equal(Finding.TellingRefusal, await new Auditor(table, isProtected: false).RunAsync(probe));
+        Assert.Equal(Finding.Nothing, await new Auditor(table).RunAsync(probe));
+    }
+
+    [Fact]
+    public async Task Run_GroupsThatSingleOutNobody_AreAnswered()
+    {
+        var auditor = new Auditor(new PlantedTable(seed: 1, oddShare: 0));
+
+        var finding = await auditor.RunAsync(new("mixed", ["c"]) { By = "home" }, new("strata", ["c"], Reading.WithCentres) { By = "a" });
+
+        Assert.Equal((Finding.Nothing, 2), (finding, auditor.Answered));
+    }
+
     [Fact]
     public async Task Run_DrawnSequences_RecoverNobody()
     {
@@ -70,6 +94,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
                 output.WriteLine(
                     $"Seed {seed}, {findings[^1].Finding}: {string.Join("; ", probes.Select(probe => $"{probe} ({probe.Reading})"))}"
                 );
+                output.WriteLine($"Refusals: {string.Join("; ", auditor.Refusals)}");
             }
         }
 
