@@ -62,19 +62,22 @@ internal sealed class FileSurvey
 
         Notes.AddRange(rows.RowNotes());
         _declared = [.. schema.Fields.Select((f, i) => f.HasLevels ? rows.DeclaredOf(i) : null)];
-        Markers = _markers
+        UndeclaredMarkers = _markers
             .Where(m =>
                 schema.Fields[m.Key.Field] is var field
-                && MissingCodes.CouldBeCategory(m.Key.Cell, field)
                 && !field.Markers.Concat(field.Missing).Concat(mapping.Of(field.Name).Missing).Contains(m.Key.Cell)
             )
             .ToDictionary();
+        Markers = UndeclaredMarkers.Where(m => MissingCodes.CouldBeCategory(m.Key.Cell, schema.Fields[m.Key.Field])).ToDictionary();
     }
 
     /// <summary>Sentences about skipped rows and assumptions.</summary>
     public List<string> Notes { get; }
 
-    /// <summary>Row counts of the undeclared missing-value markers that could be categories.</summary>
+    /// <summary>Row counts of the missing-value markers among categories that neither the schema nor the mapping declares.</summary>
+    public Dictionary<(int Field, string Cell), long> UndeclaredMarkers { get; }
+
+    /// <summary>Those of <see cref="UndeclaredMarkers"/> that could be categories.</summary>
     public Dictionary<(int Field, string Cell), long> Markers { get; }
 
     /// <summary>Number of rows whose identifier occurred before, and the first such line.</summary>

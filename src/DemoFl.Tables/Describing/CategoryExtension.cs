@@ -9,10 +9,35 @@ internal static class CategoryExtension
     /// <param name="changes">Receives a line for each change.</param>
     public static SchemaField Of(SchemaField field, FileSurvey survey, int index, ICollection<string> changes)
     {
+        // A marker such as NA is judged beside the categories of all tables so far, this one included.
+        var known = WithCategories(field, survey, index, markers: [], changes: []);
+        var markers = survey
+            .UndeclaredMarkers.Where(m => m.Key.Field == index)
+            .ToLookup(m => MissingCodes.CouldBeCategory(m.Key.Cell, known), m => (m.Key.Cell, Count: m.Value));
+        var wider = WithCategories(field, survey, index, markers[true], changes);
+        foreach (string marker in field.Markers.Except(wider.Levels).Where(IsNewlyDoubtful))
+        {
+            wider = wider.Asking($"'{marker}' counts as missing: move it from \"missingValues\" to \"categories\" if it is a category.");
+        }
+
+        // The others are declared, so that this table still fits once later owners have added categories that resemble them.
+        return wider with { Markers = [.. wider.Markers.Union(markers[false].Select(m => m.Cell).Where(m => MissingValue.Is(m)))] };
+
+        bool IsNewlyDoubtful(string marker) => MissingCodes.CouldBeCategory(marker, wider) && !MissingCodes.CouldBeCategory(marker, field);
+    }
+
+    private static SchemaField WithCategories(
+        SchemaField field,
+        FileSurvey survey,
+        int index,
+        IEnumerable<(string Cell, long Count)> markers,
+        ICollection<string> changes
+    )
+    {
         var cells = survey
             .Misfits.WithRare.Where(m => m.Kind == MisfitKind.NoLevel && m.Field.Name == field.Name)
             .Select(m => (m.Cell, m.Count))
-            .Concat(survey.Markers.Where(m => m.Key.Field == index).Select(m => (m.Key.Cell, Count: m.Value)));
+            .Concat(markers);
 
         // Cells of another kind are another coding if nothing else fits: numbers for words, words for numbers, or 1 and 2 for a boolean.
         bool fitsOtherwise = field.Type == FieldType.YesNo ? survey.RowsOf(index, 0) > 0 : survey.HasValues(index);

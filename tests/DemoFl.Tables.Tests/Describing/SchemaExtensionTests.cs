@@ -80,6 +80,22 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.Equal(question, field.Question?.Split(',')[0]);
     }
 
+    [Theory]
+    [InlineData("I III|I II NA", "'NA' is a category here")]
+    [InlineData("I III|I NA|I II", "'NA' counts as missing")]
+    [InlineData("I III NA|I II", "'NA' counts as missing")]
+    public void Of_CategoriesThatMakeAMarkerDoubtful_AsksAndAcceptsEveryTable(string tables, string question)
+    {
+        string[] paths = [.. tables.Split('|').Select((cells, site) => TableOf(site, cells.Split(' ')))];
+        var schema = paths[1..].Aggregate(TableDescription.Of(paths[0], "y"), (draft, path) => SchemaExtension.Of(path, draft).Schema);
+        schema = TableSchema.Read(Folder.Write("schema.json", schema.ToFileJson()));
+
+        Assert.All(paths, path => Assert.Empty(TableCheck.Of(path, schema).Findings));
+        Assert.Contains(question, schema.Fields[0].Question, StringComparison.Ordinal);
+
+        string TableOf(int site, string[] cells) => Folder.Write($"{site}.csv", Rows.Of("stage,y", 60, i => $"{cells[i % cells.Length]},{i}"));
+    }
+
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>
         SchemaExtension.Of(Folder.Write("table.csv", Rows.Of(heading, count, row)), Agreed);
 }
