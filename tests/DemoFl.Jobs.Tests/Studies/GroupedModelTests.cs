@@ -101,6 +101,40 @@ public sealed class GroupedModelTests : FolderTests
             )
         );
 
+    /// <summary>A full first step would end at a standard deviation of 0, which is a saddle point. The value is glmer's.</summary>
+    [Fact]
+    public async Task RandomIntercept_GroupsThatDifferLittle_Converges()
+    {
+        const string Schema = """
+            {"fields": [{"name": "patient", "type": "string"}, {"name": "week", "type": "integer"}, {"name": "calls", "type": "integer"}]}
+            """;
+        string[] table = ["patient,week,calls", .. Enumerable.Range(0, 80).Select(i => $"p{i / 4},{i % 3},{(i % 2) + (i / 4 % 3)}")];
+
+        var result = await new Hospitals(Folder, Schema, [table, table, table]).AskAsync(
+            "regression | formula=calls ~ week + (1|patient) | family=poisson | level=audited"
+        );
+
+        Assert.Equal(0.35465, result.Column("", "groupSd")[0], 1e-5);
+    }
+
+    /// <summary>The same six patients have both rare categories, whose counts add up to twelve.</summary>
+    [Fact]
+    public async Task Merge_CategoriesOfTheSameFewPatients_DoNotBecomeOneOfTheirOwn()
+    {
+        const string Schema = """
+            {"fields": [{"name": "patient", "type": "string"}, {"name": "pain", "type": "number"},
+              {"name": "drug", "type": "string", "categories": ["none", "oral", "patch", "spray"]}]}
+            """;
+        string[] drugs = ["patch", "spray", "patch", "spray", .. Enumerable.Range(0, 36).Select(i => i < 20 ? "none" : "oral")];
+        string[] table = ["patient,pain,drug", .. drugs.Select((drug, i) => $"p{i / 2},{i * i % 11},{drug}")];
+
+        var result = await new Hospitals(Folder, Schema, [table, table, table]).AskAsync(
+            "regression | formula=pain ~ drug + cluster(patient) | level=audited"
+        );
+
+        Assert.Equal("""{"drug":{"other":["oral","patch","spray"]}}""", result.Details["merged"]!.ToJsonString());
+    }
+
     [Fact]
     public async Task Propensity_WithANodeOfRelease3_IsRefused()
     {

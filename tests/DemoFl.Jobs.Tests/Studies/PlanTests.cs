@@ -24,6 +24,28 @@ public sealed class PlanTests : FolderTests
 
     private PlannedSites Sites => field ??= new(Folder);
 
+    /// <summary>Outside a plan, level strict refuses knots and propensity weights, and every level refuses (1 | site).</summary>
+    [Fact]
+    public async Task Run_Approved_AnswersQuestionsWithSiteEffects()
+    {
+        const string SiteEffects = """
+            sites: [north, east, south, west]
+            questions:
+              within: {task: regression, formula: y ~ age + strata(site)}
+              random: {task: regression, formula: "y ~ age + (1 | site)"}
+              clustered: {task: regression, formula: y ~ sex + cluster(age)}
+              journal: {task: cox, formula: "Surv(y / 2, y, sex == 'f') ~ ns(age, [30, 50, 70]) + strata(job)", ph-test: log}
+              weighted: {task: table-one, by: sex, columns: [age], propensity: sex ~ age}
+            """;
+        Sites.Decide(SiteEffects);
+
+        var report = await Sites.RunAsync(SiteEffects);
+
+        Assert.EndsWith("5 of 5 questions answered.", report.ToText().TrimEnd(), StringComparison.Ordinal);
+        string[] tables = ["within-heterogeneity", "random-coefficients", "journal-proportional-hazards", "weighted-balance"];
+        Assert.Empty(tables.Except(report.Tables.Select(table => table.Name)));
+    }
+
     [Fact]
     public async Task Run_Approved_AnswersEachQuestionAsItsOwnSitesDoAlone()
     {

@@ -16,6 +16,9 @@ internal sealed class QuadratureFit(Study study, double[] start, Func<StudyRows,
     private const int Points = 25;
     private const int MaxSteps = 40;
 
+    /// <summary>The share of the standard deviation that one step may remove.</summary>
+    private const double MaxFall = 0.75;
+
     /// <summary>The rule for a standard normal density, from the eigenvectors of its Jacobi matrix (Golub and Welsch, 1969).</summary>
     private static readonly Lazy<(double Node, double Weight)[]> Rule = new(() =>
     {
@@ -48,13 +51,15 @@ internal sealed class QuadratureFit(Study study, double[] start, Func<StudyRows,
             double[] score = [.. sums.Score],
                 change = factor.Solve(score);
 
-            // The standard deviation moves by at most 1 in a step, because the likelihood is far from quadratic in it.
+            // The likelihood is far from quadratic in the standard deviation, so a step raises that by at most 1. It never reaches 0,
+            // where the score vanishes by symmetry and Newton's method would stay.
+            double excess = Math.Max(1, Math.Max(change[^1], -change[^1] / (MaxFall * point[^1])));
             (accepted, deviance) = (point, sums.Deviance);
-            point = [.. point.Zip(change, (a, b) => a + (b / Math.Max(1, Math.Abs(change[^1]))))];
+            point = [.. point.Zip(change, (a, b) => a + (b / excess))];
             if (!isDamped && score.Zip(change, (a, b) => a * b).Sum() < 1e-11)
             {
                 double[][] covariance = Array.ConvertAll(factor.Inverse()[..^1], row => row[..^1]);
-                return new MixedEstimate(point[..^1], covariance, Math.Abs(point[^1]) < 1e-4 ? 0 : Math.Abs(point[^1]), null, deviance);
+                return new MixedEstimate(point[..^1], covariance, point[^1] < 1e-4 ? 0 : point[^1], null, deviance);
             }
         }
 
