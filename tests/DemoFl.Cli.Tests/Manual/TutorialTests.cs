@@ -66,6 +66,15 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Matches("(?s)Table 1 by arm.*Survival curves.*Forest plot", File.ReadAllText(Folder["trial", "report.html"]));
     }
 
+    /// <summary>The page's script stops unless its Cox model is R's.</summary>
+    [Python.RFact("reticulate")]
+    public async Task FromR_AsTyped_PrintsDataFrames()
+    {
+        var page = new Tutorial("../guides/r.md");
+
+        Assert.Contains(page.Quote("hazard ratio"), await RunAsync(page), StringComparison.Ordinal);
+    }
+
     [UnixFact]
     public async Task Federation_AsTyped_TrainsOverTlsWithARoster()
     {

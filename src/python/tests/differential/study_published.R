@@ -15,7 +15,7 @@ state_estimates <- function(case, estimates, errors, share) {
 
 # The last site has only survivors. Its intercept diverges, so the fit needs more steps than by default.
 women <- rotterdam[c("age", "nodes", "hormon", "meno", "dtime", "death")]
-owner <- rep(1:3, c(1381, 1069, 532))
+owner <- rep_len(rep(1:3, 5:3), nrow(women))
 owner[tail(which(women$death == 0), 263)] <- 4
 keep("rotterdam", women, owner)
 fit <- suppressWarnings(glm(death ~ 0 + hormon + age + nodes + factor(owner), binomial, women, epsilon = 1e-14, maxit = 100))
