@@ -17,7 +17,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 {
     internal const string CannotFilter = "the job has a filter (where), which only a node with a table as --data can apply";
 
-    private (Hash256? Hash, bool IsExact) _table;
+    private (string? Text, bool IsExact) _table;
     private EmbeddedTrainer? _trainer;
     private Dictionary<string, IPartySubject> _preparing = [];
 
@@ -46,7 +46,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     public bool HasValidationData => _trainer is { HasValidationData: true };
 
     /// <summary>Whether the table was read for a job with these columns.</summary>
-    internal bool HasRead(JobTerms job) => _trainer is not null && _table == (job.Table?.Hash, job.Noise is null);
+    internal bool HasRead(JobTerms job) => _trainer is not null && _table == (job.Table?.Text, job.Noise is null);
 
     /// <summary>Reads it, unless it was read for a job with these columns.</summary>
     /// <exception cref="InvalidDataException">The table does not fit the job; the message lists every mismatch.</exception>
@@ -64,7 +64,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
 
         var (rows, heldOut) = await HeavyWork.OnThreadOfItsOwn(() => ReadAdmitted(job, run, level));
         _preparing = job.Table is { IsAgreed: true } table ? SubjectsOf(table, job.Model, rows, heldOut) : [];
-        _table = (job.Table?.Hash, job.Noise is null);
+        _table = (job.Table?.Text, job.Noise is null);
         _trainer = new EmbeddedTrainer(name, rows, turns) { Validation = heldOut };
     }
 

@@ -16,6 +16,7 @@ internal static partial class StoredJob
             return values;
         }
 
+        values = WithStoredDurations(folder, values);
         var earlier = values.WithRelease2Schema();
         if (Matches(values) || !Matches(earlier))
         {

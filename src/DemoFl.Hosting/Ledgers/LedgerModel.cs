@@ -38,7 +38,8 @@ internal sealed class LedgerModel
     public TableTask? Task { get; }
 
     /// <summary>Hash of everything that affects predictions and is not in the blocks.</summary>
-    public Hash256 Preprocessing => Hash256.Of([.. Encoding.UTF8.GetBytes(Task?.Text ?? ""), .. MemoryMarshal.AsBytes(_fixed.AsSpan())]);
+    public Hash256 Preprocessing =>
+        Hash256.Of([.. Encoding.UTF8.GetBytes(TableTask.HashedPartOf(Task?.Text ?? "")), .. MemoryMarshal.AsBytes(_fixed.AsSpan())]);
 
     /// <param name="terms">The ledger's terms.</param>
     /// <param name="schema">The job's task; null without a schema.</param>
@@ -64,7 +65,7 @@ internal sealed class LedgerModel
         return
             spec == model._spec
             && Shapes(layout).SequenceEqual(Shapes(model._model.Layout))
-            && (terms.Table is null ? task is not { IsAgreed: true } : terms.Table == Hash256.Of(Encoding.UTF8.GetBytes(table ?? "")))
+            && (terms.Table is null ? task is not { IsAgreed: true } : terms.Table == TableTask.HashOf(table ?? ""))
             && long.TryParse(facts.GetValueOrDefault("round"), NumberStyles.None, CultureInfo.InvariantCulture, out long block)
             ? (model, block, values)
             : null;

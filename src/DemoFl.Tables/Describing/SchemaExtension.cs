@@ -59,7 +59,7 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
             changes.AddRange(survey.Unused.Select(c => $"'{c}' is a new column"));
         }
 
-        var extended = Named(schema, fields.ToImmutable());
+        var extended = schema.WithFields(fields);
         var findings = check.Fits ? [] : TableCheck.Of(path, extended, mapping, options).Findings;
         string[] needs = check.Proposals.IsEmpty ? [] : ["This table needs a mapping, which `demofl data check --out` writes."];
         return new SchemaExtension(extended, changes.ToImmutable())
@@ -67,13 +67,6 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
             Notes = [.. survey.Notes, .. needs, .. findings.Select(f => $"This table does not fit yet: {f.Text}")],
         };
     }
-
-    private static TableSchema Named(TableSchema schema, ImmutableArray<SchemaField> fields) =>
-        new(
-            fields,
-            schema.Target is { } target ? fields[target].Name : null,
-            schema.Identifier is { } identifier ? fields[identifier].Name : null
-        );
 
     /// <summary>Accepts text and placeholders among numbers or dates. A column with much other text needs a mapping instead.</summary>
     private static SchemaField WithText(SchemaField field, FileSurvey survey, int index, ImmutableArray<string>.Builder changes)

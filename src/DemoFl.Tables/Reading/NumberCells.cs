@@ -21,8 +21,8 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
 
     private readonly string? _symbol = ExpectedSymbol(field, mapping);
 
-    /// <summary>The seconds in the field's unit, to which durations are converted; null without one, or if a mapping converts.</summary>
-    private readonly double? _seconds = mapping.Converts ? null : DurationCell.SecondsIn(field.Unit ?? UnitName.Of(field.Name).Unit);
+    /// <summary>The seconds in the unit to which durations are converted; null without one, or if a mapping converts.</summary>
+    private readonly double? _seconds = mapping.Converts ? null : field.DurationUnit;
 
     /// <summary>Whether a quantity's symbol is the unit that the mapping or else the field expects.</summary>
     public static bool Accepts(SchemaField field, FieldMapping mapping, QuantityText quantity) =>

@@ -70,6 +70,12 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// </summary>
     internal (double Center, double Scale)? FixedScale { get; init; }
 
+    /// <summary>See <see cref="TableSchema.WithDurationsInSeconds"/>. Not part of the canonical form.</summary>
+    internal bool KeepsSeconds { get; init; }
+
+    /// <summary>The seconds in the unit to which durations are converted; null if they are not.</summary>
+    internal double? DurationUnit => IsNumeric && !KeepsSeconds ? DurationCell.SecondsIn(Unit ?? UnitName.Of(Name).Unit) : null;
+
     /// <summary>Whether <see cref="Minimum"/> itself is invalid.</summary>
     internal bool ExcludesMinimum { get; init; }
 

@@ -75,11 +75,11 @@ public sealed partial record TableSchema
 
     /// <summary>The schema of a linear model or neural network, which applies the file's <c>center</c> and <c>scale</c>.</summary>
     internal TableSchema ForModels() =>
-        new(
-            [.. Fields.Select((f, i) => i == Target ? f : f with { FixedScale = SchemaText.FixedScaleOf(f) })],
-            Target is { } target ? Fields[target].Name : null,
-            Identifier is { } identifier ? Fields[identifier].Name : null
-        );
+        WithFields(Fields.Select((f, i) => i == Target ? f : f with { FixedScale = SchemaText.FixedScaleOf(f) }));
+
+    /// <summary>Other fields with the same target and identifier.</summary>
+    internal TableSchema WithFields(IEnumerable<SchemaField> fields) =>
+        new([.. fields], Target is { } target ? Fields[target].Name : null, Identifier is { } identifier ? Fields[identifier].Name : null);
 
     /// <summary>The fields that are neither the target nor yield a feature, each with the reason.</summary>
     public IEnumerable<(string Column, string Reason)> NotLearned() =>

@@ -51,11 +51,13 @@ def encode(booster: Any, table: Any) -> np.ndarray:
         raise ValueError("The model has no DemoFl schema. Load the model.json or model.ubj of a run.")
     table, features = collected(table), {}
     # In a model with origins, a note that earlier releases cannot parse precedes the JSON.
-    for field in json.loads(task[task.index("{"):])["schema"]["fields"]:
+    stored = json.loads(task[task.index("{"):])
+    for field in stored["schema"]["fields"]:
         parts: Dict[str, Any] = {f"{field['name']} {part.capitalize()}": _DATE_PARTS[part] for part in field.get("parts", [])}
         coders = {name.translate(_FEATURE_NAME): coder for name, coder in (parts or {field["name"]: float}).items()}
         if any(name in booster.feature_names for name in coders):
-            values = read_column(table, field)
+            # A model that does not say otherwise was trained on durations in seconds.
+            values = read_column(table, field if "durations" in stored else {**field, "unit": "s"})
             features.update({name: [np.nan if value is None else coder(value) for value in values] for name, coder in coders.items()})
     # XGBoost rejects the infinity that a number beyond float32 would become.
     most = np.finfo(np.float32).max

@@ -1,3 +1,4 @@
+import datetime
 import json
 from types import SimpleNamespace
 
@@ -34,6 +35,13 @@ def test_truth_values_in_a_numeric_column_are_numbers():
 def test_full_width_digits_are_read():
     table = {**TABLE, "dose [mg]": ["１．５", "－９"], "stage": ["１", None], "group": ["Ａ", "a-"]}
     np.testing.assert_array_equal(trees.encode(BOOSTER, table), EXPECTED)
+
+
+@pytest.mark.parametrize("note, expected", [({"durations": "unit"}, 1.5), ({}, 129600)])
+def test_durations_are_read_as_the_model_was_trained(note, expected):
+    task = {"schema": {"fields": [{"name": "stay", "type": "number", "unit": "days"}]}, **note}
+    booster = SimpleNamespace(attr={"demofl_table": json.dumps(task)}.get, feature_names=["stay"])
+    assert trees.encode(booster, {"stay": [datetime.timedelta(hours=36)]}).tolist() == [[expected]]
 
 
 def test_pandas_types_do_not_change_the_codes():

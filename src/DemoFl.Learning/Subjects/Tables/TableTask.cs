@@ -11,7 +11,7 @@ namespace DemoFl.Learning;
 /// A tabular learning task shared by all owners: schema, loss and class weights. It is announced to each node, signed with every round and
 /// stored in the model file. Immutable.
 /// </summary>
-public sealed class TableTask
+public sealed partial class TableTask
 {
     /// <summary>The task's key in a model file's metadata.</summary>
     public const string Fact = "table";
@@ -42,6 +42,8 @@ public sealed class TableTask
         string? filter = null
     )
     {
+        // A dataset without a schema has its durations in seconds, even if a column's name suggests another unit.
+        schema = isAgreed ? schema : schema.WithDurationsInSeconds();
         Filter = filter is null ? null : new RowFilter(filter, schema);
         (IsAgreed, Scales) = (isAgreed, scales);
         (Schema, Inputs) = (schema, new TableInputs(schema));
@@ -86,8 +88,8 @@ public sealed class TableTask
             text[FilterPart] = filter;
         }
 
-        Text = text.ToJsonString();
-        Hash = Hash256.Of(Encoding.UTF8.GetBytes(Text));
+        Text = WithDurations(text.ToJsonString(), schema);
+        Hash = HashOf(Text);
     }
 
     /// <summary>
@@ -120,7 +122,7 @@ public sealed class TableTask
     /// <summary>The JSON form announced to nodes.</summary>
     public string Text { get; }
 
-    /// <summary>The hash of <see cref="Text"/>.</summary>
+    /// <summary>The hash of <see cref="Text"/>, apart from its note on durations.</summary>
     public Hash256 Hash { get; }
 
     /// <summary>Selects the rows to train and evaluate on; null for all.</summary>
@@ -172,7 +174,7 @@ public sealed class TableTask
                 && Enum.TryParse(task[LossPart]?.GetValue<string>(), out LossKind loss)
                 && Enum.IsDefined(loss)
                 ? new TableTask(
-                    TableSchema.Parse(Encoding.UTF8.GetBytes(schema.ToJsonString())),
+                    AsTrained(TableSchema.Parse(Encoding.UTF8.GetBytes(schema.ToJsonString())), task),
                     loss,
                     WeightsIn(task[WeightsPart]),
                     task[AgreedPart]!.GetValue<bool>(),

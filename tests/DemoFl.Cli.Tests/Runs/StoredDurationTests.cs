@@ -1,0 +1,54 @@
+using DemoFl.Coordinator.Storage;
+using DemoFl.Hosting.Runs;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Tables;
+
+namespace DemoFl.Cli.Tests.Runs;
+
+/// <summary>A model gets a typed duration in the unit that it was trained on, which for release 3 is seconds.</summary>
+public sealed class StoredDurationTests : FolderTests
+{
+    private const string Schema = """{"fields":[{"name":"x","type":"number","unit":"days"},{"name":"y","type":"number"}],"target":"y"}""";
+    private const string Release3Task = $$"""{"schema":{{Schema}},"loss":"Squared","agreed":true}""";
+
+    [Theory]
+    [InlineData(true, 129_600)]
+    [InlineData(false, 1.5)]
+    public void StoredModel_ReadsDurationsAsItWasTrained(bool isOfRelease3, double expected)
+    {
+        var task = TableTask.Parse(isOfRelease3 ? Release3Task : TableTask.Read(Folder.Write("schema.json", Schema)).Text);
+
+        Assert.Equal(expected, DayAndAHalfIn(task));
+        Assert.Equal(expected, DayAndAHalfIn(TableTask.Parse(task.Text)));
+        Assert.Equal(Protocol.Hash256.Of(System.Text.Encoding.UTF8.GetBytes(Release3Task)), task.Hash);
+    }
+
+    [Theory]
+    [InlineData(true, 129_600)]
+    [InlineData(false, 1.5)]
+    public void ResumedRun_ReadsDurationsAsItBegan(bool isOfRelease3, double expected)
+    {
+        var values = JobFile.Read(null, ["model=linear", $"schema={Folder.Write("schema.json", Schema)}"]);
+        var begun = StoredJob.Make(Folder["run"], values, JobFactory.Make);
+        begun = isOfRelease3 ? begun with { Table = TableTask.Parse(Release3Task) } : begun;
+        RunFolder.Create(Folder["run"], begun, ModelSnapshot.StartOf(begun), clip: 1).Dispose();
+        string checkpoint = Path.Combine(Directory.CreateDirectory(Folder["run", RunFiles.Checkpoints]).FullName, CheckpointSeries.NameOf(1));
+        CheckpointFile.Write(checkpoint, begun.Parameters, () => new float[begun.Parameters.Length], begun.Facts);
+
+        var resumed = StoredJob.Make(Folder["run"], values, JobFactory.Make);
+
+        Assert.Equal(begun.Text, resumed.Text);
+        Assert.Equal(expected, DayAndAHalfIn(TableTask.Parse(resumed.Table!.Text)));
+    }
+
+    private double DayAndAHalfIn(TableTask task)
+    {
+        const string Cells =
+            "<row><c t='inlineStr'><is><t>x</t></is></c><c t='inlineStr'><is><t>y</t></is></c></row>"
+            + "<row><c s='1'><v>1.5</v></c><c><v>1</v></c></row>";
+        using var rows = SchemaRows.Open(Workbook.Write(Folder["new.xlsx"], "", ["[h]:mm:ss"], ("Data", Cells)), task.Schema, null);
+        Assert.True(rows.Read());
+        return rows[0];
+    }
+}
