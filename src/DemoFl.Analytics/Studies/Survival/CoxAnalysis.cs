@@ -70,6 +70,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
             SumsOf(rows, outcome, fit, ofResiduals)
         );
         return (model with { Outcome = outcome.Event }, outcome, events);
+    }
 
     /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
     protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)
