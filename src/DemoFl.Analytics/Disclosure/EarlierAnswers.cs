@@ -28,7 +28,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// <summary>Checks a question, and the digest of its noisy counts if it has any. Records nothing.</summary>
     /// <returns>Whether it passes only by the owner's approval.</returns>
     /// <exception cref="NoAnswerException">It needs an approval, and has none.</exception>
-    public bool Check(RoundOrder order, TableQuery query, ulong? noisy = null) => Check(order, query, noisy, _weights.Read());
+    public bool Check(RoundOrder order, TableQuery query, ulong? noisy = null) => Check(order, query, noisy, WeightLog.Read(source));
 
     /// <summary>Checks and records a question before its exact sums leave.</summary>
     /// <inheritdoc cref="Check(RoundOrder, TableQuery, ulong?)" path="/exception"/>
@@ -38,13 +38,13 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         QuestionWeights[] earlier;
         do
         {
-            earlier = _weights.Read();
+            earlier = WeightLog.Read(source);
             book.Enter(EntryOf(order, query), isApproved: Check(order, query, null, earlier));
         } while (WeightsOf(query) is { } weights && !book.TryEnterWeights(weights.ToJson(), earlier.Length));
     }
 
     /// <summary>Whether the linear test lets these weights pass unasked.</summary>
-    public bool Admits(TableQuery query) => ObjectionTo(query, _weights.Read()) is null;
+    public bool Admits(TableQuery query) => ObjectionTo(query, WeightLog.Read(source)) is null;
 
     /// <summary>Returns if the owner has approved the question; otherwise leaves a request.</summary>
     /// <param name="order">The round request.</param>
@@ -119,14 +119,21 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
 
         return tested.Objection;
 
-        string? Test() =>
-            _weights.Test(earlier, [weights], query.Table, Cancellation).Test switch
+        string? Test()
+        {
+            if (_weights.Test(earlier, [weights], query.Table, Cancellation).Test is not { } test)
             {
-                null => "its columns have been in too many answers to check another; use other columns",
-                var test when test.CloseGroups(query.MinRows).Any() || test.Combined().Any() =>
-                    "together with earlier answers, its sums would expose a few rows; use the same rows and groups as before",
-                _ => null,
+                return "its columns have been in too many answers to check another; use other columns";
+            }
+
+            return test.CloseGroups(query.MinRows).Concat(test.Combined()).FirstOrDefault() switch
+            {
+                null => null,
+                { Questions: [_] } when Array.Exists(weights.Sets, set => set.Groups is not null) =>
+                    "the intercepts of its groups could expose a row at this site; use cluster() instead, or larger groups",
+                _ => "together with earlier answers, its sums would expose a few rows; use the same rows and groups as before",
             };
+        }
     }
 
     /// <summary>
@@ -134,7 +141,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// </summary>
     private string[] Disclosures(TableQuery query)
     {
-        var earlier = _weights.Read();
+        var earlier = WeightLog.Read(source);
         if (Located(query.Provisional, query) is not { } weights || Array.Exists(earlier, weights.IsOfSameQuestion))
         {
             return [];

@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -75,6 +76,7 @@ internal abstract class Analysis
             TargetRegression.Name => new TargetRegression(question),
             SurvivalAnalysis.Name => new SurvivalAnalysis(question),
             CoxAnalysis.Name => new CoxAnalysis(question),
+            ValidationAnalysis.Name => new ValidationAnalysis(question),
             _ => throw StudyState.Invalid(),
         };
 
@@ -110,6 +112,9 @@ internal abstract class Analysis
 internal sealed record Products(RowExpression[][] Terms, RowExpression[] Values)
 {
     public RowExpression[] Complete { get; init; } = [];
+
+    /// <inheritdoc cref="WeightSet.Groups"/>
+    public WeightGroups? Groups { get; init; }
 }
 
 /// <summary>Ends a question without a result. The message gives the cause and a way out.</summary>

@@ -81,6 +81,9 @@ internal sealed class Study
     /// <summary>The <see cref="RowExpression.Codes"/> of each factor after merging, by its source.</summary>
     public Dictionary<string, int[]> Categories { get; } = [];
 
+    /// <summary>The functions behind the variables of <see cref="Define"/>, by key.</summary>
+    public Dictionary<string, Func<StudyRows, double[]>> SiteVariables { get; } = [];
+
     /// <summary>Whether the replay has passed <see cref="DeclareWeightsAsync"/>.</summary>
     public bool HasDeclaredWeights { get; private set; }
 
@@ -111,7 +114,7 @@ internal sealed class Study
         var sets = Analysis
             .Weights.Concat(Analysis.Propensity?.Model.Weights ?? [])
             .Select(set => new WeightSet(
-                [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Distinct()],
+                [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Where(text => text is not "").Distinct()],
                 [
                     .. set.Terms.Select(term =>
                         Array.ConvertAll(term, v => new WeightVariable(
@@ -121,7 +124,10 @@ internal sealed class Study
                     ),
                 ],
                 [.. set.Values.SelectMany(variable => variable.Fields).Distinct()]
-            ));
+            )
+            {
+                Groups = set.Groups,
+            });
         var question = State.Question;
         return new QuestionWeights($"{question}", question.Schema, [.. sets]) { Derive = question.Derive, Where = question.Where };
     }
@@ -136,6 +142,14 @@ internal sealed class Study
         {
             await AskAsync(StudyRound.DryRun);
         }
+    }
+
+    /// <summary>A variable that a site computes from all its rows at once. Only the indexer of <see cref="StudyRows"/> reads it.</summary>
+    public RowExpression Define(string name, Func<StudyRows, double[]> compute)
+    {
+        var variable = new RowExpression(FieldType.Number, _ => double.NaN) { Name = name, Key = $"defined {SiteVariables.Count}" };
+        SiteVariables[variable.Key] = compute;
+        return variable;
     }
 
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
@@ -265,15 +279,17 @@ internal sealed class Study
         string rowsUsed = $"{Rows:N0} rows used{(question.Where is { } where ? $" where {where}" : "")}";
         return result with
         {
-            // A CSV file or DataFrame travels without the notes.
+            // A CSV file or DataFrame travels without the notes. A matrix stays square.
             Tables =
             [
                 .. result.Tables.Select(table =>
-                    table with
-                    {
-                        Columns = [.. table.Columns, "rows used", "rows missing", "sites", "level"],
-                        Rows = [.. table.Rows.Select(row => (object?[])[.. row, Rows, missing.Rows, sites, question.Level])],
-                    }
+                    table.Name == FittedModel.CovarianceTable
+                        ? table
+                        : table with
+                        {
+                            Columns = [.. table.Columns, "rows used", "rows missing", "sites", "level"],
+                            Rows = [.. table.Rows.Select(row => (object?[])[.. row, Rows, missing.Rows, sites, question.Level])],
+                        }
                 ),
             ],
             Warnings = [.. Warnings.Distinct()],

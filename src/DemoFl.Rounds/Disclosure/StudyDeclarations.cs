@@ -5,8 +5,13 @@ internal static class StudyDeclarations
 {
     private const string Forgery = "A server that forges coefficients can learn about single rows.";
 
-    private const string Sizes =
-        "the numbers of rows used and left out, and of sites with rows, and the sums of a propensity model if there is one";
+    private const string Fit =
+        "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
+        + "that two categories share (at level strict, only if they are enough)";
+
+    private const string Rows = "the numbers of rows used and left out, and of sites with rows";
+
+    private const string Sizes = $"{Rows}, and the sums of a propensity model if there is one";
 
     public static readonly Declaration[] All =
     [
@@ -22,8 +27,8 @@ internal static class StudyDeclarations
             "glm",
             "regression",
             "Regression by formula",
-            "totals and moments, gradients and X'WX at each step, and for strata or groups their number and heterogeneity",
-            "coefficients, standard errors and tests",
+            "totals and moments, gradients and X'WX at each step, and for strata or groups their number, sizes and heterogeneity",
+            Fit,
             Forgery
         ),
         .. Both(
@@ -39,9 +44,23 @@ internal static class StudyDeclarations
             "cox",
             "Cox regression",
             "scores and information at each step, also weighted by time, and the number and heterogeneity of strata, but no risk set",
-            "coefficients, standard errors and tests",
+            Fit,
             Forgery
         ),
+        new("validate-audited", "validate", Protection.Audited)
+        {
+            Title = "Validation",
+            Server =
+                "exact cell sizes and the numbers of scores below points of a grid, which it does not store; a histogram of the scores "
+                + "without outcomes, in bins of at least m rows; outcomes and predictions in up to ten groups; sums of ranks, of their "
+                + "squares, of pairs and of errors, and those of the calibration fits; "
+                + $"in a cross-validation, the sums of a regression for each fold; also {Rows}",
+            Parties = "the same without what the server does not store; each also computes its own figures, and keeps them",
+            Result =
+                "the pooled measures, outcomes and predictions in up to ten groups by score, and a cross-validated formula's fit; "
+                + "a score or model that is made to single out a row can reveal that row's outcome",
+            Caveat = AnalyticsDeclarations.Differencing,
+        },
         new("study", "study", Protection.Approved)
         {
             Title = "Study plan",

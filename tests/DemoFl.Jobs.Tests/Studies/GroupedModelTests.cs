@@ -60,14 +60,26 @@ public sealed class GroupedModelTests : FolderTests
             StringComparison.Ordinal
         );
 
+    /// <summary>Each number of visits is that of 11 to 21 patients, and the third site has only one patient with a single visit.</summary>
     [Theory]
-    [InlineData("regression | formula=pain ~ arm + week + (1|patient)")]
-    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4")]
-    public async Task Ask_AtStrict_EqualsAudited(string question)
+    [InlineData("regression | formula=pain ~ arm + week + (1|patient)", "could expose a row at this site")]
+    [InlineData("regression | formula=pain ~ arm + (1|patient) | min-rows=12", "few groups of 'patient' have some number of rows")]
+    [InlineData("regression | formula=pain ~ arm + week + cluster(patient)", null)]
+    [InlineData("regression | formula=fell ~ arm + week + strata(site) | parties=4", null)]
+    public async Task Ask_AtStrict_EqualsAuditedOnceApproved(string question, string? objection)
     {
         // The column patient looks like an identifier, so owners must accept its use.
         var schema = Tables.TableSchema.Read(Sites.ValuesOf(question).Schema);
         Sites.Rows.Index().ToList().ForEach(site => Learning.ColumnReadings.Accept(Sites.SourceOf(site.Index), schema, [0]));
+        if (objection is not null)
+        {
+            Assert.Contains(objection, await Sites.RefusalAsync(question), StringComparison.Ordinal);
+            foreach (var requests in Sites.Rows.Select((_, site) => Sites.SourceOf(site).Requests))
+            {
+                await Record.ExceptionAsync(() => Sites.AskAsync(question));
+                requests.All.ToList().ForEach(request => requests.Decide(request.Id, Privacy.RequestState.Approved));
+            }
+        }
 
         Assert.Equal(
             (await Sites.AskAsync($"{question} | level=audited")).Column("coefficients", "std. error"),
@@ -100,6 +112,40 @@ public sealed class GroupedModelTests : FolderTests
                 "p"
             )
         );
+
+    /// <summary>A full first step would end at a standard deviation of 0, which is a saddle point. The value is glmer's.</summary>
+    [Fact]
+    public async Task RandomIntercept_GroupsThatDifferLittle_Converges()
+    {
+        const string Schema = """
+            {"fields": [{"name": "patient", "type": "string"}, {"name": "week", "type": "integer"}, {"name": "calls", "type": "integer"}]}
+            """;
+        string[] table = ["patient,week,calls", .. Enumerable.Range(0, 80).Select(i => $"p{i / 4},{i % 3},{(i % 2) + (i / 4 % 3)}")];
+
+        var result = await new Hospitals(Folder, Schema, [table, table, table]).AskAsync(
+            "regression | formula=calls ~ week + (1|patient) | family=poisson | level=audited"
+        );
+
+        Assert.Equal(0.35465, result.Column("", "groupSd")[0], 1e-5);
+    }
+
+    /// <summary>The same six patients have both rare categories, whose counts add up to twelve.</summary>
+    [Fact]
+    public async Task Merge_CategoriesOfTheSameFewPatients_DoNotBecomeOneOfTheirOwn()
+    {
+        const string Schema = """
+            {"fields": [{"name": "patient", "type": "string"}, {"name": "pain", "type": "number"},
+              {"name": "drug", "type": "string", "categories": ["none", "oral", "patch", "spray"]}]}
+            """;
+        string[] drugs = ["patch", "spray", "patch", "spray", .. Enumerable.Range(0, 36).Select(i => i < 20 ? "none" : "oral")];
+        string[] table = ["patient,pain,drug", .. drugs.Select((drug, i) => $"p{i / 2},{i * i % 11},{drug}")];
+
+        var result = await new Hospitals(Folder, Schema, [table, table, table]).AskAsync(
+            "regression | formula=pain ~ drug + cluster(patient) | level=audited"
+        );
+
+        Assert.Equal("""{"drug":{"other":["oral","patch","spray"]}}""", result.Details["merged"]!.ToJsonString());
+    }
 
     [Fact]
     public async Task Propensity_WithANodeOfRelease3_IsRefused()

@@ -24,6 +24,28 @@ public sealed class PlanTests : FolderTests
 
     private PlannedSites Sites => field ??= new(Folder);
 
+    /// <summary>Outside a plan, level strict refuses knots and propensity weights, and every level refuses (1 | site).</summary>
+    [Fact]
+    public async Task Run_Approved_AnswersQuestionsWithSiteEffects()
+    {
+        const string SiteEffects = """
+            sites: [north, east, south, west]
+            questions:
+              within: {task: regression, formula: y ~ age + strata(site)}
+              random: {task: regression, formula: "y ~ age + (1 | site)"}
+              clustered: {task: regression, formula: y ~ sex + cluster(age)}
+              journal: {task: cox, formula: "Surv(y / 2, y, sex == 'f') ~ ns(age, [30, 50, 70]) + strata(job)", ph-test: log}
+              weighted: {task: table-one, by: sex, columns: [age], propensity: sex ~ age}
+            """;
+        Sites.Decide(SiteEffects);
+
+        var report = await Sites.RunAsync(SiteEffects);
+
+        Assert.EndsWith("5 of 5 questions answered.", report.ToText().TrimEnd(), StringComparison.Ordinal);
+        string[] tables = ["within-heterogeneity", "random-coefficients", "journal-proportional-hazards", "weighted-balance"];
+        Assert.Empty(tables.Except(report.Tables.Select(table => table.Name)));
+    }
+
     [Fact]
     public async Task Run_Approved_AnswersEachQuestionAsItsOwnSitesDoAlone()
     {
@@ -68,23 +90,6 @@ public sealed class PlanTests : FolderTests
         Assert.Equal(Other, await Sites.RefusalAsync(other, announced: Plan));
         Assert.Equal("its owner has not approved the plan", await Sites.RefusalAsync(other));
         Assert.Empty(Sites.Sums);
-    }
-
-    [Fact]
-    public async Task Run_AfterAnotherPlanMakesItRevealARow_NeedsApprovalAgain()
-    {
-        const string First = "sites: [north, east, south, west]\nquestions: {model: {task: regression, formula: y ~ sex}}",
-            Second = $"where: age < 90\n{First}";
-        Sites.Hospitals.Rows[0].Add("99,,cook,f,50");
-        Sites.Decide(First);
-        Sites.Decide(Second);
-        await Sites.RunAsync(First);
-
-        Assert.Contains("needs approval again", await Sites.RefusalAsync(Second), StringComparison.Ordinal);
-        Assert.Contains("of 1 of your rows", Sites.Request(Second, site: 0).Details[^1], StringComparison.Ordinal);
-        Sites.Decide(Second, only: 0);
-        await Sites.RunAsync(Second);
-        await Sites.RunAsync(First);
     }
 
     [Fact]

@@ -52,11 +52,17 @@ internal abstract class ModelAnalysis : Analysis
                     Strata?.Factors ?? [],
                     [],
                 ]);
-            return [new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])];
+            return
+            [
+                new([.. terms.Select(term => (RowExpression[])[.. term, .. multiplier])], [.. Variables])
+                {
+                    Groups = Formula.Groups.Averaged,
+                },
+            ];
         }
     }
 
-    protected ModelFormula Formula { get; }
+    public ModelFormula Formula { get; }
 
     /// <summary>The outcome or event, which the score multiplies with every column.</summary>
     protected abstract RowExpression Outcome { get; }
@@ -74,6 +80,9 @@ internal abstract class ModelAnalysis : Analysis
 
     /// <summary>Whether clustered errors are scaled by G / (G - 1) for G clusters.</summary>
     protected virtual bool AdjustsForClusters => true;
+
+    /// <summary>The model without tests of its terms, and without a random intercept.</summary>
+    public abstract Task<FittedModel> FitAloneAsync(Study study);
 
     /// <summary>The groups at all sites.</summary>
     public static async Task<long> CountGroupsAsync(Study study, RowExpression group) =>
@@ -117,6 +126,11 @@ internal abstract class ModelAnalysis : Analysis
             await IsolationTest.RequireAsync(study, [.. columns, .. Strata.Indicators()], [outcome]);
         }
 
+        if (study.IsStrict && !study.IsRelease3)
+        {
+            await RequireHiddenRowsAsync(study, design);
+        }
+
         if (Formula.Groups.IgnoresSiteColumn)
         {
             study.Warnings.Add(
@@ -126,8 +140,11 @@ internal abstract class ModelAnalysis : Analysis
         }
 
         await study.DeclareWeightsAsync();
-        return new DesignMatrix(Formula, await DesignMatrix.ScaleAsync(study, Formula, design.Variables), hasBaseline);
+        return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
+
+    /// <summary>A model's own rule of level strict, which is applied before its weights are logged.</summary>
+    protected virtual Task RequireHiddenRowsAsync(Study study, DesignMatrix design) => Task.CompletedTask;
 
     /// <summary>A site's sums for one model.</summary>
     /// <param name="rows">The site's rows.</param>
@@ -142,7 +159,7 @@ internal abstract class ModelAnalysis : Analysis
         : throw new NoAnswerException($"the weights '{_weights.Name}' are not all positive; exclude such rows with a filter");
 
     /// <summary>The sum of the offsets.</summary>
-    protected double[] OffsetsOf(StudyRows rows)
+    public double[] OffsetsOf(StudyRows rows)
     {
         double[] sum = new double[rows.Count];
         Formula.Offsets.ForEach(offset => LikelihoodSums.AddTo(sum, 1, rows[offset]));
@@ -184,9 +201,18 @@ internal abstract class ModelAnalysis : Analysis
         return new FittedModel(study, design, full, full.Basis?.Original(covariance.ToRowArrays()) ?? covariance.ToRowArrays(), reduced)
         {
             IsRobust = IsRobust,
+            ShowsCovariance = await CrossCells.AllowCovarianceAsync(study, Formula, design.Variables),
             HasLikelihoodTests = withTests,
             Remarks = remarks,
+            RefitAsync = RefitAsync,
         };
+
+        async Task<NewtonFit[]> RefitAsync(int count, Func<StudyRows, int, StudyRows> subset)
+        {
+            NewtonFit[] fits = [.. Enumerable.Range(0, count).Select(_ => Begin([.. Enumerable.Range(0, design.Columns.Length)]))];
+            await IterateAsync(study, fits, (rows, fit) => sumsOf(subset(rows, Array.IndexOf(fits, fit)), fit, ofResiduals: false));
+            return fits;
+        }
 
         NewtonFit Begin(int[] indices)
         {

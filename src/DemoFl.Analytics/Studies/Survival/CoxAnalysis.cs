@@ -36,20 +36,12 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
     protected override bool AdjustsForClusters => false;
 
+    public override async Task<FittedModel> FitAloneAsync(Study study) => (await FitAsync(study, withTests: false)).Model;
+
     public override async Task<TaskResult> RunAsync(Study study)
     {
-        var outcome = _outcome.Oriented(study);
-        long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
-        var design = await DesignAsync(study);
-        if (Strata is not { Factors: [], Centre: null })
-        {
-            await Strata.CountAsync(study, design.Columns.Length, rows =>
-                stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0)
-            );
-        }
-
-        LikelihoodSums Sums(StudyRows rows, NewtonFit fit, bool ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals);
-        var model = await WithHeterogeneityAsync(await FitAsync(study, design, intercept: 0, HasLikelihoodTests, Sums), Sums);
+        var (model, outcome, events) = await FitAsync(study, HasLikelihoodTests);
+        model = await WithHeterogeneityAsync(model, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
         if (Question.PhTest is { } transform)
         {
             model = await ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
@@ -62,6 +54,44 @@ internal sealed class CoxAnalysis : ModelAnalysis
         );
     }
 
+    private async Task<(FittedModel Model, SurvivalOutcome Outcome, long Events)> FitAsync(Study study, bool withTests)
+    {
+        var outcome = _outcome.Oriented(study);
+        long events = (await outcome.CountEventsAsync(study, Tabulation.Of()))[0]!.Value;
+        var design = await DesignAsync(study);
+        if (Strata is not { Factors: [], Centre: null })
+        {
+            await Strata.CountAsync(study, design.Columns.Length, rows =>
+                stratum => Array.Exists(stratum, row => rows[outcome.Event][row] != 0)
+            );
+        }
+
+        var model = await FitAsync(study, design, intercept: 0, withTests, (rows, fit, ofResiduals) =>
+            SumsOf(rows, outcome, fit, ofResiduals)
+        );
+        return (model with { Outcome = outcome.Event }, outcome, events);
+    }
+
+    /// <summary>A coefficient that rests on one event shows the rank of its time, and so does whether the fit converges.</summary>
+    protected override async Task RequireHiddenRowsAsync(Study study, DesignMatrix design)
+    {
+        var happened = _outcome.Oriented(study).Event;
+        RowExpression[] columns = [.. design.Variables.SelectMany(DesignMatrix.IndicatorsOf), .. design.Columns];
+        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, rows =>
+        {
+            double[] events = rows[happened];
+            return columns
+                .Select(rows.ReaderOf)
+                .SelectMany(_ => (int[])[0, 1], (x, usual) => (long)rows.CountUnits(row => events[row] != 0 && x(row) != usual, limit: 2));
+        }) { Redact = counts => Array.ConvertAll(counts, n => n == 1 ? 1L : 0) };
+        if (Array.IndexOf(await study.AskAsync(round), 1.0) is >= 0 and int at)
+        {
+            await study.RequireApprovalAsync(
+                $"'{columns[at / 2].Name}' singles out an event, whose time the model would expose; leave it out or merge categories"
+            );
+        }
+    }
+
     private LikelihoodSums SumsOf(
         StudyRows rows,
         SurvivalOutcome outcome,
@@ -70,22 +100,16 @@ internal sealed class CoxAnalysis : ModelAnalysis
         Func<double, double>? factorAt = null
     )
     {
-        var ((times, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
+        var ((_, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
         foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
         {
             LikelihoodSums.AddTo(predictor, coefficient, column);
         }
 
-        LikelihoodSums.AddTo(predictor, -predictor.DefaultIfEmpty().Max(), rows[RowExpression.One]);
-        var (sums, weights, starts) = (new LikelihoodSums(columns.Length), WeightsOf(rows), outcome.StartsOf(rows));
+        var (sums, weights) = (new LikelihoodSums(columns.Length), WeightsOf(rows));
         var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids) : null;
-        foreach (int[]? stratum in Strata is { Factors: [], Centre: null } ? [null] : (int[]?[])Strata.Of(rows).Rows)
+        foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, predictor, columns))
         {
-            double[] Part(double[] values) => stratum is null ? values : Array.ConvertAll(stratum, row => values[row]);
-            var likelihood = new EfronLikelihood(Part(times), Part(events), Part(weights), Part(predictor), Array.ConvertAll(columns, Part))
-            {
-                Starts = starts is null ? null : Part(starts),
-            };
             if (!ofResiduals)
             {
                 LikelihoodSums.AddTo(sums.Values, 1, likelihood.Sums(factorAt).Values);

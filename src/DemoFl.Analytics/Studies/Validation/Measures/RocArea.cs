@@ -1,0 +1,107 @@
+using MathNet.Numerics.Distributions;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The area under the ROC curve, with the variance of DeLong et al. (Biometrics 44, 1988).</summary>
+internal static class RocArea
+{
+    private const string Name = "AUC";
+
+    /// <summary>The Mann-Whitney statistic: each site adds one number, the pooled mid-ranks of its rows with the event.</summary>
+    public static async Task<Measure> PooledAsync(Study study, ScoredRows scored, ScoreBins bins, RiskGroups groups)
+    {
+        var (ranks, events) = (bins.MidRanks, groups.Totals.Sum(group => group.Observed));
+        double[] sum = await study.SumAsync(1, rows =>
+            [bins.Of(rows[scored.Score]).Zip(scored.Outcome.ValuesOf(rows), (bin, y) => y * ranks[bin]).Sum()]
+        );
+        double area = (sum[0] - (events * (events + 1) / 2)) / (events * (study.Rows - events));
+        var placements = PlacementsOf(Spread(area, bins, groups));
+        double[] moments = await study.SumAsync(4, rows =>
+            MomentsOf(bins.Of(rows[scored.Score]), scored.Outcome.ValuesOf(rows), placements)
+        );
+        return Measure.OfShare(Name, area, ErrorOf(moments, events, study.Rows - events));
+    }
+
+    /// <summary>The exact area of one site's rows.</summary>
+    public static Measure At(StudyRows rows, ScoredRows scored)
+    {
+        var (outcomes, distinct) = (scored.Outcome.ValuesOf(rows), rows[scored.Score].Distinct().Order().ToArray());
+        int[] ranks = Array.ConvertAll(rows[scored.Score], score => Array.BinarySearch(distinct, score));
+        var classes = new (double Events, double Others)[distinct.Length];
+        foreach (var (rank, y) in ranks.Zip(outcomes))
+        {
+            classes[rank] = (classes[rank].Events + y, classes[rank].Others + 1 - y);
+        }
+
+        var (moments, events) = (MomentsOf(ranks, outcomes, PlacementsOf(classes)), outcomes.Sum());
+        return Measure.OfShare(Name, moments[0] / events, ErrorOf(moments, events, rows.Count - events));
+    }
+
+    /// <summary>By bin and class, the share of the other class that a row is ordered correctly against. Ties count half.</summary>
+    /// <param name="bins">The rows with and without the event, by ascending score.</param>
+    private static (double Event, double Other)[] PlacementsOf((double Events, double Others)[] bins)
+    {
+        var (events, others) = (bins.Sum(bin => bin.Events), bins.Sum(bin => bin.Others));
+        var (placements, above, below) = (new (double, double)[bins.Length], events, 0.0);
+        foreach (var (index, bin) in bins.Index())
+        {
+            placements[index] = ((below + (bin.Others / 2)) / others, (above - (bin.Events / 2)) / events);
+            (above, below) = (above - bin.Events, below + bin.Others);
+        }
+
+        return placements;
+    }
+
+    /// <summary>The sums of the placements and of their squares: for rows with the event, then for the others.</summary>
+    private static double[] MomentsOf(int[] bins, double[] outcomes, (double Event, double Other)[] placements)
+    {
+        double[] sums = new double[4];
+        foreach (var (bin, y) in bins.Zip(outcomes))
+        {
+            var (at, placement) = y == 1 ? (0, placements[bin].Event) : (2, placements[bin].Other);
+            (sums[at], sums[at + 1]) = (sums[at] + placement, sums[at + 1] + (placement * placement));
+        }
+
+        return sums;
+    }
+
+    private static double ErrorOf(double[] moments, double events, double others)
+    {
+        return Math.Sqrt(Math.Max(0, OfMean(moments[0], moments[1], events) + OfMean(moments[2], moments[3], others)));
+
+        static double OfMean(double sum, double squares, double n) => (squares - (sum * sum / n)) / (n * (n - 1));
+    }
+
+    /// <summary>
+    /// Estimates each bin's classes, which are not revealed. Each group's known totals are spread over its bins as they would be if the
+    /// scores of both classes were normal, with this area.
+    /// </summary>
+    private static (double Events, double Others)[] Spread(double area, ScoreBins bins, RiskGroups groups)
+    {
+        var (rows, events) = (groups.Totals.Sum(group => group.Rows), groups.Totals.Sum(group => group.Observed));
+        double distance = Math.Sqrt(2) * Normal.InvCDF(0, 1, Math.Clamp(area, 1e-3, 1 - 1e-3));
+        double share = events / rows,
+            spread = Math.Sqrt(1 + (share * (1 - share) * distance * distance));
+        (int Group, double Events, double Others)[] shape =
+        [
+            .. bins
+                .MidRanks.Zip(bins.Sizes, groups.OfBin)
+                .Select(bin =>
+                {
+                    double score =
+                        (share * distance) + (spread * Normal.InvCDF(0, 1, Math.Clamp((bin.First - 0.5) / rows, 1e-9, 1 - 1e-9)));
+                    double odds = share / (1 - share) * Math.Exp(distance * (score - (distance / 2)));
+                    return (bin.Third, bin.Second * odds / (1 + odds), bin.Second / (1 + odds));
+                }),
+        ];
+        var byGroup = shape.ToLookup(bin => bin.Group);
+        return Array.ConvertAll(shape, bin =>
+        {
+            var (known, all) = (groups.Totals[bin.Group], byGroup[bin.Group]);
+            return (
+                known.Observed * bin.Events / all.Sum(b => b.Events),
+                (known.Rows - known.Observed) * bin.Others / all.Sum(b => b.Others)
+            );
+        });
+    }
+}
