@@ -51,7 +51,9 @@ def read_column(table: Any, field: _Field) -> List[Any]:
 
 def _time_unit(field: _Field) -> datetime.timedelta:
     """The unit in which a field counts durations."""
-    unit = str(field.get("unit")).lower()
+    if "unit" not in field:
+        raise ValueError(f"Column {field['name']!r} has durations, and the model's schema states no unit for it. Give numbers instead.")
+    unit = str(field["unit"]).lower()
     return datetime.timedelta(seconds=next((seconds for names, seconds in _SECONDS.items() if unit in names.split()), 1))
 
 

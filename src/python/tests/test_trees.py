@@ -44,6 +44,13 @@ def test_durations_are_read_as_the_model_was_trained(note, expected):
     assert trees.encode(booster, {"stay": [datetime.timedelta(hours=36)]}).tolist() == [[expected]]
 
 
+def test_durations_without_a_stated_unit_are_not_guessed():
+    task = {"schema": {"fields": [{"name": "stay_days", "type": "number"}]}, "durations": "unit"}
+    booster = SimpleNamespace(attr={"demofl_table": json.dumps(task)}.get, feature_names=["stay_days"])
+    with pytest.raises(ValueError, match="states no unit"):
+        trees.encode(booster, {"stay_days": [datetime.timedelta(hours=36)]})
+
+
 def test_pandas_types_do_not_change_the_codes():
     frame = pytest.importorskip("pandas").DataFrame(TABLE).astype({"group": "category", "stage": "Int64", "seen": "datetime64[ns]"})
     np.testing.assert_array_equal(trees.encode(BOOSTER, frame), EXPECTED)

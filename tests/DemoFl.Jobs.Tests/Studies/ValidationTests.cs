@@ -116,6 +116,22 @@ public sealed class ValidationTests : FolderTests
     }
 
     [Fact]
+    public async Task Validate_AColumnInAnotherUnit_IsRefused()
+    {
+        var sites = Trial.In(Folder);
+        string schema = await File.ReadAllTextAsync(Folder["schema.json"]);
+        void Use(string unit) =>
+            Folder.Write("schema.json", schema.Replace("\"age\",", $"\"age\", \"unit\": \"{unit}\",", StringComparison.Ordinal));
+        Use("years");
+        string job = $"validate | fitted={await FitAsync(sites, "regression | formula=died ~ age")} | level=audited";
+        Use("months");
+
+        var error = await Assert.ThrowsAnyAsync<FormatException>(() => sites.AskAsync(job));
+
+        Assert.Contains("the model needs years here, and the schema has months", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Validate_InAPlan_ShowsOwnersTheModelAndNeedsTheirApproval()
     {
         var sites = new PlannedSites(Folder);

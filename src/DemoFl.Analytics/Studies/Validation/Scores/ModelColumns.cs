@@ -22,7 +22,7 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
             );
 
     /// <summary>The same with the model's numbers of categories. A category that the model does not know is missing.</summary>
-    /// <exception cref="ExpressionException">There is none, or it has another type.</exception>
+    /// <exception cref="ExpressionException">There is none, or it has another type or unit.</exception>
     public RowExpression InputOf(int field)
     {
         var (column, own) = (ColumnOf(field), model.Fields[field]);
@@ -41,6 +41,11 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
                 : own.IsNumeric ? "a number"
                 : "a date";
             throw new ExpressionException(own.Name, $"the model needs {kind} here; give the column that type in the schema");
+        }
+
+        if (own.Unit is { } unit && column.Column?.Unit is { } given && !QuantityText.AreSame(unit, given))
+        {
+            throw new ExpressionException(own.Name, $"the model needs {unit} here, and the schema has {given}; use the model's unit");
         }
 
         return own.Type == FieldType.Category || (own.HasLevels && !column.IsIndicator)
