@@ -143,6 +143,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["CoxAnalysis"] = ("cox", "strata"),
             ["SiteStrata"] = ("glm cox", "strata"),
             ["Heterogeneity"] = ("glm cox", "heterogeneity"),
+            ["RandomIntercept"] = ("glm", "their number, sizes"),
             ["LinearMixedFit"] = ("glm", "at each step"),
             ["QuadratureFit"] = ("glm", "at each step"),
             ["ProportionalHazards"] = ("cox", "weighted by time"),
