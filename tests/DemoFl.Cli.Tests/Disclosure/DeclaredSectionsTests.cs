@@ -150,7 +150,6 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["Propensity"] = (All, "propensity"),
             ["IsolationTest"] = (All, "cell sizes"),
             ["LogRankTest"] = ("survival", "log-rank sums"),
-            ["RandomIntercept"] = ("glm", "sizes"),
             ["CrossCells"] = ("glm cox", "cell sizes"),
             ["ValidationAnalysis"] = ("validate", "sites with rows"),
             ["ValidatedOutcome"] = ("validate", "cell sizes"),

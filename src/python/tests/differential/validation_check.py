@@ -40,9 +40,9 @@ class Check:
         """Drafts a schema as the owners would. Returns it, and each site's data with its mapping."""
         schema = self.folder / f"{name}.json"
         for i, file in enumerate(files):
-            self.command("data", "describe", file, f"--out={schema}", f"--with={schema}" if i else f"--target={target}")
+            self.command("data", "describe", file, "--no-accept", f"--out={schema}", f"--with={schema}" if i else f"--target={target}")
         for i, file in enumerate(files):
-            self.command("data", "check", file, f"--schema={schema}", f"--out={self.folder}/{name}-{i}.json")
+            self.command("data", "check", file, "--no-accept", f"--schema={schema}", f"--out={self.folder}/{name}-{i}.json")
         return schema, [f"{file},mapping={self.folder}/{name}-{i}.json" for i, file in enumerate(files)]
 
     def run(self, name, sites, **keys):

@@ -47,6 +47,10 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     private static Task CallAsync(CancellationToken cancellation, params string[] arguments) =>
         Demofl.RunAsync(arguments, _ => Task.CompletedTask, cancellation);
 
+    /// <summary>Runs a command of <c>data</c> that leaves no file beside the table.</summary>
+    private static Task ReadAsync(CancellationToken cancellation, params string[] arguments) =>
+        CallAsync(cancellation, ["data", .. arguments, "--no-accept"]);
+
     private void DeclareMissing()
     {
         var fields = new JsonObject();
@@ -80,11 +84,11 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
 
     private async Task AgreeAsync(CancellationToken cancellation)
     {
-        await CallAsync(cancellation, "data", "describe", PathOf(tables.Files[0]), "--target", tables.Target, "--out", Schema);
+        await ReadAsync(cancellation, "describe", PathOf(tables.Files[0]), "--target", tables.Target, "--out", Schema);
         DeclareMissing();
         foreach (string file in tables.Files[1..])
         {
-            await CallAsync(cancellation, "data", "describe", PathOf(file), "--with", Schema, "--mapping", Declared, "--out", Schema);
+            await ReadAsync(cancellation, "describe", PathOf(file), "--with", Schema, "--mapping", Declared, "--out", Schema);
         }
 
         if (tables.LeftOut is not null)
@@ -100,7 +104,7 @@ internal sealed class TableStudy(OwnersTables tables, string data, string folder
     private async Task<string> MapAsync(string file, string mapping, CancellationToken cancellation)
     {
         string path = Path.Combine(folder, mapping);
-        await CallAsync(cancellation, "data", "check", PathOf(file), "--schema", Schema, "--mapping", Declared, "--out", path);
+        await ReadAsync(cancellation, "check", PathOf(file), "--schema", Schema, "--mapping", Declared, "--out", path);
         return File.Exists(path) ? $"csv:{PathOf(file)},mapping={path}" : $"csv:{PathOf(file)}";
     }
 
