@@ -34,10 +34,10 @@ SMALL_CELLS = {
     "nearly constant": "too few rows differ from the rest in '([^']*)'",
     "small cell": "a coefficient of '([^']*)' would rest on too few rows",
     "small piece": "a piece of '([^']*)' would rest on too few rows",
-    "few sites": "the outcome varies at fewer than 3 sites",
 }
 REASONS = {
     **SMALL_CELLS,
+    "few sites": "the outcome varies at fewer than 3 sites",
     "many coefficients": r"the model has \d+ coefficients",
     "collinear": "is collinear with|does not vary among the rows|is constant within each site",
     "separation": "separates the outcome|did not converge",

@@ -64,7 +64,8 @@ expect_heterogeneity <- function(cohort, design, model, shown) {
       loadings <- c(model$back[column, ] %*% parts$vectors)
       known <- parts$values > negligible
       if (sum(loadings[!known]^2) > 1e-14 * sum(loadings^2)) return(NULL)
-      c(shift = sum((loadings * c(site$score %*% parts$vectors) / parts$values)[known]), weight = 1 / sum((loadings^2 / parts$values)[known]))
+      inverse <- ifelse(known, 1 / parts$values, 0)
+      c(shift = sum(loadings * inverse * c(site$score %*% parts$vectors)), weight = 1 / sum(loadings^2 * inverse))
     }))
     if (NROW(own) < 3) next
     q <- sum(own[, "weight"] * (own[, "shift"] - weighted.mean(own[, "shift"], own[, "weight"]))^2) / dispersion
@@ -83,7 +84,8 @@ expect_proportional_hazards <- function(question, cohort, model) {
   data <- c(data, list(outcome = survival_of(cohort$rows), known = model$offset, stratum = strata_of(cohort$rows), w = model$weights))
   start <- model$coefficients[kept] * apply(model$x[, kept, drop = FALSE], 2, sd)
   tests <- cox.zph(coxph(formula, data, w, init = start, robust = FALSE, x = TRUE), question$transform)$table
-  expect_tests("proportional-hazards", cohort, c(model$design$labels[as.integer(names(terms))], "all terms"), tests[, "chisq"], tests[, "df"])
+  labels <- c(model$design$labels[as.integer(names(terms))], "all terms")
+  expect_tests("proportional-hazards", cohort, labels, tests[, "chisq"], tests[, "df"])
 }
 
 # lme4 searches without derivatives, so estimates agree within 1e-3 of a standard error, and not within 1e-6.
@@ -119,7 +121,8 @@ expect_random_intercept <- function(question, cohort, result, ratio) {
 # The question and cohort of the propensity model.
 propensity_of <- function(question, cohort) {
   cohort$rows <- transform(cohort$rows[setdiff(names(cohort$rows), c("offset", "weights"))], y = as.numeric(treated == "true"))
-  list(question = list(variables = question$variables, shape = question$propensity$shape, family = "binomial", robust = FALSE), cohort = cohort)
+  question <- list(variables = question$variables, shape = question$propensity$shape, family = "binomial", robust = FALSE)
+  list(question = question, cohort = cohort)
 }
 
 # Gives the rows their inverse probability weights, if the question has any.
@@ -151,6 +154,7 @@ expect_balance <- function(cohort, name, x, by) {
     return()
   }
   moments <- sapply(groups, function(own) with(cov.wt(own["x"], own$w, method = "ML"), c(center, cov * nrow(own) / (nrow(own) - 1))))
-  expect_rows("balance", cohort, variable = name, category = NA, group = names(groups), mean = between(moments[1, ], scale = sqrt(moments[2, ])),
-              sd = sqrt(moments[2, ]), percent = NA, smd = between(abs(diff(moments[1, ])) / sqrt(mean(moments[2, ])), scale = 0.01))
+  expect_rows("balance", cohort, variable = name, category = NA, group = names(groups), percent = NA,
+              mean = between(moments[1, ], scale = sqrt(moments[2, ])), sd = sqrt(moments[2, ]),
+              smd = between(abs(diff(moments[1, ])) / sqrt(mean(moments[2, ])), scale = 0.01))
 }
