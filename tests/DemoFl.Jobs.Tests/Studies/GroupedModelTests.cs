@@ -117,6 +117,27 @@ public sealed class GroupedModelTests : FolderTests
         Assert.Equal(0.35465, result.Column("", "groupSd")[0], 1e-5);
     }
 
+    /// <summary>Years are nearly collinear with their category's intercept, and the first site has one row of the second arm.</summary>
+    [Fact]
+    public async Task Heterogeneity_ASiteCannotEstimateOneSlope_StillTestsTheOther()
+    {
+        const string Schema = """
+            {"fields": [{"name": "arm", "type": "string", "categories": ["a", "b"]}, {"name": "year", "type": "integer"},
+              {"name": "pain", "type": "number"}]}
+            """;
+        static string[] Table(int treated) =>
+            [
+                "arm,year,pain",
+                .. Enumerable.Range(0, 30 + treated).Select(i => $"{(i < 30 ? 'a' : 'b')},{2000 + (i * 7 % 40)},{i * i % 11}"),
+            ];
+
+        var result = await new Hospitals(Folder, Schema, [Table(1), Table(20), Table(30)]).AskAsync(
+            "regression | formula=pain ~ arm / year + strata(site) | level=audited"
+        );
+
+        Assert.Equal([2], result.Column("heterogeneity", "df"));
+    }
+
     /// <summary>The same six patients have both rare categories, whose counts add up to twelve.</summary>
     [Fact]
     public async Task Merge_CategoriesOfTheSameFewPatients_DoNotBecomeOneOfTheirOwn()

@@ -1,4 +1,4 @@
-using DemoFl.Learning;
+using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -8,8 +8,8 @@ namespace DemoFl.Analytics.Studies;
 /// </summary>
 internal static class Heterogeneity
 {
-    /// <summary>This share of the pooled information makes a site's invertible if it lacks a category.</summary>
-    private const double Ridge = 1e-9;
+    /// <summary>The share of the pooled information that stands in for none, as where a site lacks a category.</summary>
+    private const double Unknown = 1e-10;
 
     /// <summary>A site with a smaller share of a coefficient's information cannot estimate it.</summary>
     private const double LeastShare = 1e-6;
@@ -17,7 +17,7 @@ internal static class Heterogeneity
     public static async Task<FittedModel> AddAsync(FittedModel model, Func<StudyRows, LikelihoodSums> sumsOf)
     {
         var (study, fit, width) = (model.Study, model.Fit, model.Fit.Columns.Length);
-        double[][] pooled = new CholeskyFactor(fit.Covariance!).Inverse();
+        var root = CreateMatrix.DenseOfRowArrays(fit.Covariance!).Cholesky().Factor;
         double[] sites = await study.SumAsync(width, rows => [.. OwnEstimates(rows).Select(own => (double)Math.Sign(own.Weight))]);
         int[] tested = [.. Enumerable.Range(0, width).Where(i => sites[i] >= Math.Max(2, study.MinSites))];
         double[] sums = await study.SumAsync(3 * tested.Length, rows =>
@@ -43,19 +43,17 @@ internal static class Heterogeneity
 
         (double Weight, double Shift)[] OwnEstimates(StudyRows rows)
         {
+            // In these directions the pooled information is 1, and the site's is diagonal: its share. That needs no matrix inverse.
             var own = sumsOf(rows);
-            var factor = new CholeskyFactor([.. own.Information.Zip(pooled, (a, b) => a.Zip(b, (x, y) => x + (Ridge * y)).ToArray())]);
-            if (factor.Dependent is not [])
-            {
-                return new (double, double)[width];
-            }
-
-            var (shifts, covariance) = (fit.Basis!.Original(factor.Solve([.. own.Score])), fit.Basis.Original(factor.Inverse()));
+            var evd = (root.Transpose() * CreateMatrix.DenseOfRowArrays(own.Information) * root).Evd(Symmetricity.Symmetric);
+            var directions = root * evd.EigenVectors;
+            var inverse = evd.D.Diagonal().Map(share => 1 / Math.Max(share, Unknown), Zeros.Include);
+            var steps = inverse.PointwiseMultiply(CreateVector.DenseOfArray<double>([.. own.Score]) * directions);
+            var original = CreateMatrix.DenseOfColumnArrays(directions.ToColumnArrays().Select(column => fit.Basis!.Original(column)));
+            var (shifts, variances) = (original * steps, original.PointwiseMultiply(original) * inverse);
             return
             [
-                .. shifts.Select(
-                    (shift, i) => model.Covariance[i][i] / covariance[i][i] > LeastShare ? (1 / covariance[i][i], shift) : (0, 0)
-                ),
+                .. shifts.Select((shift, i) => model.Covariance[i][i] / variances[i] > LeastShare ? (1 / variances[i], shift) : (0, 0)),
             ];
         }
     }
