@@ -10,8 +10,8 @@ internal static partial class StoredJob
 {
     private static JobValues WithStoredDurations(string folder, JobValues values)
     {
-        string model =
-            new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints)).Newest?.Path ?? Path.Combine(folder, LedgerModel.FileName);
+        string model = new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints)).Newest?.Path
+            ?? Path.Combine(folder, LedgerModel.FileName);
         string? task = values.HasSchema && File.Exists(model) ? OrNull(() => TaskIn(model)) : null;
         return task is not null && task == TableTask.HashedPartOf(task) ? values.WithDurationsInSeconds() : values;
 

@@ -21,7 +21,10 @@ internal static class CategoryExtension
         }
 
         // The others are declared, so that this table still fits once later owners have added categories that resemble them.
-        return wider with { Markers = [.. wider.Markers.Union(markers[false].Select(m => m.Cell).Where(m => MissingValue.Is(m)))] };
+        return wider with
+        {
+            Markers = [.. wider.Markers.Union(markers[false].Select(m => m.Cell).Where(m => MissingValue.Is(m)))],
+        };
 
         bool IsNewlyDoubtful(string marker) => MissingCodes.CouldBeCategory(marker, wider) && !MissingCodes.CouldBeCategory(marker, field);
     }

@@ -1,7 +1,6 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
-using DemoFl.Learning;
 using DemoFl.Tables;
 
 namespace DemoFl.Cli.Tests.Runs;
@@ -33,7 +32,10 @@ public sealed class StoredDurationTests : FolderTests
         var begun = StoredJob.Make(Folder["run"], values, JobFactory.Make);
         begun = isOfRelease3 ? begun with { Table = TableTask.Parse(Release3Task) } : begun;
         RunFolder.Create(Folder["run"], begun, ModelSnapshot.StartOf(begun), clip: 1).Dispose();
-        string checkpoint = Path.Combine(Directory.CreateDirectory(Folder["run", RunFiles.Checkpoints]).FullName, CheckpointSeries.NameOf(1));
+        string checkpoint = Path.Combine(
+            Directory.CreateDirectory(Folder["run", RunFiles.Checkpoints]).FullName,
+            CheckpointSeries.NameOf(1)
+        );
         CheckpointFile.Write(checkpoint, begun.Parameters, () => new float[begun.Parameters.Length], begun.Facts);
 
         var resumed = StoredJob.Make(Folder["run"], values, JobFactory.Make);

@@ -93,7 +93,8 @@ public sealed class SchemaExtensionTests : FolderTests
         Assert.All(paths, path => Assert.Empty(TableCheck.Of(path, schema).Findings));
         Assert.Contains(question, schema.Fields[0].Question, StringComparison.Ordinal);
 
-        string TableOf(int site, string[] cells) => Folder.Write($"{site}.csv", Rows.Of("stage,y", 60, i => $"{cells[i % cells.Length]},{i}"));
+        string TableOf(int site, string[] cells) =>
+            Folder.Write($"{site}.csv", Rows.Of("stage,y", 60, i => $"{cells[i % cells.Length]},{i}"));
     }
 
     private SchemaExtension Extend(string heading, int count, Func<int, FormattableString> row) =>

@@ -5,7 +5,6 @@ A new kind of question needs a function in KINDS of studies.py, and its task a f
 
 import dataclasses
 
-import numpy as np
 import pandas as pd
 
 
