@@ -39,6 +39,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private JobTerms? _job;
     private FixedColumns? _columns;
     private bool _measures;
+    private bool _onlyStreams;
     private (string Missing, string Unlisted) _metricsWarned = ("", "");
 
     /// <inheritdoc/>
@@ -88,6 +89,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
+        _onlyStreams = false;
         var request = new DescribeRequest { Party = party, Model = job.Model, Tensors = { TensorsOf(job.Tensors) } };
         request.AveragingKeys.AddRange(job.AveragingKeys);
         request.PerExample = job.Noise?.Unit == PrivacyUnit.Record;
@@ -177,10 +179,11 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     {
         var time = TrainingTime(spec.UploadDeadline);
         string key = _job?.LeastUploadTime is null ? "upload-deadline" : "deadline-cap";
-        using var call = Client.Train(Options(time, cancellation));
+        var options = Options(time, cancellation);
+        var shared = _onlyStreams ? null : new SharedExchange(() => Client.TrainShared(options), address, () => _onlyStreams = true);
         try
         {
-            return await run(new TrainerCall(call, address));
+            return await run(new TrainerCall(() => Client.Train(options), address, shared));
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && cancellation.IsCancellationRequested)
         {

@@ -8,14 +8,14 @@ using Grpc.Core;
 namespace DemoFl.Node.Trainers;
 
 /// <summary>One round's call to a trainer: W_t goes out in pieces, W_i comes back in its place, then the summary.</summary>
-internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainReply> call, TrainerAddress address)
+internal sealed class TrainerCall(
+    Func<AsyncDuplexStreamingCall<TrainRequest, TrainReply>> stream, TrainerAddress address, SharedExchange? shared = null)
 {
     /// <exception cref="TrainerException">The trainer's answer is not one that can be used.</exception>
     /// <exception cref="RpcException">The call failed.</exception>
     public async Task<TrainingResult> RunAsync(TrainHeader header, Memory<float> parameters, ParameterLayout layout, CancellationToken cancellation)
     {
-        await SendAsync(header, parameters, cancellation);
-        var summary = await ReceiveAsync(parameters, cancellation);
+        var summary = await ExchangeAsync(header, parameters, parameters, cancellation);
         RequireUpdate(summary, parameters.Span, layout);
         return ResultOf(summary);
     }
@@ -25,8 +25,7 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
     public async Task<long> SumGradientsAsync(
         TrainHeader header, Memory<float> values, ParameterLayout layout, CancellationToken cancellation)
     {
-        await SendAsync(header, values, cancellation);
-        var summary = await ReceiveAsync(values, cancellation);
+        var summary = await ExchangeAsync(header, values, values, cancellation);
         RequireUpdate(summary, values.Span, layout);
 
         // A trainer that ignores the stage returns weights, whose sensitivity is unbounded.
@@ -39,8 +38,7 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async Task<long> TrainUncheckedAsync(TrainHeader header, Memory<float> parameters, CancellationToken cancellation)
     {
-        await SendAsync(header, parameters, cancellation);
-        await ReceiveAsync(parameters, cancellation);
+        await ExchangeAsync(header, parameters, parameters, cancellation);
         return 1;
     }
 
@@ -48,8 +46,7 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async Task<TrainingResult> EvaluateAsync(TrainHeader header, ReadOnlyMemory<float> parameters, CancellationToken cancellation)
     {
-        await SendAsync(header, parameters, cancellation);
-        return ResultOf(await ReceiveAsync(Memory<float>.Empty, cancellation));
+        return ResultOf(await ExchangeAsync(header, parameters, Memory<float>.Empty, cancellation));
     }
 
     /// <summary>The first NaN or infinity, with its tensor and its index there; null if there is none.</summary>
@@ -67,7 +64,22 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
         return null;
     }
 
-    private async Task SendAsync(TrainHeader header, ReadOnlyMemory<float> parameters, CancellationToken cancellation)
+    private async Task<TrainSummary> ExchangeAsync(
+        TrainHeader header, ReadOnlyMemory<float> model, Memory<float> answer, CancellationToken cancellation)
+    {
+        if (shared is not null && await shared.TryAsync(header, model, answer, cancellation) is { } summary)
+        {
+            return summary;
+        }
+
+        using var call = stream();
+        await SendAsync(call, header, model, cancellation);
+        return await ReceiveAsync(call, answer, cancellation);
+    }
+
+    private static async Task SendAsync(
+        AsyncDuplexStreamingCall<TrainRequest, TrainReply> call, TrainHeader header, ReadOnlyMemory<float> parameters,
+        CancellationToken cancellation)
     {
         try
         {
@@ -85,7 +97,8 @@ internal sealed class TrainerCall(AsyncDuplexStreamingCall<TrainRequest, TrainRe
         }
     }
 
-    private async Task<TrainSummary> ReceiveAsync(Memory<float> parameters, CancellationToken cancellation)
+    private async Task<TrainSummary> ReceiveAsync(
+        AsyncDuplexStreamingCall<TrainRequest, TrainReply> call, Memory<float> parameters, CancellationToken cancellation)
     {
         long length = (long)parameters.Length * sizeof(float);
         long received = 0;

@@ -48,6 +48,7 @@ internal static class AccessTable
         // Of processes that owners and operators have by themselves, which nodes and servers call; never a server's.
         ["/demofl.v1.Trainer/Describe"] = new(Idle: Role.Nobody, Running: Role.Nobody),
         ["/demofl.v1.Trainer/Train"] = new(Idle: Role.Nobody, Running: Role.Nobody),
+        ["/demofl.v1.Trainer/TrainShared"] = new(Idle: Role.Nobody, Running: Role.Nobody),
         ["/demofl.v1.Strategy/Step"] = new(Idle: Role.Nobody, Running: Role.Nobody),
     }.ToFrozenDictionary(StringComparer.Ordinal);
 }

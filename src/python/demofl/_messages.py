@@ -27,16 +27,21 @@ _TRAINER = {
     ],
     "TrainHeader": [
         (1, "party", "string"), (2, "model", "string"), (3, "round", "uint64"), (4, "plan", ".LocalPlan"), (5, "tensors", ".Tensor", True),
-        (6, "byte_length", "uint64"),
+        (6, "byte_length", "uint64"), (7, "window", ".SharedWindow"),
     ],
-    "TrainRequest": [(1, "header", ".TrainHeader", False, "part"), (2, "piece", "bytes", False, "part")],
+    "SharedWindow": [(1, "process", "uint32"), (2, "file", "uint32"), (3, "name", "string"), (4, "byte_length", "uint32")],
+    "TrainRequest": [
+        (1, "header", ".TrainHeader", False, "part"), (2, "piece", "bytes", False, "part"), (3, "filled", "uint32", False, "part"),
+    ],
     "TrainSummary": [
         (1, "sample_count", "int64"), (2, "loss_sum", "double"), (3, "correct", "int64"), (4, "evaluated", "int64"),
         (5, "has_accuracy", "bool"), (6, "held_out", "bool"), (7, "metrics", ".Metric", True), (8, "in_training", "bool"),
         (9, "per_example", "bool"), (10, "accuracy_remainder", "double"), (11, "as_received", "bool"),
     ],
     "Metric": [(1, "name", "string"), (2, "sum", "double"), (3, "count", "double")],
-    "TrainReply": [(1, "piece", "bytes", False, "part"), (2, "summary", ".TrainSummary", False, "part")],
+    "TrainReply": [
+        (1, "piece", "bytes", False, "part"), (2, "summary", ".TrainSummary", False, "part"), (3, "filled", "uint32", False, "part"),
+    ],
 }
 _STRATEGY = {
     "StepHeader": [

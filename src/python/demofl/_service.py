@@ -13,7 +13,7 @@ from typing import Iterator
 import grpc
 
 from . import _messages as wire
-from . import _vectors
+from . import _transport, _vectors
 from ._failures import NoExamples, NotFinite, is_ours, reason_of
 from ._summary import summary_of
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
@@ -52,10 +52,12 @@ class TrainerService:
 
     def handlers(self) -> tuple:
         """For ``grpc.Server.add_generic_rpc_handlers``."""
+        train = grpc.stream_stream_rpc_method_handler(
+            self.train, request_deserializer=wire.TrainRequest.FromString, response_serializer=wire.TrainReply.SerializeToString)
         methods = {
             "Describe": _unary(self.describe, wire.DescribeRequest, wire.TrainerDescription),
-            "Train": grpc.stream_stream_rpc_method_handler(
-                self.train, request_deserializer=wire.TrainRequest.FromString, response_serializer=wire.TrainReply.SerializeToString),
+            "Train": train,
+            "TrainShared": train,
         }
         health = {"Check": _unary(self.check, wire.HealthCheckRequest, wire.HealthCheckResponse)}
         return (grpc.method_handlers_generic_handler(TRAINER, methods), grpc.method_handlers_generic_handler(HEALTH, health))
@@ -88,20 +90,24 @@ class TrainerService:
         first = next(requests, wire.TrainRequest())
         if first.WhichOneof("part") != "header":
             context.abort(grpc.StatusCode.INVALID_ARGUMENT, "the call must begin with a header")
-        header = first.header
-        shapes = _vectors.shapes_of(header.tensors)
         try:
-            parameters = _vectors.unpack((request.piece for request in requests), shapes)
+            with _transport.of(first.header, requests) as transport:
+                yield from self._round(first.header, transport, context)
+        except _transport.NoWindow as error:
+            context.abort(grpc.StatusCode.UNIMPLEMENTED, str(error))
         except _vectors.VectorError as error:
             context.abort(grpc.StatusCode.INVALID_ARGUMENT, str(error))
+
+    def _round(self, header, transport, context) -> Iterator:
+        shapes = _vectors.shapes_of(header.tensors)
+        parameters = yield from transport.receive(shapes)
         if header.plan.stage == "evaluation":
             yield wire.TrainReply(summary=self._evaluated(parameters, _plan_of(header, context), context))
             return
         if header.plan.stage not in ("", "gradients") and not self._measures:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, f"this trainer does not measure columns (stage '{header.plan.stage}')")
         summary, pieces = self._trained(parameters, shapes, _plan_of(header, context), context)
-        for piece in pieces:
-            yield wire.TrainReply(piece=piece)
+        yield from transport.send(pieces)
         yield wire.TrainReply(summary=summary)
 
     def _evaluated(self, parameters, plan, context):

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import collections
 import math
-from typing import Dict, Iterable, Iterator, Mapping
+import weakref
+from typing import Deque, Dict, Iterable, Iterator, Mapping, Tuple
 
 import numpy as np
 
@@ -11,6 +13,8 @@ from .trainer import Parameters, Shape
 
 PIECE_BYTES = 64 * 1024
 MAX_PARAMETERS = 1_000_000_000
+
+_spare: Deque[np.ndarray] = collections.deque(maxlen=1)
 
 
 class VectorError(ValueError):
@@ -32,13 +36,37 @@ def length_of(shapes: Mapping[str, Shape]) -> int:
     return sum(math.prod(shape) for shape in shapes.values())
 
 
-def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
-    """Writable float32 arrays over the pieces' bytes."""
+def allocate(shapes: Mapping[str, Shape]) -> Tuple[Parameters, memoryview]:
+    """Writable float32 arrays, not initialised, and the bytes of all of them."""
     length = length_of(shapes)
     if length > MAX_PARAMETERS:
         raise VectorError(f"the model has {length} parameters, more than {MAX_PARAMETERS}")
-    vector = np.empty(length, dtype="<f4")  # NumPy asks for huge pages; a bytearray takes a page fault for every 4 KiB
-    buffer, filled = vector.view(np.uint8).data, 0
+    vector = _recycled(length)
+    arrays, at = {}, 0
+    for name, shape in shapes.items():
+        count = math.prod(shape)
+        arrays[name] = vector[at:at + count].reshape(shape)
+        at += count
+    return arrays, vector.view(np.uint8).data
+
+
+def _recycled(length: int) -> np.ndarray:
+    """A vector in the memory of an earlier one that nothing refers to any more. Fresh pages cost more than filling them."""
+    try:
+        memory = _spare.pop()
+    except IndexError:
+        memory = None
+    if memory is None or len(memory) != length:
+        memory = np.empty(length, dtype="<f4")  # NumPy asks for huge pages; a bytearray takes a page fault for every 4 KiB
+    # Every view, and every tensor over a view, keeps this array alive.
+    vector = np.asarray(memory.data)
+    weakref.finalize(vector, _spare.append, memory).atexit = False
+    return vector
+
+
+def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
+    """Writable float32 arrays over the pieces' bytes."""
+    (arrays, buffer), filled = allocate(shapes), 0
     for piece in pieces:
         if filled + len(piece) > len(buffer):
             raise VectorError(f"there are more than the {len(buffer)} bytes of the model")
@@ -46,11 +74,6 @@ def unpack(pieces: Iterable[bytes], shapes: Mapping[str, Shape]) -> Parameters:
         filled += len(piece)
     if filled < len(buffer):
         raise VectorError(f"there are {filled} of the {len(buffer)} bytes of the model")
-    arrays, at = {}, 0
-    for name, shape in shapes.items():
-        count = math.prod(shape)
-        arrays[name] = vector[at:at + count].reshape(shape)
-        at += count
     return arrays
 
 

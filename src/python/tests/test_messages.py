@@ -34,6 +34,7 @@ def test_service_is_that_of_the_proto_file():
     assert TRAINER == "demofl.v1.Trainer" and "service Trainer {" in text
     assert "rpc Describe(DescribeRequest) returns (TrainerDescription)" in text
     assert "rpc Train(stream TrainRequest) returns (stream TrainReply)" in text
+    assert "rpc TrainShared(stream TrainRequest) returns (stream TrainReply)" in text
 
 
 def test_service_of_a_strategy_is_that_of_its_file():

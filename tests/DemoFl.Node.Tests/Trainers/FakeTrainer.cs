@@ -37,6 +37,9 @@ internal sealed class FakeTrainer(Answer answer) : V1.Trainer.TrainerBase, IAsyn
     /// <summary>Null for a process that serves no health.</summary>
     public ServingStatus? Health { get; init; } = ServingStatus.Serving;
 
+    /// <summary>Answers <see cref="TrainShared"/> after its header; null for a trainer that only streams.</summary>
+    public Func<TrainHeader, IServerStreamWriter<TrainReply>, Task>? Shared { get; init; }
+
     public ConcurrentQueue<TrainHeader> Headers { get; } = [];
 
     public ConcurrentQueue<DescribeRequest> Asked { get; } = [];
@@ -110,6 +113,14 @@ internal sealed class FakeTrainer(Answer answer) : V1.Trainer.TrainerBase, IAsyn
 
         Assert.Equal(header.ByteLength, (ulong)bytes.Length);
         await answer(header, MemoryMarshal.Cast<byte, float>(bytes.ToArray()).ToArray(), responseStream, context);
+    }
+
+    public override async Task TrainShared(
+        IAsyncStreamReader<TrainRequest> requestStream, IServerStreamWriter<TrainReply> responseStream, ServerCallContext context)
+    {
+        var shared = Shared ?? throw new RpcException(new Status(StatusCode.Unimplemented, ""));
+        Assert.True(await requestStream.MoveNext(context.CancellationToken));
+        await shared(requestStream.Current.Header, responseStream);
     }
 
     /// <summary>A party's view of it.</summary>
