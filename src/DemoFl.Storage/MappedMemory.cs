@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.MemoryMappedFiles;
+using System.Runtime.InteropServices;
 
 namespace DemoFl.Storage;
 
@@ -7,8 +8,11 @@ namespace DemoFl.Storage;
 /// File-backed memory, which the kernel can evict. Its elements are 32-bit so that one <see cref="Memory{T}"/> covers 8 GiB. The mapping
 /// ends when it is garbage-collected: a <see cref="Memory{T}"/> keeps it alive, and a span does not.
 /// </summary>
-internal sealed unsafe class MappedMemory : MemoryManager<float>
+internal sealed unsafe partial class MappedMemory : MemoryManager<float>
 {
+    /// <summary>MADV_HUGEPAGE.</summary>
+    private const int HugePages = 14;
+
     private readonly MemoryMappedViewAccessor _view;
     private readonly int _length;
 
@@ -18,6 +22,11 @@ internal sealed unsafe class MappedMemory : MemoryManager<float>
         _length = checked((int)((file.Length + sizeof(float) - 1) / sizeof(float)));
         using var mapping = MemoryMappedFile.CreateFromFile(file, null, 0, access, HandleInheritability.None, leaveOpen: true);
         _view = mapping.CreateViewAccessor(0, 0, access);
+        if (OperatingSystem.IsLinux() && access == MemoryMappedFileAccess.ReadWrite)
+        {
+            // Fewer page faults, which cost more than the writing itself. A kernel may ignore the advice.
+            _ = Advise(Start, (nuint)file.Length, HugePages);
+        }
 
         // Dead mappings hold disk space, of which the collector knows nothing.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
@@ -75,4 +84,7 @@ internal sealed unsafe class MappedMemory : MemoryManager<float>
     public override void Unpin() { }
 
     protected override void Dispose(bool disposing) => _view.Dispose();
+
+    [LibraryImport("libc", EntryPoint = "madvise")]
+    private static partial int Advise(void* start, nuint length, int advice);
 }

@@ -62,7 +62,7 @@ internal sealed class ServerOptions
     {
         Description =
             "Memory for uploaded vectors, in MiB. The excess spills to an encrypted file in the run folder. "
-            + "A model of 16 MiB or more always spills, unless this is above the default.",
+            + "A model of 16 MiB or more gets at most 256 MiB, unless this is above the default.",
         DefaultValueFactory = _ => 1024,
     };
 

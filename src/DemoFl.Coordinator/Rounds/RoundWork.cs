@@ -21,6 +21,7 @@ public sealed class RoundWork(
     private SubjectState _state = CommitRecords.StateOf(progress, job);
     private RoundOrder? _committed;
     private Aggregate? _closing = progress.ClosingSum;
+    private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
     private Clipping? _clipping;
 
@@ -82,7 +83,8 @@ public sealed class RoundWork(
         var closed = vectors.Close(round);
         Enqueue(() =>
         {
-            _closing = null;
+            _release?.End();
+            (_closing, _release) = (null, null);
             closed?.Dispose();
             durable.Forget(round);
             return ValueTask.CompletedTask;
@@ -98,12 +100,24 @@ public sealed class RoundWork(
 
     private async Task<CoordinatorInput> CloseAsync(CoordinatorEffect.PrepareClosing effect, IReadOnlyList<ReceivedVector> uploads, UploadSum? sum)
     {
+        if (_release?.End() == true)
+        {
+            // Sums of an earlier attempt are in it.
+            sum?.Restart();
+        }
+
+        _release = null;
         _closing = sum is null ? Aggregate.OfUploads(effect.Spec, uploads) : await sum.OfAsync(uploads);
 
         // A calibration is of no use after a restart: parties keep their updates only while they stay connected.
         if (effect is { Leaders: not null, Spec: not RoundSpec { Purpose: RoundPurpose.Calibration } } && _closing is RingAggregate ring)
         {
             await durable.KeepAsync(effect, ring);
+        }
+
+        if (_closing is RingAggregate masked)
+        {
+            vectors.AddSumsTo(effect.Spec.Round, _release = new Release(effect.Attempt, masked.Vector));
         }
 
         return new CoordinatorInput.ClosingPrepared(effect.Spec.Round, effect.Attempt);
@@ -113,14 +127,25 @@ public sealed class RoundWork(
     {
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
         var step = _subject.Take(_state, order, _closing!.Plus(sums).Over(parties));
+        var (best, received) = (Task.CompletedTask, Model);
         if (step.State is TrainingState { History: { Measured: { } measured } history } && history.MeasuredRound != order.Round)
         {
-            // The parties evaluated the model that they received. It is saved before the commit replaces it.
-            durable.Consider(history.MeasuredRound, Model, measured);
+            // The parties evaluated the model that they received. It is saved beside the checkpoint, before the commit replaces it.
+            best = HeavyWork.OnThreadOfItsOwn(() => durable.Consider(history.MeasuredRound, received, measured));
         }
 
         var model = new ModelSnapshot(step.State, Model);
-        await durable.CommitAsync(CommitRecords.Of(order.Round, parties, step, job), effect.Intersection, model, (step.State as TrainingState)?.Moments);
+        try
+        {
+            var record = CommitRecords.Of(order.Round, parties, step, job);
+            await durable.CommitAsync(record, effect.Intersection, model, (step.State as TrainingState)?.Moments, best);
+        }
+        finally
+        {
+            // Nothing may still write to the folder when a failure ends the run.
+            await best.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
         Progress = _subject.ProgressOf(step.State);
         return new CoordinatorInput.CommitDone(order.Round, model.Hash, step.Totals, _subject.Next(step.State)) { Notice = step.Notice };

@@ -22,8 +22,16 @@ public static class CheckpointFile
         var all = Safetensors.ForLoaders(metadata);
         all.Remove(Digest);
         all[Schema] = SchemaVersion.ToString(CultureInfo.InvariantCulture);
-        all[Digest] = DigestOf(layout, values(), all);
-        DurableFile.Write(path, stream => Safetensors.Write(stream, layout, values(), all));
+        var digest = HeavyWork.OnThreadOfItsOwn(() => DigestOf(layout, values(), all));
+        DurableFile.Write(path, stream =>
+        {
+            // The values are hashed while they are written. The digest then replaces a placeholder of its length.
+            var written = new Dictionary<string, string>(all) { [Digest] = new('0', 2 * SHA256.HashSizeInBytes) };
+            Safetensors.Write(stream, layout, values(), written);
+            written[Digest] = digest.GetAwaiter().GetResult();
+            stream.Position = sizeof(ulong);
+            stream.Write(SafetensorsHeader.Encode(layout, written));
+        });
         GC.KeepAlive(values);
     }
 

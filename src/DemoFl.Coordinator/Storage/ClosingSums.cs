@@ -17,8 +17,9 @@ internal sealed class ClosingSums(string folder)
     {
         string name = NameOf(round);
         List<ReadOnlyMemory<byte>> chunks = [.. sum.Chunks, lanes.Memory];
+        var hash = HeavyWork.OnThreadOfItsOwn(() => Blob.HashOf(chunks));
         DurableFile.Write(Path.Combine(folder, name), stream => chunks.ForEach(chunk => stream.Write(chunk.Span)));
-        return (name, Blob.HashOf(chunks));
+        return (name, hash.GetAwaiter().GetResult());
     }
 
     /// <summary>Likewise a sum that another process saved.</summary>

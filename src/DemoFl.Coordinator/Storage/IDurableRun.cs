@@ -28,6 +28,14 @@ public interface IDurableRun
     /// <summary>Keeps the model of a round and the server optimiser's state, then the commit itself.</summary>
     ValueTask CommitAsync(RoundCommittedRecord record, PartySet intersection, ModelSnapshot model, Moments? moments);
 
+    /// <summary>Likewise, while other work is under way that must be durable before the commit is.</summary>
+    internal async ValueTask CommitAsync(
+        RoundCommittedRecord record, PartySet intersection, ModelSnapshot model, Moments? moments, Task before)
+    {
+        await before;
+        await CommitAsync(record, intersection, model, moments);
+    }
+
     /// <summary>Records the end of the run before nodes hear of it, for hosts whose peers need it.</summary>
     ValueTask KeepEndAsync(string reason) => ValueTask.CompletedTask;
 

@@ -52,6 +52,13 @@ public sealed class JournaledRun(RunFolder folder, Job job) : IDurableRun
         return ValueTask.CompletedTask;
     }
 
+    ValueTask IDurableRun.CommitAsync(
+        RoundCommittedRecord record, PartySet intersection, ModelSnapshot model, Moments? moments, Task before)
+    {
+        folder.Commit(record, model, moments, before);
+        return ValueTask.CompletedTask;
+    }
+
     public void Consider(Round round, ModelSnapshot model, Judgement judged) => folder.Best.Consider(round, job, model, judged);
 
     public void Forget(Round round) => folder.ForgetClosing(round.Value);

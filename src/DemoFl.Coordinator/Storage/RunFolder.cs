@@ -155,7 +155,11 @@ public sealed class RunFolder : IDisposable
     }
 
     /// <summary>Makes the model of a committed round and the optimiser's state durable, then the commit itself.</summary>
-    public void Commit(RoundCommittedRecord record, Job job, ModelSnapshot model, Moments? moments = null)
+    public void Commit(RoundCommittedRecord record, Job job, ModelSnapshot model, Moments? moments = null) =>
+        Commit(record, model, moments, Task.CompletedTask);
+
+    /// <summary>Likewise, and the commit also waits for other work.</summary>
+    internal void Commit(RoundCommittedRecord record, ModelSnapshot model, Moments? moments, Task before)
     {
         record.Checkpoint = _contents.Save(record.Round, model);
         if (moments is not null)
@@ -163,6 +167,7 @@ public sealed class RunFolder : IDisposable
             (record.Moments, record.MomentsHash) = (_contents.Save(record.Round, moments), Field.Of(moments.Hash));
         }
 
+        before.GetAwaiter().GetResult();
         Append(new JournalRecord { RoundCommitted = record });
         NewestCheckpoint = _contents.PathOfState(record.Checkpoint);
         KeepNoMore();

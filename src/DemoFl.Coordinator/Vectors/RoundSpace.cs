@@ -8,16 +8,18 @@ internal sealed class RoundSpace(VectorMemory memory, string spillPath) : IDispo
 {
     private readonly List<MemoryBuffer> _buffers = [];
     private SpillFile? _spill;
+    private long _taken;
 
-    /// <summary>Whether every vector spills, whatever the budget.</summary>
-    public bool SpillsAll { get; init; }
+    /// <summary>The most bytes in memory, whatever the budget.</summary>
+    public long MaxBytes { get; init; } = long.MaxValue;
 
     public IVectorBuffer Allocate(long length)
     {
-        if (!SpillsAll && length <= Array.MaxLength && memory.TryTake((int)length) is { } bytes)
+        if (_taken + length <= MaxBytes && length <= Array.MaxLength && memory.TryTake((int)length) is { } bytes)
         {
             var buffer = new MemoryBuffer(bytes);
             _buffers.Add(buffer);
+            _taken += length;
             return buffer;
         }
 

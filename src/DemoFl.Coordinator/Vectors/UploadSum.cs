@@ -8,14 +8,13 @@ namespace DemoFl.Coordinator.Vectors;
 public sealed class UploadSum
 {
     private readonly Lazy<RingAggregate> _added;
-    private readonly RunningSum<ReceivedVector> _sum;
+    private volatile RunningSum<ReceivedVector> _sum;
 
     public UploadSum(RoundOrder spec)
     {
         // Allocated off the loop, and after the previous round has let go of its sum.
         _added = new(() => new RingAggregate(spec));
-        _sum = new RunningSum<ReceivedVector>(
-            vector => _added.Value.Plus([vector]), vector => _added.Value.Minus(vector), HeavyWork.OnThreadOfItsOwn);
+        _sum = Empty();
     }
 
     /// <summary>Begins with a complete vector, which will probably be in the sum. The task never fails.</summary>
@@ -28,4 +27,15 @@ public sealed class UploadSum
         await _sum.MakeAsync(vectors);
         return _added.Value;
     }
+
+    /// <summary>Begins again from zero, because the caller has changed the sum that it was given.</summary>
+    internal void Restart()
+    {
+        _added.Value.Vector.Clear();
+        _added.Value.Lanes.Clear();
+        _sum = Empty();
+    }
+
+    private RunningSum<ReceivedVector> Empty() =>
+        new(vector => _added.Value.Plus([vector]), vector => _added.Value.Minus(vector), HeavyWork.OnThreadOfItsOwn);
 }

@@ -22,7 +22,7 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
             _open?.Dispose();
             var space = new RoundSpace(_memory, Path.Combine(spillFolder, $"round-{spec.Round}.bin"))
             {
-                SpillsAll = spec is RoundSpec && VectorMemory.SpillsAll(spec.Length, _memory.Total),
+                MaxBytes = VectorMemory.AllowanceOf(spec, _memory.Total),
             };
             _open = new OpenRound(spec, space);
         }
@@ -36,6 +36,18 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
             {
                 _open.Sums.Clear();
                 _open.Releasing = (attempt, leaders);
+            }
+        }
+    }
+
+    /// <summary>Has the leaders' sums of an attempt added as they arrive, instead of kept. Call it before they are accepted.</summary>
+    internal void AddSumsTo(Round round, Release release)
+    {
+        lock (_gate)
+        {
+            if (_open?.Spec.Round == round)
+            {
+                _open.Release = release;
             }
         }
     }
@@ -93,7 +105,8 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
             var vectors = isSum ? open.Sums : open.Uploads;
             if (!vectors.TryGetValue(sender, out var vector))
             {
-                vectors[sender] = vector = new ReceivedVector(open.Space.Allocate(byteLength), header.Lanes.ToByteArray(), nonceHash);
+                var buffer = isSum && open.Release?.Attempt.Number == key.Attempt ? open.Release.Open() : open.Space.Allocate(byteLength);
+                vectors[sender] = vector = new ReceivedVector(buffer, header.Lanes.ToByteArray(), nonceHash);
             }
 
             return vector.Matches(header.Lanes.Span, nonceHash)
@@ -190,6 +203,8 @@ public sealed class VectorIntake(long memoryBudgetBytes, string spillFolder) : I
         public Dictionary<NodeId, ReceivedVector> Sums { get; } = [];
 
         public (Attempt Attempt, LeaderSet Leaders)? Releasing { get; set; }
+
+        public Release? Release { get; set; }
 
         public long ByteLength => spec.LongByteLength;
 

@@ -11,6 +11,8 @@ internal sealed class VectorMemory(long totalBytes)
 {
     public const long DefaultBytes = 1L << 30;
 
+    private const long SpareBytes = 128L << 20;
+
     private readonly Lock _gate = new();
     private readonly Stack<byte[]> _spares = [];
     private long _taken;
@@ -20,8 +22,14 @@ internal sealed class VectorMemory(long totalBytes)
     /// <summary>Bytes that are out.</summary>
     public long Taken => Interlocked.Read(ref _taken);
 
-    /// <summary>Whether all vectors of a model spill. A large model's do, unless the budget was raised above the default.</summary>
-    public static bool SpillsAll(int parameters, long budget) => LargeVectors.IsLarge(parameters) && budget <= DefaultBytes;
+    /// <summary>
+    /// The most bytes of a round's vectors in memory. Unless the budget was raised above the default, a large model's get only what keeps
+    /// the server below twice the model plus 300 MB. An accumulator of 64-bit words takes both models, and the process itself 100 MB.
+    /// </summary>
+    public static long AllowanceOf(RoundOrder order, long budget) =>
+        order is not RoundSpec || !LargeVectors.IsLarge(order.Length) || budget > DefaultBytes ? long.MaxValue
+        : order is { IsInRing: true, RingBits: <= 32 } ? Math.Min(SpareBytes + ((long)order.Length * sizeof(float)), 2 * SpareBytes)
+        : SpareBytes;
 
     /// <summary>An array of that length, whatever is in it; null when the budget does not hold it.</summary>
     public byte[]? TryTake(int length)

@@ -77,6 +77,29 @@ public sealed class RoundWorkTests : IDisposable
     }
 
     [Fact]
+    public async Task PrepareClosing_AfterPartOfALeadersSum_HasNoTraceOfIt()
+    {
+        var spec = Upload();
+        _work.PrepareClosing(Closing(spec), PostAsync);
+        await _work.FinishAsync();
+        string file = Directory.GetFiles(_folder["closing"]).Single();
+        byte[] first = File.ReadAllBytes(file);
+        _vectors.AcceptSums(spec.Round, Attempt.First, Leaders);
+        var released = _vectors.Accept(Some.Node(0), Some.Header(32, kind: V1.VectorKind.Sum, attempt: 1));
+        released.Append([1, 2, 3, 4, 5]);
+        var sum = _vectors.SumOfUploads(spec.Round)!;
+        var uploads = _vectors.UploadsOf(spec.Round, Some.Parties(0, 1));
+        Assert.Equal(5, (await sum.OfAsync(uploads)).Vector.SignedAt(1));
+
+        _work.PrepareClosing(Closing(spec) with { Attempt = new Attempt(2) }, PostAsync);
+        await _work.FinishAsync();
+        released.Append([6, 7, 8]);
+
+        Assert.Equal(first, File.ReadAllBytes(file));
+        Assert.Equal(new byte[32], (await sum.OfAsync(uploads)).Vector.Bytes.ToArray());
+    }
+
+    [Fact]
     public async Task PrepareClosing_OfATamperedSpillFile_FailsTheRoundAndNotTheServer()
     {
         var spec = Upload();

@@ -26,6 +26,21 @@ public sealed class RunFolderTests : FolderTests
     }
 
     [Fact]
+    public void Commit_WhenTheWorkBesideItFails_IsNotJournaled()
+    {
+        using (var folder = RunFolder.Create(Folder.Path, Job, Start, 0.5))
+        {
+            folder.Append(RoundOpened(1));
+            var record = new V1.RoundCommittedRecord { Round = 1 };
+            Assert.Throws<IOException>(() => folder.Commit(record, Changed(1), moments: null, Task.FromException(new IOException())));
+        }
+
+        var (resumed, progress) = RunFolder.Resume(Folder.Path, Job, Start);
+        resumed.Dispose();
+        Assert.Null(progress.LastCommit);
+    }
+
+    [Fact]
     public void Resume_AfterCommits_HasTheLastModelAndTheHighestNumbers()
     {
         var committed = Changed(2);

@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Vectors;
+using DemoFl.Sharing;
 
 namespace DemoFl.Coordinator.Tests.Vectors;
 
@@ -40,6 +41,48 @@ public sealed class VectorBufferTests
         buffer.Read((offset, bytes) => pieces.Add((offset, bytes.Length)));
 
         Assert.Equal([(0, SpillFile.SegmentBytes), (SpillFile.SegmentBytes, 16)], pieces);
+    }
+
+    [Theory]
+    [InlineData(RingWidth.Bits16)]
+    [InlineData(RingWidth.Bits32)]
+    [InlineData(RingWidth.Bits64)]
+    public void Release_InPiecesThatSplitWords_AddsTheWholeVectors(RingWidth ring)
+    {
+        var (sum, expected, random) = (new RingVector(ring, 100), new RingVector(ring, 100), new Random(1));
+        var release = new Release(Attempt.First, sum);
+        foreach (byte[] vector in Uploaded.RandomVectors(2, 3, sum.ByteLength))
+        {
+            expected.AddAt(0, vector);
+            for (var buffer = release.Open(); buffer.Written < vector.Length;)
+            {
+                buffer.Append(vector.AsSpan(buffer.Written, Math.Min(random.Next(1, 30), vector.Length - buffer.Written)));
+            }
+        }
+
+        Assert.Equal(expected.Bytes.ToArray(), sum.Bytes.ToArray());
+    }
+
+    [Theory]
+    [InlineData(Layout.Masked, 32, 25_000_000, 2)]
+    [InlineData(Layout.Masked, 32, 100_000_000, 0)]
+    [InlineData(Layout.Masked, 64, 25_000_000, 0)]
+    [InlineData(Layout.Plain, 32, 25_000_000, 1)]
+    public void AllowanceOf_ALargeModel_HoldsTheUploadsThatFitTheBound(Layout layout, int ring, int parameters, int uploads)
+    {
+        var spec = Some.Spec(layout, parameters, ring);
+
+        Assert.Equal(uploads, VectorMemory.AllowanceOf(spec, VectorMemory.DefaultBytes) / spec.LongByteLength);
+    }
+
+    [Fact]
+    public void Allocate_BeyondTheRoundsAllowance_Spills()
+    {
+        using var folder = new TemporaryFolder();
+        using var space = new RoundSpace(new VectorMemory(1000), folder["spill/round-1.bin"]) { MaxBytes = 100 };
+
+        Assert.IsType<MemoryBuffer>(space.Allocate(60));
+        Assert.IsType<SpillBuffer>(space.Allocate(60));
     }
 
     [Fact]
