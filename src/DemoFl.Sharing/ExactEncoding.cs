@@ -110,7 +110,7 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
         var isNonNegative = new bool[tensors.Count];
         for (int t = 0; t < tensors.Count; t++)
         {
-            isNonNegative[t] = !after[tensors[t]].ContainsAnyExceptInRange(0, float.MaxValue);
+            isNonNegative[t] = NonNegative.All(after[tensors[t]]);
         }
 
         var wide = WideLanes(lanes).ToDictionary();
@@ -135,7 +135,7 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
             FixedPoint.EncodeAt(old, trained, count, encoding, random, words, offset, dithering: magnitudes[t] > 0 ? dither : null);
             if (isNonNegative[t])
             {
-                KeepNonNegative(old, count * encoding.UnitsPerValue, words, offset);
+                NonNegative.Keep(old, count * encoding.UnitsPerValue, words, offset);
             }
         }
     }
@@ -185,21 +185,6 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
         }
 
         return limits;
-    }
-
-    /// <summary>
-    /// In a tensor without negative values, rounds up wherever rounding down would pass zero. The mean then has none either: a negative
-    /// variance would turn a model's output into NaN.
-    /// </summary>
-    private static void KeepNonNegative(ReadOnlySpan<float> before, double scale, RingVector words, int offset)
-    {
-        for (int i = 0; i < before.Length; i++)
-        {
-            if (before[i] > 0 && words.SignedAt(offset + i) is var units && units < -before[i] * scale)
-            {
-                words.SetAt(offset + i, units + 1);
-            }
-        }
     }
 
     /// <summary>

@@ -165,7 +165,7 @@ public static class FixedPoint
     }
 
     // Words of 64 bits are more than a double holds, and a register's are the wire's on a little-endian host alone.
-    private static bool FitsBlocks(RingWidth ring) =>
+    internal static bool FitsBlocks(RingWidth ring) =>
         Vector128.IsHardwareAccelerated && BitConverter.IsLittleEndian && ring != RingWidth.Bits64;
 
     private static void RequireShape(RingVector vector, Encoding encoding, int length, string name)

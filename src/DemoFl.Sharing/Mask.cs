@@ -14,6 +14,9 @@ public static class Mask
     // Small enough for the first-level cache and the stack, large enough to amortise a call into the platform's AES.
     private const int PieceSize = 4096;
 
+    // Small enough for the second-level cache, large enough to amortise a key's expansion.
+    private const int CachedBytes = 256 * 1024;
+
     /// <summary>vector += PRG_vector(seed), lanes += PRG_lanes(seed).</summary>
     /// <param name="seed">The seed, of one party, slot and round.</param>
     /// <param name="vector">The vector, any ring and length.</param>
@@ -34,6 +37,23 @@ public static class Mask
         Lanes.RequireShape(lanes);
         Apply(seed.VectorKey, vector, subtract: true);
         Apply(seed.LanesKey, lanes, subtract: true);
+    }
+
+    /// <summary>Subtracts the masks of all seeds and hashes the result, in one pass over the vector's memory.</summary>
+    internal static void SubtractAll(ReadOnlySpan<MaskSeed> seeds, RingVector vector, RingVector lanes, IncrementalHash? hash)
+    {
+        Lanes.RequireShape(lanes);
+        for (long offset = 0; offset < vector.LongByteLength;)
+        {
+            var chunk = vector.ChunkFrom(offset).Span;
+            var part = chunk[..Math.Min(chunk.Length, CachedBytes)];
+            foreach (var seed in seeds) ApplyAt(seed.VectorKey, vector.Ring, offset, part, subtract: true);
+            hash?.AppendData(part);
+            offset += part.Length;
+        }
+
+        foreach (var seed in seeds) Apply(seed.LanesKey, lanes, subtract: true);
+        hash?.AppendData(lanes.Bytes);
     }
 
     /// <summary>By the processor's AES: each block of keystream goes from the registers into the words.</summary>

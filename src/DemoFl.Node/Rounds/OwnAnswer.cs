@@ -25,9 +25,10 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
 
     /// <summary>Encodes the answer and subtracts its masks. Allowed once: reusing the nonce would make a two-time pad.</summary>
     /// <param name="shares">One seed per leader that gets a share; none in plain mode.</param>
+    /// <param name="isHashed">Whether the hash will be needed. It is cheaper in the same pass.</param>
     /// <exception cref="NonFiniteUpdateException">Training diverged.</exception>
     /// <exception cref="InvalidOperationException">It is written already.</exception>
-    public PreparedUpdate Mask(IEnumerable<MaskSeed> shares)
+    public PreparedUpdate Mask(IEnumerable<MaskSeed> shares, bool isHashed = false)
     {
         if (_isWritten)
         {
@@ -38,11 +39,8 @@ internal sealed class OwnAnswer(RoundOrder order, PartyAnswer answer, SpareVecto
         var vector = answer.TakeVector(spares, order.IsInRing ? (RingWidth)order.RingBits : RingWidth.Bits32, order.Length);
         var lanes = new RingVector(RingWidth.Bits64, order.LaneCount);
         answer.Write(vector, lanes);
-        foreach (var seed in shares)
-        {
-            Sharing.Mask.Subtract(seed, vector, lanes);
-        }
-
-        return new PreparedUpdate(vector, lanes, spares);
+        using var hash = isHashed ? IncrementalHash.CreateHash(HashAlgorithmName.SHA256) : null;
+        Sharing.Mask.SubtractAll([.. shares], vector, lanes, hash);
+        return new PreparedUpdate(vector, lanes, spares, hash is null ? null : new Hash256(hash.GetHashAndReset()));
     }
 }

@@ -4,9 +4,9 @@ using DemoFl.Sharing;
 namespace DemoFl.Node.Rounds;
 
 /// <summary>A party's update of one round as it leaves: encoded and masked, and kept as those bytes until the round closes.</summary>
-internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareVectors spares)
+internal sealed class PreparedUpdate(RingVector vector, RingVector lanes, SpareVectors spares, Hash256? hash = null)
 {
-    private readonly Lazy<Hash256> _hash = new(() => Blob.HashOf([.. vector.Chunks, lanes.Memory]));
+    private readonly Lazy<Hash256> _hash = new(() => hash ?? Blob.HashOf([.. vector.Chunks, lanes.Memory]));
 
     /// <summary>What travels: ring words, or float32 in the plain layout.</summary>
     public RingVector Words => vector;

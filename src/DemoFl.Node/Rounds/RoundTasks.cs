@@ -347,12 +347,7 @@ internal sealed class RoundTasks(
 
     private static bool Keeps(RoundOrder spec, LeaderSet leaders, Slot slot, Nonce nonce) => spec.Delivery.KeeperOf(nonce, leaders) == slot;
 
-    private PreparedUpdate Masked(OwnAnswer answer, MaskSeed[] seeds)
-    {
-        var update = answer.Mask(seeds);
-        _ = options.Record is null ? default : update.Hash;
-        return update;
-    }
+    private PreparedUpdate Masked(OwnAnswer answer, MaskSeed[] seeds) => answer.Mask(seeds, isHashed: options.Record is not null);
 
     /// <summary>
     /// The masked update, which may leave now: the round counts, and the vector is written down, before its first byte does. Null where it could not be masked; the

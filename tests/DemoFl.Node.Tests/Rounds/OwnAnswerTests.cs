@@ -71,6 +71,23 @@ public sealed class OwnAnswerTests
         Assert.NotEqual(plain.Lanes.ToArray(), masked.Lanes.ToArray());
     }
 
+    [Fact]
+    public async Task Mask_OfSeveralParts_IsUndoneByEachMaskAndHashesWhatLeaves()
+    {
+        var spec = Some.Spec(dimension: 150_001);
+        using MaskSeed first = new(new byte[MaskSeed.Size]), second = new([.. Enumerable.Repeat<byte>(7, MaskSeed.Size)]);
+
+        var update = new OwnAnswer(spec, new ExactAnswer(new long[spec.Length]), new SpareVectors()).Mask([first, second], isHashed: true);
+
+        Assert.Equal(Hash256.Of([.. update.Words.Bytes, .. update.Lanes.Span]), update.Hash);
+        var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
+        lanes.AddAt(0, update.Lanes.Span);
+        Mask.Add(first, update.Words, lanes);
+        Mask.Add(second, update.Words, lanes);
+        Assert.Equal(-1, update.Words.Bytes.IndexOfAnyExcept<byte>(0));
+        Assert.Equal(-1, lanes.Bytes.IndexOfAnyExcept<byte>(0));
+    }
+
     /// <summary>Rounding differs each time: the difference of two encodings under one mask would be of the update alone.</summary>
     [Fact]
     public async Task Mask_ASecondTime_IsRefused()
