@@ -1,5 +1,6 @@
-"""Wall time of a round and peak memory, end to end: the same PyTorch client under DemoFl and under Flower. Linux only.
+"""Time of a round and peak memory, end to end: the same PyTorch client under DemoFl and under Flower. Linux only.
 
+The setups take turns. A ratio compares the median rounds of one turn, and its quartiles are over the turns.
 Run it with a Python that has flwr, torch and psutil. The variable DEMOFL names the program; by default it is the demofl on the PATH.
 Every process listens on loopback only, and Flower's telemetry and update check are off.
 """
@@ -13,7 +14,6 @@ import shlex
 import shutil
 import signal
 import socket
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -38,11 +38,12 @@ components = { serverapp = "bench_app:server_app", clientapp = "bench_app:client
 
 
 class Processes(contextlib.AbstractContextManager):
-    """One setup's processes. Samples the sum of their memory while it waits, and ends them all on exit."""
+    """One setup's processes. Samples their memory and CPU time while it waits, and ends them all on exit."""
 
     def __init__(self, folder, **settings):
         self.folder, self.parties, self.rounds = pathlib.Path(folder), settings["parties"], settings["rounds"]
         self.rounds_file, self.peak, self._started = self.folder / "rounds", np.zeros(2), []
+        self._cpu, self._cpu_samples = {}, []
         self.rounds_file.touch()
         self._environment = {
             **os.environ, "FLWR_TELEMETRY_ENABLED": "0", "FLWR_DISABLE_UPDATE_CHECK": "1", "FLWR_HOME": folder, "OMP_NUM_THREADS": "1",
@@ -66,8 +67,13 @@ class Processes(contextlib.AbstractContextManager):
                 with contextlib.suppress(psutil.NoSuchProcess):
                     memory = process.memory_info()
                     total += memory.rss, memory.rss - memory.shared
+                    self._cpu[process.pid] = sum(process.cpu_times()[:2])
+            self._cpu_samples.append((time.time(), sum(self._cpu.values())))
             self.peak = np.maximum(self.peak, total)
             time.sleep(0.1)
+
+    def cpu_seconds(self, begin, end):
+        return np.diff(np.interp([begin, end], *zip(*self._cpu_samples)))[0]
 
     def flower_rounds(self):
         self.wait_until(lambda: self.rounds_file.read_text().count("\n") > self.rounds)
@@ -158,29 +164,54 @@ def superlink(run):
 SETUPS = {"demofl": (demofl, 2), "start-server": (start_server, 2), "superlink": (superlink, 0), "secagg-plus": (superlink, 0)}
 
 
+def measure(name, parameters, arguments, models):
+    """One turn of a setup: its median round, its CPU seconds per round, and its peak resident and anonymous MB."""
+    setup, warm_ups = SETUPS[name]
+    settings = dict(parameters=parameters, parties=arguments.parties, rounds=warm_ups + arguments.rounds)
+    with tempfile.TemporaryDirectory(prefix="fl-") as folder, Processes(folder, secagg=name == "secagg-plus", **settings) as run:
+        times, sample = setup(run)
+    np.testing.assert_allclose(sample, models.setdefault(run.rounds, sample), atol=2e-5, err_msg="the setups' models differ")
+    return np.median(np.diff(times)[warm_ups:]), run.cpu_seconds(times[warm_ups], times[-1]) / arguments.rounds, *run.peak / 1e6
+
+
+def unavoidable(parameters, parties):
+    """Prints the time of the work that no secure round can do without."""
+    settings = json.dumps(dict(parameters=parameters, parties=parties, secagg=False))
+    environment = {**os.environ, "BENCH_SETTINGS": settings, "OMP_NUM_THREADS": "1", "FLWR_TELEMETRY_ENABLED": "0"}
+    subprocess.run([sys.executable, HERE / "unavoidable.py"], env=environment, check=True)
+
+
+def spread(values):
+    low, median, high = np.percentile(values, [25, 50, 75])
+    return f"{median:.3g} ({low:.3g} to {high:.3g})" if len(values) > 1 else f"{median:.3g}"
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parameters", type=int, nargs="+", default=[1_000_000, 25_000_000])
     parser.add_argument("--only", nargs="+", choices=SETUPS, default=list(SETUPS))
     parser.add_argument("--parties", type=int, default=3)
-    parser.add_argument("--rounds", type=int, default=3, help="timed rounds")
+    parser.add_argument("--rounds", type=int, default=3, help="timed rounds of a turn")
+    parser.add_argument("--turns", type=int, default=1, help="runs of each setup")
     arguments = parser.parse_args()
-    if min(arguments.parameters) < 1000 or arguments.parties < 3 or arguments.rounds < 1:
-        parser.error("use at least 1000 parameters, 3 parties and 1 round")
+    if min(arguments.parameters) < 1000 or arguments.parties < 3 or arguments.rounds < 1 or arguments.turns < 1:
+        parser.error("use at least 1000 parameters, 3 parties, 1 round and 1 turn")
     sys.path.insert(0, str(PACKAGE))
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    print("| Parameters | Setup | Round, s: median (range) | Peak resident, MB | Peak anonymous, MB |\n|---|---|---|---|---|")
     for parameters in arguments.parameters:
-        models = {}
-        for name in arguments.only:
-            setup, warm_ups = SETUPS[name]
-            settings = dict(parameters=parameters, parties=arguments.parties, rounds=warm_ups + arguments.rounds)
-            with tempfile.TemporaryDirectory(prefix="fl-") as folder, Processes(folder, secagg=name == "secagg-plus", **settings) as run:
-                times, sample = setup(run)
-            seconds = np.diff(times)[warm_ups:]
-            print(f"| {parameters:,} | {name} | {statistics.median(seconds):.3g} ({min(seconds):.3g} to {max(seconds):.3g}) "
-                  f"| {run.peak[0] / 1e6:,.0f} | {run.peak[1] / 1e6:,.0f} |", flush=True)
-            np.testing.assert_allclose(sample, models.setdefault(run.rounds, sample), atol=2e-5, err_msg="the setups' models differ")
+        models, taken = {}, {name: [] for name in arguments.only}
+        for turn in range(arguments.turns):
+            for name in arguments.only[::-1 if turn % 2 else 1]:
+                taken[name].append(measure(name, parameters, arguments, models))
+                print(f"turn {turn + 1}, {name}: {taken[name][-1][0]:.3g} s", file=sys.stderr)
+        print("| Parameters | Setup | Round, s (quartiles) | DemoFl's ratio | CPU-s a round | Peak resident, MB | Peak anonymous, MB |")
+        print("|---|---|---|---|---|---|---|")
+        for name, turns in taken.items():
+            seconds, cpu, resident, anonymous = np.transpose(turns)
+            ratio = spread(np.transpose(taken["demofl"])[0] / seconds) if name != "demofl" and "demofl" in taken else ""
+            print(f"| {parameters:,} | {name} | {spread(seconds)} | {ratio} | {np.median(cpu):.3g} "
+                  f"| {max(resident):,.0f} | {max(anonymous):,.0f} |", flush=True)
+        unavoidable(parameters, arguments.parties)
 
 
 if __name__ == "__main__":
