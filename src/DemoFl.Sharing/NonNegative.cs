@@ -6,7 +6,7 @@ using DemoFl.Sharing.Registers;
 
 namespace DemoFl.Sharing;
 
-/// <summary>Keeps the mean of tensors without negative values free of them: a negative variance would turn a model's output into NaN.</summary>
+/// <summary>Keeps the mean of non-negative tensors non-negative: a negative variance would turn a model's output into NaN.</summary>
 internal static class NonNegative
 {
     /// <summary>Whether none of these finite values is below zero.</summary>

@@ -55,7 +55,8 @@ def seconds(work):
 
 def main():
     # A party and a leader each expand the mask that they share. A party gets the model, and sends its update.
-    steps = {"training": (train, PARTIES), "masks": (mask, 2 * PARTIES * LEADERS), "loopback": (copy, 2 * PARTIES), "durable write": (write, 1)}
+    steps = {
+        "training": (train, PARTIES), "masks": (mask, 2 * PARTIES * LEADERS), "loopback": (copy, 2 * PARTIES), "durable write": (write, 1)}
     taken = {name: count * statistics.median(seconds(work) for _ in range(REPEATS)) for name, (work, count) in steps.items()}
     parts = ", ".join(f"{name} {value:.3g}" for name, value in taken.items())
     print(f"\nUnavoidable at {SETTINGS['parameters']:,} parameters, one step after another: {sum(taken.values()):.3g} s ({parts}).\n")

@@ -75,6 +75,7 @@ public sealed class OwnAnswerTests
     public async Task Mask_OfSeveralParts_IsUndoneByEachMaskAndHashesWhatLeaves()
     {
         var spec = Some.Spec(dimension: 150_001);
+        spec = spec with { Encoding = spec.Encoding with { RingBits = 64 } };
         using MaskSeed first = new(new byte[MaskSeed.Size]), second = new([.. Enumerable.Repeat<byte>(7, MaskSeed.Size)]);
 
         var update = new OwnAnswer(spec, new ExactAnswer(new long[spec.Length]), new SpareVectors()).Mask([first, second], isHashed: true);
