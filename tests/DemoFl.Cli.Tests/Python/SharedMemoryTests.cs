@@ -44,7 +44,18 @@ public sealed class SharedMemoryTests : FolderTests
         foreach (int length in (int[])[100, Window - 1, Window, Window + 1, 2 * Window, (2 * Window) + 5])
         {
             var plan = new TrainingPlan(TrainingPlan.ExternalModel, length, 1, 1, 0.1, 0, 0, 7);
-            var spec = new RoundSpec(default, new Round(1), default, Layout.Masked, default!, plan, [], 3, TimeSpan.FromMinutes(10), default);
+            var spec = new RoundSpec(
+                default,
+                new Round(1),
+                default,
+                Layout.Masked,
+                default!,
+                plan,
+                [],
+                3,
+                TimeSpan.FromMinutes(10),
+                default
+            );
             var tensors = new ParameterLayout([new TensorShape("b", [3]), new TensorShape("w", [length - 3])]);
             var job = new JobTerms(plan.Model, default, 0, tensors, Layout.Masked, 3, 3);
             Assert.Null(await trainer.ObjectionAsync(job, CancellationToken.None));
