@@ -8,11 +8,12 @@
 
 A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.scikit`, :mod:`demofl.arrays`. :func:`serve`
 offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a :class:`Strategy` replaces the
-server's step.
+server's step. :func:`partition` splits a dataset for an experiment.
 """
 
 from . import scaling, trees
 from .local import describe, run
+from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
@@ -23,6 +24,6 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 
 __all__ = [
     "AddressError", "Error", "Evaluation", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob", "Result", "Round", "Server",
-    "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "run", "scaling", "serve", "start",
-    "trees",
+    "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "run", "scaling",
+    "serve", "start", "trees",
 ]

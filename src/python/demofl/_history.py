@@ -9,8 +9,11 @@ from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Sequence, T
 from ._program import Event
 from ._seeding import GENERATORS
 
-Callback = Callable[[int, Dict[str, float]], object]
+Callback = Callable[..., object]
 Listener = Callable[[Event], object]
+
+TESTED = "tested.jsonl"
+"""The file in a run's folder with the results of a function given as ``evaluate=``."""
 
 
 class History:
@@ -56,19 +59,39 @@ class Watcher:
         if text and kind in ("warning", "preparationLimited"):
             self.message(text)
         elif self._progress and text and kind != "waitingForNodes":
-            print(text, flush=True)
+            self._show(event, text)
         if self._on_event is not None:
             with GENERATORS:
                 self._on_event(event)
-        for step, metrics in self._history.add(event).items():
-            for callback in self._callbacks:
-                with GENERATORS:
-                    callback(step, dict(metrics))
+        self._report(event, self._history.add(event))
 
     @staticmethod
     def message(line: str) -> None:
         """Warnings are shown even without progress."""
         print(line, file=sys.stderr, flush=True)
+
+    def _show(self, event: Event, text: str) -> None:
+        print(text, flush=True)
+
+    def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
+        self._call(self._callbacks, added)
+
+    @staticmethod
+    def _call(callbacks: Sequence[Callback], added: Dict[int, Dict[str, float]]) -> None:
+        for step, metrics in added.items():
+            for callback in callbacks:
+                with GENERATORS:
+                    callback(step, dict(metrics))
+
+
+def checkpoint_of(row: Event) -> str:
+    """A committed round's file in the run's folder. Files are numbered by protocol rounds."""
+    return f"checkpoints/round-{row['round']:06}.safetensors"
+
+
+def step_of(row: Event) -> int:
+    """The step of the model that a round committed."""
+    return row["progress"]["done"] if "progress" in row else row["round"]
 
 
 def _metrics_of(event: Event) -> Iterator[Tuple[int, str, Mapping[str, Any]]]:
@@ -76,8 +99,10 @@ def _metrics_of(event: Event) -> Iterator[Tuple[int, str, Mapping[str, Any]]]:
     tested = {"loss": event.get("loss"), "accuracy": event.get("accuracy")}
     if kind == "evaluated":
         yield event["trainingRounds"], "val_", {**tested, **named}
+    elif kind == "tested":
+        yield event["step"], "", named
     elif kind == "round" and not event.get("stage"):
-        step = event["progress"]["done"] if "progress" in event else event["round"]
+        step = step_of(event)
         reported = {"loss": event.get("trainingLoss"), "accuracy": event.get("trainingAccuracy"), **named}
         is_before = event.get("validation") or event.get("asReceived")
         yield step - 1 if is_before else step, "val_" if event.get("validation") else "train_", reported

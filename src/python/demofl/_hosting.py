@@ -10,16 +10,18 @@ import tempfile
 import threading
 import time
 from pathlib import Path
-from typing import Any, Callable, List, Optional, Tuple
+from typing import Any, Callable, Iterator, List, Optional, Tuple
 
 import grpc
 
 from . import _frames
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
+from ._program import POLL_SECONDS
 from ._seeding import Seeded
 from ._service import TrainerService
 from ._settings import is_path
+from ._strategy_service import StrategyService
 from .errors import Error
 from .flower import FlowerTrainer
 from .serving import Server, _listen
@@ -55,6 +57,7 @@ class Host(contextlib.ExitStack):
         self._turn = None if parallel else threading.RLock()
         self._accept_failures = accept_failures
         self.failures: List[Tuple[str, str, Exception]] = []  # party, step and exception
+        self._strategy_failures: List[Exception] = []
         self._numbers = itertools.count(1)
         self._deadline = 0.0
 
@@ -76,6 +79,22 @@ class Host(contextlib.ExitStack):
         self.callback(self._stop, server, turn)
         return f"trainer:{server.address}"
 
+    def offer_strategy(self, strategy: Any) -> str:
+        """The address for the job key ``strategy``. An exception in its step always ends the run."""
+        if isinstance(strategy, type) or not callable(getattr(strategy, "step", None)):
+            raise TypeError(f"strategy= takes an object with step(model, mean, round), or an address, not a {type(strategy).__name__}")
+        return self.enter_context(_listen(_HostedStrategy(strategy, self._strategy_failures.append), self._address())).address
+
+    @contextlib.contextmanager
+    def turn(self) -> Iterator[None]:
+        """Keeps trainers that take turns from running. One that has failed holds its turn until the run ends, so this raises then."""
+        with contextlib.ExitStack() as stack:
+            if self._turn is not None:
+                while not self._turn.acquire(timeout=POLL_SECONDS):
+                    self.check()
+                stack.callback(self._turn.release)
+            yield
+
     def table(self, data: Any) -> str:
         if is_path(data):
             return os.fspath(data)
@@ -89,6 +108,8 @@ class Host(contextlib.ExitStack):
         """Raises if a trainer has failed, unless failures are accepted."""
         for name, what, error in self.failures:
             raise Error(f"The trainer of {name} failed ({what}): {reason_of(error)}") from error
+        for error in self._strategy_failures:
+            raise Error(f"The strategy failed: {reason_of(error)}") from error
 
     def __exit__(self, *failure: Any) -> None:  # type: ignore[override]
         """A trainer's own ``__exit__`` cannot suppress a run's failure."""
@@ -108,6 +129,17 @@ class Host(contextlib.ExitStack):
         if len(os.fsencode(path)) > _MAX_SOCKET_PATH:
             path = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-", dir="/tmp")), path.name)
         return f"unix:{path}"
+
+
+class _HostedStrategy(StrategyService):
+    """Hands a failure to the caller instead of the log."""
+
+    def __init__(self, strategy: Any, record: Callable[[Exception], None]) -> None:
+        super().__init__(strategy)
+        self._record = record
+
+    def _failed(self, number: int, error: Exception) -> None:
+        self._record(error)
 
 
 class _HostedService(TrainerService):

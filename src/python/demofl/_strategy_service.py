@@ -51,9 +51,12 @@ class StrategyService:
                 pieces = _vectors.pack(self._strategy.step(model, mean, round_), shapes)
                 summary = _memory_of(round_)
             except Exception as error:  # the user's code may raise anything
-                _log.error("the step of round %d failed", round_.number, exc_info=error)
+                self._failed(round_.number, error)
                 context.abort(grpc.StatusCode.INTERNAL, reason_of(error))
         yield from itertools.chain((wire.StepReply(piece=piece) for piece in pieces), [wire.StepReply(summary=summary)])
+
+    def _failed(self, number: int, error: Exception) -> None:
+        _log.error("the step of round %d failed", number, exc_info=error)
 
 
 def _round_of(header: Any) -> Round:

@@ -13,18 +13,21 @@ from pathlib import Path
 from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence, Union
 
 from . import _settings
+from ._experiment import Evaluator, Experiment
 from ._history import Callback, Listener, Watcher
 from ._hosting import Host, is_table
 from ._program import FOLLOW, Process, ask
 from ._settings import JobLike, PathLike
 from .errors import Error
 from .results import Result
+from .strategy import Strategy
 
 
 def run(
     parties: Union[Iterable[Any], Mapping[str, Any], int, None] = None, job: JobLike = None, *, folder: Optional[PathLike] = None,
     resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
-    parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, **settings: Any,
+    parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, verbose: bool = False,
+    evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None, **settings: Any,
 ) -> Result:
     """Runs a job with a server and a node process per party, and the same protocol as across machines. Raises :class:`Error`.
 
@@ -38,9 +41,10 @@ def run(
     resume
         Continue the run in ``folder`` after its last committed round.
     progress
-        Print a line per round.
+        Print a progress bar and the metrics of each round, numbered as in :attr:`Result.history`.
     callbacks
-        Functions ``callback(round, metrics)``, which get each value of :attr:`Result.history` as soon as it is known.
+        Functions ``callback(round, metrics)``, which get each value of :attr:`Result.history` as soon as it is known. One with a
+        parameter ``model`` is called once after each training round instead, with the global model's arrays and its metrics so far.
     on_event
         A function that gets each event of ``demofl run --json`` as a dict.
     parallel
@@ -49,6 +53,13 @@ def run(
         A trainer's exception only drops its party from that round, as across machines. By default it ends the run.
     options
         Other options of ``demofl run``, such as ``{"http_port": 8080}``.
+    verbose
+        Also print the protocol's events: terms, leaders, and each round's parties, time and bytes.
+    evaluate
+        A function ``evaluate(model)`` that gets the global model's arrays after each training round, and returns a dict of numbers for
+        the history. It replaces the server's evaluation. True or False is the job key.
+    strategy
+        A :class:`Strategy`, which computes each next model in this process; or the address of one.
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame, and
         ``start`` a dict of arrays. By default, the first trainer's ``save_start(path)`` writes the start model.
@@ -59,7 +70,10 @@ def run(
     """
     if resume and folder is None:
         raise ValueError("resume=True needs the folder= of the run to continue")
-    keys, watcher = _settings.keys_of(job, settings), Watcher(progress, callbacks, on_event)
+    keys = _settings.keys_of(job, {**settings, "evaluate": evaluate, "strategy": strategy})
+    evaluator = keys["evaluate"] if callable(keys.get("evaluate")) else None
+    if evaluator is not None:
+        keys["evaluate"] = False
     if isinstance(parties, numbers.Integral):
         keys["parties"], parties = parties, None
     named = _named(parties)
@@ -67,7 +81,9 @@ def run(
     is_own = folder is None or not place.exists()
     place.mkdir(parents=True, exist_ok=True)
     try:
-        with watcher.entered(), contextlib.ExitStack() as afterwards, Host(parallel=parallel, accept_failures=accept_failures) as host:
+        with contextlib.ExitStack() as afterwards, Host(parallel=parallel, accept_failures=accept_failures) as host:
+            watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
+            afterwards.enter_context(watcher.entered())
             arguments = [f"--party={name}={host.offer(data, name, i, len(named))}" for i, (name, data) in enumerate(named.items())]
             _require_separate(host.trainers, parallel)
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
@@ -80,9 +96,13 @@ def run(
                 keys = {**host.trainers[0].job_defaults(), **keys}
             if "data" in keys:
                 keys["data"] = host.table(keys["data"])
+            if not isinstance(keys.get("strategy", ""), str):
+                keys["strategy"] = host.offer_strategy(keys["strategy"])
             if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
                 _save_default_start(host.trainers[0], job, place)
-            arguments += _settings.flags({**(options or {}), "folder": place, "resume": bool(resume)})
+            if resume:
+                watcher.catch_up()
+            arguments += _settings.flags({**watcher.options(options or {}), "folder": place, "resume": bool(resume)})
             _follow(["run", *_settings.job_arguments(job, keys, place), *arguments, *FOLLOW], host, watcher, place, accept_failures)
             result = Result(place)
             for trainer in host.trainers:

@@ -12,7 +12,7 @@ from pathlib import Path, PureWindowsPath
 from typing import Any, Dict, Iterable, List, Optional, Sequence
 
 from . import safetensors
-from ._history import History
+from ._history import TESTED, History, checkpoint_of, step_of
 from ._hosting import Host
 from ._program import ask
 from ._settings import PathLike, path_of
@@ -63,6 +63,19 @@ class Result:
         path = self.model_path
         return safetensors.load(str(path)) if path and path.suffix == ".safetensors" else None
 
+    def checkpoint(self, round: int) -> Parameters:
+        """The model's tensors after ``round``, as :attr:`history` counts. Raises KeyError if the run has not kept that checkpoint."""
+        return safetensors.load(str(self.checkpoint_path(round)))
+
+    def checkpoint_path(self, round: int) -> Path:
+        """The file of :meth:`checkpoint`. Its name has the protocol's round number, which evaluations and repeats also raise."""
+        kept = self._checkpoints()
+        if round not in kept:
+            raise KeyError(
+                f"there is no checkpoint of round {round}; this result has {', '.join(map(str, kept)) or 'none'}. "
+                "A run keeps every one with options={'keep_checkpoints': 'all'}")
+        return kept[round]
+
     def state_dict(self, best: bool = False) -> Dict[str, Any]:
         """The final or the best model as PyTorch tensors, without the ``_orig_mod.`` that ``torch.compile`` adds to names.
 
@@ -84,11 +97,12 @@ class Result:
 
         The columns ``train_*`` and ``val_*`` are the parties' loss, accuracy and named metrics in training and on their validation data.
         ``loss`` and ``accuracy`` are those of the server's test set, or for trees of the held-out rows.
+        The metrics of a function given as ``evaluate=`` have its own names.
         """
         history = History()
         kinds = {"rounds": "round", "evaluations": "evaluated"}
         events = [{**row, "event": kind} for key, kind in kinds.items() for row in self.report.get(key) or []]
-        for event in sorted(events, key=lambda event: event["round"]):
+        for event in [*sorted(events, key=lambda event: event["round"]), *self._tested()]:
             history.add(event)
         names = list(dict.fromkeys(name for metrics in history.steps.values() for name in metrics))
         return _table(["round", *names], ([step, *map(metrics.get, names)] for step, metrics in sorted(history.steps.items())))
@@ -144,6 +158,13 @@ class Result:
             with out.open(encoding="utf-8-sig", newline="") as file:
                 columns, *rows = csv.reader(file)
         return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
+
+    def _checkpoints(self) -> Dict[int, Path]:
+        paths = [(step_of(row), self.folder / checkpoint_of(row)) for row in self.report.get("rounds") or []]
+        return {step: path for step, path in paths if path.is_file()}
+
+    def _tested(self) -> List[Dict[str, Any]]:
+        return [json.loads(line) for line in self._read(TESTED).splitlines()]
 
     def _warn_of_questions(self) -> Result:
         """Issues a warning for each column of this result that has an open question, at the line that called the package."""

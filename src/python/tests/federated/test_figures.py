@@ -20,7 +20,7 @@ def party(examples, percent, fraction):
 def test_accuracy_is_the_weighted_mean_in_the_parties_unit(tmp_path, capsys):
     parties = [party(50, 90.5, 0.123), party(25, 84.0, 0.456), party(7, 0.9, 0.011), party(0, 0.0, 0.0)]
 
-    result = demofl.run(parties, start={"w": np.ones(1)}, rounds=2, folder=tmp_path / "run")
+    result = demofl.run(parties, start={"w": np.ones(1)}, rounds=2, folder=tmp_path / "run", verbose=True)
 
     history, printed = result.history.set_index("round"), capsys.readouterr().out
     assert history["val_accuracy"][2] == pytest.approx((50 * 90.5 + 25 * 84 + 7 * 0.9) / 82, abs=1e-9)

@@ -40,7 +40,7 @@ def test_interrupted_then_resumed_gives_the_weighted_mean(tmp_path, capsys):
         demofl.run({name: Stepper(i, interrupt) for i, name in enumerate(names)}, job, folder="run", callbacks=[lambda *_: shown.set()])
     assert processes_in(tmp_path) == []
     printed = capsys.readouterr()
-    assert "3/3 parties" in printed.out and "resume=True" in printed.err
+    assert "round 0/3 [" in printed.out and "resume=True" in printed.err
 
     trainers = {name: Stepper(i) for i, name in enumerate(names)}
     result = demofl.run(trainers, job, folder="run", resume=True, progress=False, callbacks=[lambda *call: seen.append(call)])
@@ -113,7 +113,7 @@ def test_wrong_arguments(given, more, words):
 
 @pytest.mark.skipif(not hasattr(os, "pidfd_open"), reason="needs Linux")
 def test_killed_caller_takes_the_federation_with_it(tmp_path):
-    script = "import demofl; demofl.run(3, model='softmax', rounds=100000)"
+    script = "import demofl; demofl.run(3, model='softmax', rounds=100000, verbose=True)"
     with subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE, env={**os.environ, "TMPDIR": str(tmp_path)}) as caller:
         assert b"server on" in caller.stdout.readline()
         caller.kill()

@@ -1,0 +1,132 @@
+"""Follows a local run: prints progress by the history's rounds, and gives each global model to the caller's functions."""
+
+from __future__ import annotations
+
+import contextlib
+import inspect
+import json
+import re
+import time
+from pathlib import Path
+from typing import Any, Callable, ContextManager, Dict, Mapping, Optional, Sequence
+
+from . import safetensors
+from ._history import TESTED, Listener, Watcher, checkpoint_of
+from ._program import Event
+from ._seeding import GENERATORS
+from .errors import Error
+from .results import Result
+from .trainer import Parameters
+
+Evaluator = Callable[[Parameters], Mapping[str, Any]]
+
+_BAR = 20
+_OLDER_CHECKPOINTS = 2
+_ROUTINE = frozenset((
+    "listening", "leadersSeated", "keysReady", "calibrated", "leaderLost", "reorganising", "replaced", "resumed", "tenureOver",
+    "roundTakenUp", "round", "evaluated"))
+
+
+class Experiment(Watcher):
+    """``turn`` gives a context in which no trainer uses a shared module."""
+
+    def __init__(
+        self, progress: bool, verbose: bool, callbacks: Sequence[Any], on_event: Optional[Listener], evaluate: Optional[Evaluator],
+        folder: Path, turn: Callable[[], ContextManager[Any]],
+    ) -> None:
+        super().__init__(progress or verbose, callbacks, on_event)
+        self._verbose, self._evaluate, self._folder, self._turn = verbose, evaluate, folder, turn
+        self._model_callbacks = [callback for callback in self._callbacks if _takes_model(callback)]
+        self._older: Optional[int] = None
+        self._began = time.monotonic()
+        self._done, self._total, self._unit, self._printed = 0, 0, "round", 0
+
+    def options(self, given: Mapping[str, Any]) -> Dict[str, Any]:
+        """The program's options. The server does not wait for this process, which therefore deletes the checkpoints that it has read."""
+        options = {name.replace("-", "_"): value for name, value in given.items() if value is not None}
+        older = str(options.get("keep_checkpoints", _OLDER_CHECKPOINTS))
+        if (self._evaluate is not None or self._model_callbacks) and older.isdecimal():
+            self._older, options["keep_checkpoints"] = int(older), "all"
+        return options
+
+    def catch_up(self) -> None:
+        """Before a resume, evaluates the models that were committed while the run was being interrupted."""
+        if self._evaluate is not None and (self._folder / "report.json").exists():
+            result = Result(self._folder)
+            tested = {event["step"] for event in result._tested()}
+            for step, checkpoint in result._checkpoints().items():
+                if step > 0 and step not in tested:
+                    self._test(self._evaluate, step, checkpoint)
+
+    def _show(self, event: Event, text: str) -> None:
+        if self._verbose or not (event.get("event") in _ROUTINE or event.get("overflow")):
+            # Calibrations, evaluations and repeats also take one of these numbers.
+            super()._show(event, re.sub(r"^(WARNING: )?round +(?=\d)", r"\1protocol round ", text))
+
+    def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
+        progress = event.get("progress") if event.get("event") == "round" else None
+        checkpoint = None
+        if progress and progress["done"] > self._done:
+            self._done, self._total, self._unit = progress["done"], progress["total"], progress["unit"]
+            checkpoint = self._folder / checkpoint_of(event)
+            if self._evaluate is not None and (tested := self._test(self._evaluate, self._done, checkpoint)):
+                added.setdefault(self._done, {}).update(tested)
+            if not added:
+                self._print(self._done, {})
+        for step, metrics in sorted(added.items()):
+            self._print(step, metrics)
+        if event.get("event") == "finished" and self._printed < self._done:
+            self._print(self._done, {})
+        self._call([callback for callback in self._callbacks if not any(callback is other for other in self._model_callbacks)], added)
+        if checkpoint is not None:
+            for callback in self._model_callbacks:
+                with self._turn(), GENERATORS:
+                    callback(self._done, dict(self._history.steps.get(self._done, {})), model=self._load(checkpoint))
+        if progress:
+            self._prune(event["round"])
+
+    def _test(self, evaluate: Evaluator, step: int, checkpoint: Path) -> Dict[str, float]:
+        with self._turn(), GENERATORS:
+            metrics = evaluate(self._load(checkpoint))
+        try:
+            numbers = {name: float(value) for name, value in metrics.items() if value is not None}
+        except (AttributeError, TypeError, ValueError, RuntimeError):
+            raise TypeError("evaluate= must return a dict of numbers, such as {'accuracy': 0.9}") from None
+        if not all(isinstance(name, str) and name != "round" for name in numbers):
+            raise ValueError("evaluate= must name its metrics with strings other than 'round'")
+        event = {"event": "tested", "step": step, "metrics": numbers}
+        with (self._folder / TESTED).open("a", encoding="utf-8") as file:
+            file.write(json.dumps(event) + "\n")
+        return self._history.add(event).get(step, {})
+
+    @staticmethod
+    def _load(checkpoint: Path) -> Parameters:
+        if not checkpoint.is_file():
+            raise Error("This job has no model of tensors. Leave out evaluate= and the callbacks' parameter model.", 2)
+        return safetensors.load(str(checkpoint))
+
+    def _prune(self, last: int) -> None:
+        if self._older is None:
+            return
+        for series in ("checkpoints", "moments"):
+            files = {int(path.stem[len("round-"):]): path for path in (self._folder / series).glob("round-*[0-9].safetensors")}
+            for number in sorted(number for number in files if number <= last)[:-1 - self._older]:
+                with contextlib.suppress(OSError):
+                    files[number].unlink()
+
+    def _print(self, step: int, metrics: Mapping[str, float]) -> None:
+        self._printed = max(self._printed, step)
+        if self._progress:
+            total = max(self._total, step, 1)
+            bar = ("#" * (_BAR * step // total)).ljust(_BAR, "-")
+            figures = "".join(f"  {name} {value:.4g}" for name, value in metrics.items())
+            print(f"{self._unit} {step:{len(str(total))}}/{total} [{bar}] {time.monotonic() - self._began:.0f} s{figures}", flush=True)
+
+
+def _takes_model(callback: Any) -> bool:
+    """Not if the callback has bound the parameter to a value of its own, as in ``lambda round, metrics, model=net: ...``."""
+    try:
+        parameter = inspect.signature(callback).parameters.get("model")
+    except (TypeError, ValueError):
+        return False
+    return parameter is not None and (parameter.default is None or parameter.default is parameter.empty)
