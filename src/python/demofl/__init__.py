@@ -6,9 +6,9 @@
 :func:`run` runs a federation on this machine. Across machines, each data owner calls :func:`join`, and an analyst submits jobs through
 :func:`connect`. All three start the program ``demofl``, which does the masking and the networking.
 
-A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.scikit`, :mod:`demofl.arrays`. :func:`serve`
-offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a :class:`Strategy` replaces the
-server's step. :func:`partition` splits a dataset for an experiment.
+A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.lightning`, :mod:`demofl.scikit`,
+:mod:`demofl.arrays`. :func:`serve` offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a
+:class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment.
 """
 
 from . import scaling, trees

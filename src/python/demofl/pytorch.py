@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-import dataclasses
 import logging
-import math
+import warnings
 from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Sequence, Tuple, Union
 
 import numpy as np
@@ -23,7 +22,8 @@ from ._torch.optimizers import OptimizerFactory as OptimizerFactory
 from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
-from ._torch.state import ModuleState, array_of, is_continuous, listed, spelling
+from ._torch.state import ModuleState, array_of, is_continuous, spelling
+from ._torch.steps import Scheduler, Steps
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan, Shape, Update
 
 Loss = Callable[[Any, Any], torch.Tensor]
@@ -66,6 +66,12 @@ class PyTorchTrainer:
         Functions ``metric(output, target)`` that give a batch's ``(sum, count)``, by name; :func:`dice` is one.
     schedule
         ``schedule(plan)`` gives the round's learning rate.
+    steps
+        The optimiser steps of a round, in place of the job's ``epochs``. The data is reshuffled whenever it runs out.
+    max_grad_norm
+        Clips each step's gradient to this L2 norm. This is no differential privacy.
+    scheduler
+        ``scheduler(optimizer)`` or ``scheduler(optimizer, plan)`` makes a round's learning rate scheduler, which steps after every batch.
     local
         Tensors that never leave this party: names of tensors or submodules, with shell wildcards, or module classes.
     local_path
@@ -89,13 +95,20 @@ class PyTorchTrainer:
     A module that has a :class:`Scaling` named ``scaling`` also measures the columns of its inputs, where a federation standardizes them.
     """
 
+    _calls_training_step = False
+
     def __init__(
         self, model: torch.nn.Module, dataset: Data, loss: Optional[Loss], *, optimizer: Union[OptimizerFactory, type] = sgd,
         holdout: Optional[Data] = None, device: str = "cpu", correct: Callable[[Any, Any], int] = count_correct,
         metrics: Optional[Mapping[str, Metric]] = None, schedule: Optional[Callable[[Plan], float]] = None, local: Patterns = (),
         local_path: Optional[str] = None, shared: Patterns = (), collate_fn: Optional[Collate] = None, forward: Optional[Forward] = None,
-        reduction: Optional[str] = None, sample_count: Optional[int] = None,
+        reduction: Optional[str] = None, sample_count: Optional[int] = None, steps: Optional[int] = None,
+        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None,
     ) -> None:
+        if hasattr(model, "training_step") and not self._calls_training_step:
+            warnings.warn(
+                "PyTorchTrainer ignores the module's training_step and optimisers; use demofl.lightning.LightningTrainer", stacklevel=2)
+        self._steps = Steps(steps, max_grad_norm, schedule, scheduler)
         if collate_fn is not None and all(data is None or isinstance(data, DataLoader) for data in (dataset, holdout)):
             raise ValueError("collate_fn= does not apply to a DataLoader; give it to the DataLoader itself")
         if sample_count is not None and sample_count < 1:
@@ -110,7 +123,7 @@ class PyTorchTrainer:
         objective = Objective(loss, reduction, None if correct is count_correct else correct, metrics or {})
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
-        self._optimizer, self._schedule, self._sample_count = factory_of(optimizer, schedule is not None), schedule, sample_count
+        self._optimizer, self._sample_count = factory_of(optimizer, schedule is not None), sample_count
         self._is_uncoupled = self._has_lost_examples = False
         self.standardizes = isinstance(getattr(model, "scaling", None), Scaling)
         self.evaluates = holdout is not None
@@ -130,21 +143,20 @@ class PyTorchTrainer:
                         self._is_uncoupled = True
             except ValueError as error:
                 raise JobRefused(str(error)) from error
-            _warn_of_omissions(selection, own)
+            selection.warn_of_omissions(own)
             return shapes
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """One round of local training, or the columns' statistics before it."""
         if plan.stage != "training":
             return scaling.measure(parameters, self._features(plan), plan)
-        plan = self._scheduled(plan)
+        plan = self._steps.scheduled(plan)
         with self._modes.training(), self._local.training(plan), self._dataset.seeded(plan):
             selection, own = self._load(parameters)
             validation = None if self._holdout is None else self._validate(self._holdout, plan)
             shared = [parameter for name, parameter in selection.state.parameters.items() if name not in selection.local]
             with selection.guard_absent(own):
-                optimizer = self._optimizer(self.model.parameters(), plan)
-                seen, count = self._loop.train(self._dataset, optimizer, shared, plan, measure=validation is None)
+                seen, count = self._fit(shared, plan, measure=validation is None)
             state = ModuleState(self.model)
             arrays = [array.copy() if name in selection.local else state.trained(name, array) for name, array in own.items()]
         trained = dict(zip(parameters, arrays))
@@ -183,7 +195,7 @@ class PyTorchTrainer:
             selection = self._selection()
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
-            _warn_of_omissions(selection, selection.default())
+            selection.warn_of_omissions(selection.default())
             selection.save_start(path)
 
     def load_result(self, parameters: Parameters) -> None:
@@ -204,10 +216,10 @@ class PyTorchTrainer:
 
     def _require_per_example(self, selection: Selection, names: Collection[str]) -> int:
         """The dataset's size. Raises ValueError unless this trainer can run DP-SGD."""
-        if self._optimizer is not sgd or self._schedule is not None or self._sample_count is not None:
+        if self._optimizer is not sgd or self._steps != Steps() or self._sample_count is not None:
             raise ValueError(
-                "with differential privacy per record the server takes the step, so optimizer=, schedule= and sample_count= do not apply; "
-                "leave them out, and set lr and server-optimizer in the job")
+                "with differential privacy per record the server takes the step, so optimizer=, schedule=, scheduler=, steps=, "
+                "max_grad_norm= and sample_count= do not apply; leave them out, and set lr and server-optimizer in the job")
         require_separable(selection, names)
         return self._dataset.population()
 
@@ -223,15 +235,13 @@ class PyTorchTrainer:
 
     def _validate(self, holdout: Source, plan: Plan) -> Evaluation:
         with self._modes.evaluation(), holdout.seeded(plan):
-            return self._loop.evaluate(holdout, plan)
+            return self._measure(holdout, plan)
 
-    def _scheduled(self, plan: Plan) -> Plan:
-        if self._schedule is None:
-            return plan
-        rate = float(self._schedule(plan))
-        if not 0 <= rate < math.inf:
-            raise ValueError(f"schedule= gave the learning rate {rate} at index {plan.index}; it must be finite and 0 or more")
-        return dataclasses.replace(plan, learning_rate=rate)
+    def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
+        return self._loop.train(self._dataset, self._optimizer(self.model.parameters(), plan), shared, plan, self._steps, measure)
+
+    def _measure(self, holdout: Source, plan: Plan) -> Evaluation:
+        return self._loop.evaluate(holdout, plan)
 
     def _features(self, plan: Plan) -> np.ndarray:
         """The inputs of the scaling layer, whatever form the batches have."""
@@ -284,17 +294,3 @@ def load(model: torch.nn.Module, parameters: Parameters, *, strict: bool = True)
     selection, parameters = Selection(model), spelling(parameters, model)
     selection.check_result({name: array.shape for name, array in parameters.items()}, strict)
     selection.state.write(parameters)
-
-
-def _warn_of_omissions(selection: Selection, names: Collection[str]) -> None:
-    state = selection.state
-    known = set(state.parameters.values())
-    hidden = [name for name, parameter in state.model.named_parameters() if parameter.requires_grad and parameter not in known]
-    for message, omitted in {
-        "not averaged, so every party must load the same values (shared= adds finite tensors to a start file): %s":
-            [name for name in selection.absent(names) if not name.endswith("num_batches_tracked")],
-        "not tensors of state_dict(), so they stay local: %s": [name for name in state.objects + hidden if name not in selection.local],
-        "local, but listed by the job, so this party reports no change in them: %s": [name for name in names if name in selection.local],
-    }.items():
-        if omitted:
-            _log.warning(message, listed(omitted))

@@ -7,6 +7,7 @@ import copy
 from typing import Any, Callable, Iterator, List, Mapping, NamedTuple, Optional
 
 import torch
+from torch.nn.modules.batchnorm import _BatchNorm
 from torch.utils.data import BatchSampler, DataLoader, IterableDataset, RandomSampler, SequentialSampler, TensorDataset, default_collate
 
 from .._failures import NoExamples
@@ -14,6 +15,8 @@ from .._seeding import seed_of
 from ..trainer import Plan
 
 Collate = Callable[[List[Any]], Any]
+
+_SEED_MASK = (1 << 63) - 1
 
 
 class Batch(NamedTuple):
@@ -43,6 +46,19 @@ class Source:
             yield batch
         if empty:
             raise NoExamples(f"the {self._role} is empty: it gave no batch; check drop_last, and that __iter__ restarts for every epoch")
+
+    def batch_count(self, size: int, drop_single: bool) -> Optional[int]:
+        """The batches of an :class:`Epoch`; None if the data does not tell."""
+        data = self._data
+        if self._indexed:
+            count = len(data)
+        elif isinstance(data, DataLoader) and (count := _drawn(data)):
+            batches: Any = data.batch_sampler
+            size = batches.batch_size
+            count -= count % size if batches.drop_last else 0
+        else:
+            return None
+        return -(-count // size) - (drop_single and count > size and count % size == 1)
 
     def sample_count(self, seen: int) -> int:
         """The party's weight, given the examples ``seen`` in one epoch. Oversampling does not raise it above the dataset's length."""
@@ -122,6 +138,15 @@ class Epoch:
                 pending.append(batch)
             else:
                 yield batch
+
+
+def shuffler_of(plan: Plan) -> torch.Generator:
+    """The server knows the seed, so it gets a generator of its own: owners may draw DP noise from the global one."""
+    return torch.Generator().manual_seed(plan.seed & _SEED_MASK)
+
+
+def trains_batch_norm(model: torch.nn.Module) -> bool:
+    return any(isinstance(module, _BatchNorm) and module.training for module in model.modules())
 
 
 def to_device(value: Any, device: str) -> Any:

@@ -7,7 +7,6 @@ from typing import Iterator, Mapping, Optional
 
 import torch
 
-from ..pytorch import _warn_of_omissions
 from ..trainer import Parameters, Plan, Shape
 from .local import LocalState
 from .modes import Modes
@@ -34,7 +33,7 @@ class ModuleExchange:
         with self._selection() as selection:
             shapes = shapes or {name: selection.state.shape(name) for name in selection.default()}
             selection.check_job(own := spelling(shapes, self._model))
-            _warn_of_omissions(selection, own)
+            selection.warn_of_omissions(own)
             return shapes
 
     def save_start(self, path: str) -> None:

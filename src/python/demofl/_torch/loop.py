@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
+import itertools
 from dataclasses import dataclass
-from typing import Any, Iterable, List, Tuple
+from typing import Any, Iterable, List, Optional, Tuple
 
 import torch
-from torch.nn.modules.batchnorm import _BatchNorm
 
 from ..trainer import Evaluation, Plan
-from .data import Batch, Epoch, Source, to_device
+from .data import Batch, Epoch, Source, shuffler_of, to_device, trains_batch_norm
 from .forward import Forward
 from .objective import NO_EXAMPLES, Objective
+from .steps import Proximal, Steps
 
-_SEED_MASK = (1 << 63) - 1
 _Result = Tuple[torch.Tensor, Any, Any]  # loss, output, target
 
 
@@ -27,23 +27,25 @@ class Loop:
     device: str
 
     def train(
-        self, data: Source, optimizer: torch.optim.Optimizer, shared: Iterable[torch.Tensor], plan: Plan, measure: bool,
+        self, data: Source, optimizer: torch.optim.Optimizer, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps, measure: bool,
     ) -> Tuple[Evaluation, int]:
-        """The last epoch's figures, if ``measure``, and the sample count. FedProx applies to the trainable ``shared`` parameters."""
-        # The server knows the seed, so it gets a generator of its own: owners may draw DP noise from the global one.
-        order = torch.Generator().manual_seed(plan.seed & _SEED_MASK)
-        anchors = [(weight, weight.detach().clone()) for weight in set(shared) if plan.proximal > 0 and weight.requires_grad]
-        batch_norm = any(isinstance(module, _BatchNorm) and module.training for module in self.model.modules())
+        """The figures of the last epoch or of all ``steps``, if ``measure``, and the sample count. FedProx applies to ``shared``."""
+        order, proximal, scheduler = shuffler_of(plan), Proximal(shared, plan.proximal), steps.scheduler_of(optimizer, plan)
+        batch_norm = trains_batch_norm(self.model)
         for parameter in self.model.parameters():
             parameter.grad = None  # with a stale gradient, the optimizer would move a frozen weight
-        total, seen = NO_EXAMPLES, 0
-        for number in range(1, plan.epochs + 1):
+        total, seen, taken = NO_EXAMPLES, 0, 0
+        for number in range(1, plan.epochs + 1) if steps.count is None else itertools.count(1):
             epoch = Epoch(data.batches(plan.batch_size, order), drop_single=batch_norm)
             for batch in epoch:
                 plan.check()
-                result = self._step(batch, optimizer, anchors, plan.proximal)
-                if measure and number == plan.epochs:
+                result = self._step(batch, optimizer, proximal, steps.max_grad_norm)
+                if scheduler is not None:
+                    scheduler.step()
+                if measure and (number == plan.epochs or steps.count is not None):
                     total = self.objective.add(total, batch.size, *result)
+                if (taken := taken + 1) == steps.count:
+                    return total, data.sample_count(max(seen, epoch.examples))
             seen = epoch.examples
         return total, data.sample_count(seen)
 
@@ -64,22 +66,22 @@ class Loop:
         output, target = pair
         return self.objective.loss(output, target), output, target
 
-    def _step(self, batch: Batch, optimizer: torch.optim.Optimizer, anchors: List[Tuple[torch.Tensor, torch.Tensor]], mu: float) -> _Result:
+    def _step(self, batch: Batch, optimizer: torch.optim.Optimizer, proximal: Proximal, max_norm: Optional[float]) -> _Result:
         first: List[_Result] = []
 
         def gradient() -> Any:
             optimizer.zero_grad()
             loss, output, target = self.run(batch)
             loss.backward()
-            for weight, anchor in anchors:  # FedProx: the gradient of mu/2 |w - w_t|^2
-                pull = (weight.detach() - anchor).mul_(mu)
-                weight.grad = pull if weight.grad is None else pull.add_(weight.grad)
+            proximal.add_gradient()
+            if max_norm is not None:
+                torch.nn.utils.clip_grad_norm_([weight for group in optimizer.param_groups for weight in group["params"]], max_norm)
             if not first:
                 first.append((loss, output, target))
             return loss.detach()
 
         if isinstance(optimizer, torch.optim.LBFGS):  # its line search evaluates the objective repeatedly
-            optimizer.step(lambda: gradient() + mu / 2 * sum((weight.detach() - anchor).abs().square().sum() for weight, anchor in anchors))
+            optimizer.step(lambda: gradient() + proximal.value())
         else:
             gradient()
             optimizer.step()

@@ -19,12 +19,16 @@ def factory_of(optimizer: Any, is_scheduled: bool) -> OptimizerFactory:
     if isinstance(kind, type) and issubclass(kind, torch.optim.Optimizer) and "plan" not in inspect.signature(kind).parameters:
         if is_scheduled and "lr" in given:
             raise ValueError("optimizer= has its own lr, so schedule= would have no effect; leave one of them out")
-        return lambda parameters, plan: optimizer(parameters, **_settings(kind, given, plan))
+        return functools.partial(_make, optimizer, kind, given)  # unlike a closure, it can be pickled
     if not callable(optimizer) or not _takes_two_arguments(optimizer):
         raise TypeError(
             "optimizer= takes a class such as torch.optim.Adam, a functools.partial of one, or a function of (parameters, plan); "
             "each round makes a new optimiser")
     return optimizer  # type: ignore[no-any-return]
+
+
+def _make(optimizer: Any, kind: type, given: Dict[str, Any], parameters: Iterable[torch.nn.Parameter], plan: Plan) -> Any:
+    return optimizer(parameters, **_settings(kind, given, plan))
 
 
 def _settings(kind: type, given: Dict[str, Any], plan: Plan) -> Dict[str, float]:

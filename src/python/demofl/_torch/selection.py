@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
 from typing import Collection, Iterator, List, Mapping, Sequence, Set, Union
@@ -16,6 +17,8 @@ from .state import ModuleState, is_continuous, listed, paths_of, real_view
 
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
+
+_log = logging.getLogger("demofl")
 
 
 class Selection:
@@ -57,6 +60,20 @@ class Selection:
         """Raises ValueError unless a checkpoint fits the module. Tensors that start files omit may be missing."""
         needed = {name for name in self.default() if strict and self.state.owner(name) not in self._frozen}
         self._check(shapes, [name for name in self.absent(shapes) if name in needed], "strict=False allows missing tensors")
+
+    def warn_of_omissions(self, names: Collection[str]) -> None:
+        """Logs what a job with these tensors leaves out."""
+        state = self.state
+        known = set(state.parameters.values())
+        hidden = [name for name, parameter in state.model.named_parameters() if parameter.requires_grad and parameter not in known]
+        for message, omitted in {
+            "not averaged, so every party must load the same values (shared= adds finite tensors to a start file): %s":
+                [name for name in self.absent(names) if not name.endswith("num_batches_tracked")],
+            "not tensors of state_dict(), so they stay local: %s": [name for name in state.objects + hidden if name not in self.local],
+            "local, but listed by the job, so this party reports no change in them: %s": [name for name in names if name in self.local],
+        }.items():
+            if omitted:
+                _log.warning(message, listed(omitted))
 
     @contextmanager
     def guard_absent(self, names: Collection[str]) -> Iterator[None]:

@@ -1,0 +1,159 @@
+"""The training and evaluation loops of a LightningModule, which Lightning's own Trainer runs."""
+
+from __future__ import annotations
+
+import collections
+import contextlib
+import importlib
+import logging
+import threading
+from typing import Any, Callable, Deque, Dict, Iterable, Iterator, Mapping, Optional, Sequence, Tuple
+
+import torch
+
+from .._figures import figures_of
+from ..trainer import Evaluation, Plan
+from .data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
+from .steps import Proximal, Steps
+
+_QUIET = {"logger": False, "enable_checkpointing": False, "enable_progress_bar": False, "enable_model_summary": False}
+
+
+class LightningLoop:
+    """The caller loads the module and sets its mode."""
+
+    def __init__(self, model: Any, metrics: Sequence[str], options: Mapping[str, Any]) -> None:
+        bases = [base.__module__ for base in type(model).__mro__ if base.__name__ == "LightningModule"]
+        if not bases:
+            raise TypeError(f"the model is a {type(model).__name__} and no LightningModule; use demofl.pytorch.PyTorchTrainer")
+        self._package = bases[-1].partition(".core.")[0]
+        self._model, self._metrics, self._options = model, metrics, dict(options)
+
+    @property
+    def package(self) -> Any:
+        """``lightning.pytorch`` or ``pytorch_lightning``: their classes do not mix."""
+        return importlib.import_module(self._package)
+
+    def train(self, data: Source, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps) -> Tuple[Evaluation, int]:
+        """The loss of the last epoch, or of all ``steps``, and the sample count."""
+        order, proximal = shuffler_of(plan), Proximal(shared, plan.proximal)
+        length = data.batch_count(plan.batch_size, trains_batch_norm(self._model))
+        feed = _feed(lambda: data.batches(plan.batch_size, order), length, plan)
+        losses = _Losses()
+
+        def after_batch(trainer: Any, module: Any, output: Any, *_: Any) -> None:
+            size, loss = feed.sizes.popleft(), _loss_of(output)
+            if loss is not None and module.automatic_optimization:
+                loss *= trainer.accumulate_grad_batches  # Lightning has divided by it
+            if steps.count is not None or trainer.current_epoch == plan.epochs - 1:
+                losses.add(_first(trainer.callback_metrics, "train_loss", "loss") if loss is None else loss, size)
+
+        hooks = {"on_train_batch_end": after_batch, "on_before_optimizer_step": lambda _, __, optimizer: proximal.add_gradient(optimizer)}
+        limits = {"max_epochs": plan.epochs} if steps.count is None else {"max_epochs": -1, "max_steps": int(steps.count)}
+        # The trainer validates apart from fit, which would otherwise warn that it has no data for validation_step.
+        validates = type(self._model).validation_step is not self.package.LightningModule.validation_step
+        self._model.zero_grad(set_to_none=True)
+        with self._trainer(hooks, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
+            trainer.fit(self._model, feed, [] if validates else None)
+        return figures_of(losses.examples, {"loss": losses.mean}), data.sample_count(feed.examples)
+
+    def evaluate(self, data: Source, plan: Plan) -> Evaluation:
+        """The values that ``validation_step`` logs, as Lightning reduces them over an epoch."""
+        size = max(plan.batch_size, 1)
+        feed, losses = _feed(lambda: data.batches(size), data.batch_count(size, False), plan), _Losses()
+        hooks = {"on_validation_batch_end": lambda _, __, output, *___: losses.add(_loss_of(output), feed.sizes.popleft())}
+        with self._trainer(hooks) as trainer:
+            trainer.validate(self._model, feed, verbose=False)
+            logged = dict(trainer.callback_metrics)
+        loss = _first(logged, "val_loss", "loss")
+        means = {name: _first(logged, name, f"val_{name}") for name in self._metrics}
+        means["loss"] = losses.mean if loss is None else loss
+        for name, value in means.items():
+            if value is None:
+                raise ValueError(f"validation_step gives no {name}; call self.log('val_{name}', ...) in it")
+        return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
+
+    @contextlib.contextmanager
+    def _trainer(self, hooks: Dict[str, Callable[..., None]], **settings: Any) -> Iterator[Any]:
+        own = self._options.get("callbacks") or []
+        callbacks = [self.package.callbacks.LambdaCallback(**hooks), *(own if isinstance(own, (list, tuple)) else [own])]
+        options = {**_QUIET, "accelerator": "cpu", "devices": 1, **self._options, **settings, "callbacks": callbacks}
+        with _without_notes():
+            try:
+                yield self.package.Trainer(num_sanity_val_steps=0, **options)
+            finally:
+                self._model.trainer = None
+
+
+class _Feed:
+    """Batches for Lightning, which may read one ahead. ``sizes`` has those of the batches that it has not finished."""
+
+    def __init__(self, batches: Callable[[], Iterable[Batch]], plan: Plan) -> None:
+        self._batches, self._plan = batches, plan
+        self.sizes: Deque[int] = collections.deque()
+        self.examples = 0
+
+    def __iter__(self) -> Iterator[Any]:
+        self.sizes.clear()
+        epoch = Epoch(iter(self._batches()), drop_single=False)
+        for batch in epoch:
+            self._plan.check()
+            self.sizes.append(batch.size)
+            self.examples = max(self.examples, epoch.examples)
+            yield batch.content
+
+
+class _SizedFeed(_Feed):
+    """Lightning stops after ``length`` batches, and derives ``estimated_stepping_batches`` from it."""
+
+    def __init__(self, batches: Callable[[], Iterable[Batch]], plan: Plan, length: int) -> None:
+        super().__init__(batches, plan)
+        self._length = length
+
+    def __len__(self) -> int:
+        return self._length
+
+
+class _Losses:
+    """The mean of batches' losses, weighted by their sizes."""
+
+    def __init__(self) -> None:
+        self._sum, self.examples = 0.0, 0
+
+    @property
+    def mean(self) -> Optional[float]:
+        return self._sum / self.examples if self.examples else None
+
+    def add(self, loss: Optional[float], size: int) -> None:
+        if loss is not None:
+            self._sum, self.examples = self._sum + loss * size, self.examples + size
+
+
+def _feed(batches: Callable[[], Iterable[Batch]], length: Optional[int], plan: Plan) -> _Feed:
+    # Without a length, or with 0, the source itself reports an empty epoch.
+    return _SizedFeed(batches, plan, length) if length else _Feed(batches, plan)
+
+
+def _loss_of(output: Any) -> Optional[float]:
+    loss = output.get("loss") if isinstance(output, Mapping) else output
+    return loss.item() if isinstance(loss, torch.Tensor) and loss.numel() == 1 else None
+
+
+def _first(logged: Mapping[str, Any], *names: str) -> Optional[float]:
+    return next((float(logged[name]) for name in names if name in logged), None)
+
+
+@contextlib.contextmanager
+def _without_notes() -> Iterator[None]:
+    """Lightning lists the machine's devices for every Trainer, and so would in every round of every party. Its warnings stay."""
+    thread = threading.get_ident()
+
+    def keeps(record: logging.LogRecord) -> bool:
+        return record.thread != thread or record.levelno > logging.INFO
+
+    with contextlib.ExitStack() as stack:
+        for package in ("lightning.pytorch", "pytorch_lightning"):  # the one imported last logs for both
+            logger = logging.getLogger(f"{package}.utilities.rank_zero")
+            logger.addFilter(keeps)
+            stack.callback(logger.removeFilter, keeps)
+        yield

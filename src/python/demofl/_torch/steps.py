@@ -1,0 +1,73 @@
+"""The options that shape a round's local steps."""
+
+from __future__ import annotations
+
+import dataclasses
+import inspect
+import math
+import numbers
+from typing import Any, Callable, Iterable, List, Optional, Tuple
+
+import torch
+
+from ..trainer import Plan
+
+Scheduler = Callable[..., Any]
+"""``scheduler(optimizer)`` or ``scheduler(optimizer, plan)`` gives an object with ``step()``."""
+
+
+@dataclasses.dataclass(frozen=True)
+class Steps:
+    """The trainer's ``steps``, ``max_grad_norm``, ``schedule`` and ``scheduler``."""
+
+    count: Optional[int] = None
+    max_grad_norm: Optional[float] = None
+    schedule: Optional[Callable[[Plan], float]] = None
+    scheduler: Optional[Scheduler] = None
+
+    def __post_init__(self) -> None:
+        if self.count is not None and not (isinstance(self.count, numbers.Integral) and self.count >= 1):
+            raise ValueError("steps= must be an integer of 1 or more")
+        if self.max_grad_norm is not None and not self.max_grad_norm > 0:
+            raise ValueError("max_grad_norm= must be above 0")
+        if self.scheduler is not None and not callable(self.scheduler):
+            raise TypeError(
+                "scheduler= takes a function such as lambda optimizer: StepLR(optimizer, 10), because each round makes a new optimiser")
+
+    def scheduled(self, plan: Plan) -> Plan:
+        """The plan with the round's learning rate."""
+        if self.schedule is None:
+            return plan
+        rate = float(self.schedule(plan))
+        if not 0 <= rate < math.inf:
+            raise ValueError(f"schedule= gave the learning rate {rate} at index {plan.index}; it must be finite and 0 or more")
+        return dataclasses.replace(plan, learning_rate=rate)
+
+    def scheduler_of(self, optimizer: torch.optim.Optimizer, plan: Plan) -> Any:
+        """The round's scheduler, or None."""
+        if self.scheduler is None:
+            return None
+        arguments = list(inspect.signature(self.scheduler).parameters.values())[1:2]
+        if isinstance(self.scheduler, type) or not any(a.name == "plan" or a.default is a.empty for a in arguments):
+            return self.scheduler(optimizer)
+        return self.scheduler(optimizer, plan)
+
+
+class Proximal:
+    """FedProx's term mu/2 |w - w_t|^2 over the trainable ``shared`` parameters, from their present values."""
+
+    def __init__(self, shared: Iterable[torch.Tensor], mu: float) -> None:
+        self._mu = mu
+        self._anchors: List[Tuple[torch.Tensor, torch.Tensor]] = [
+            (weight, weight.detach().clone()) for weight in set(shared) if mu > 0 and weight.requires_grad]
+
+    def add_gradient(self, optimizer: Optional[torch.optim.Optimizer] = None) -> None:
+        """Where a module has several optimisers, only to the weights of the one that is about to step."""
+        own = None if optimizer is None else {weight for group in optimizer.param_groups for weight in group["params"]}
+        for weight, anchor in self._anchors:
+            if own is None or weight in own:
+                pull = (weight.detach() - anchor.to(weight.device)).mul_(self._mu)
+                weight.grad = pull if weight.grad is None else pull.add_(weight.grad)
+
+    def value(self) -> Any:
+        return self._mu / 2 * sum((weight.detach() - anchor).abs().square().sum() for weight, anchor in self._anchors)

@@ -1,0 +1,68 @@
+"""Trains a ``LightningModule`` with its own ``training_step`` and optimisers."""
+
+from __future__ import annotations
+
+import inspect
+from typing import Any, Dict, Iterable, Optional, Sequence, Tuple
+
+import torch
+
+from ._summary import check_metric_names
+from ._torch.data import Collate, Source
+from ._torch.lightning import LightningLoop
+from ._torch.selection import Patterns
+from .pytorch import Data, PyTorchTrainer
+from .trainer import Evaluation, Job, JobRefused, Plan, Shape
+
+_SET_HERE = ("max_epochs", "min_epochs", "max_steps", "gradient_clip_val", "limit_val_batches", "num_sanity_val_steps")
+
+
+class LightningTrainer(PyTorchTrainer):
+    """Runs Lightning's ``Trainer.fit`` in each round, for the job's ``epochs`` with its ``batch`` and ``proximal``.
+
+    model
+        A module of ``lightning`` or ``pytorch_lightning``. Its ``configure_optimizers`` is called in every round, so the job's ``lr``,
+        ``momentum`` and ``weight-decay`` do not apply, and schedulers restart.
+    holdout
+        Data for ``validation_step``, which logs ``val_loss`` or returns the loss, and may log ``val_acc`` or ``val_accuracy``.
+    metrics
+        The names of further values that ``validation_step`` logs, as ``NAME`` or ``val_NAME``. Parties' values are averaged by examples.
+    steps, max_grad_norm
+        Lightning's ``max_steps``, in place of the job's ``epochs``, and its ``gradient_clip_val``.
+    options
+        Other arguments of Lightning's ``Trainer``, such as ``accumulate_grad_batches``, ``precision``, ``callbacks`` or ``accelerator``,
+        which is ``"cpu"`` by default.
+
+    The other arguments, and the tensors that are averaged, are those of :class:`~demofl.pytorch.PyTorchTrainer`.
+    """
+
+    _calls_training_step = True
+
+    def __init__(
+        self, model: torch.nn.Module, dataset: Data, *, holdout: Optional[Data] = None, metrics: Sequence[str] = (),
+        steps: Optional[int] = None, max_grad_norm: Optional[float] = None, local: Patterns = (), local_path: Optional[str] = None,
+        shared: Patterns = (), collate_fn: Optional[Collate] = None, sample_count: Optional[int] = None, **options: Any,
+    ) -> None:
+        names = [metrics] if isinstance(metrics, str) else list(metrics)
+        check_metric_names(names)
+        self._lightning = LightningLoop(model, names, options)
+        for name in options:
+            if name in _SET_HERE:
+                raise ValueError(f"{name}= is set in each round; use the job's epochs, or steps=, max_grad_norm= and holdout=")
+            if name not in inspect.signature(self._lightning.package.Trainer).parameters:
+                raise TypeError(f"{name}= is an argument of neither LightningTrainer nor Lightning's Trainer")
+        super().__init__(
+            model, dataset, None, holdout=holdout, steps=steps, max_grad_norm=max_grad_norm, local=local, local_path=local_path,
+            shared=shared, collate_fn=collate_fn, sample_count=sample_count)
+
+    def describe(self, job: Job) -> Dict[str, Shape]:
+        """Also refuses differential privacy per record, which needs each example's gradient."""
+        if job.per_example:
+            raise JobRefused("training_step gives no per-example gradients; use PyTorchTrainer, or set unit to owner in the job")
+        return super().describe(job)
+
+    def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
+        return self._lightning.train(self._dataset, shared, plan, self._steps)
+
+    def _measure(self, holdout: Source, plan: Plan) -> Evaluation:
+        return self._lightning.evaluate(holdout, plan)
