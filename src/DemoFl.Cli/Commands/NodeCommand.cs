@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Net;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Runs;
 using DemoFl.Identity;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
@@ -56,6 +57,10 @@ internal static class NodeCommand
     {
         Description = "Source of the dither in exact averaging. For use by a parent process.", Hidden = true,
     };
+    private static readonly Option<string[]> Beside = new(LocalIdentities.Beside)
+    {
+        Description = "A further party, as NAME=trainer:ADDRESS. For use by a parent process.", Hidden = true, DefaultValueFactory = _ => [],
+    };
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
@@ -101,7 +106,7 @@ internal static class NodeCommand
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
             Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable, Dither,
+            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable, Dither, Beside,
         };
         Data.AddTo(command);
         Trust.AddTo(command);
@@ -115,7 +120,8 @@ internal static class NodeCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
     {
-        int count = OwnData.InRange(parsed, Count, 1, 10_000);
+        LocalParty[] beside = [.. parsed.GetValue(Beside)!.Select(LocalParty.Parse)];
+        int count = beside.Length > 0 ? 1 + beside.Length : OwnData.InRange(parsed, Count, 1, 10_000);
         var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
@@ -126,7 +132,7 @@ internal static class NodeCommand
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
         var outcomes = await new NodeHost(parsed.GetValue(Servers)!, parsed.GetValue(Name)!, owner, data, trust, observer)
         {
-            Count = count, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
+            Count = count, Beside = beside, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
             Token = parsed.GetValue(Token)!, Allowed = AllowedTasks.Known(parsed.GetValue(Allow)!), KeepsBook = !parsed.GetValue(NoBook),
             Floors = new NodePolicy(parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(AllowPlain)),
             MinRows = OwnData.InRange(parsed, MinRows, 1, int.MaxValue), Metrics = parsed.GetValue(Metrics), Events = events,

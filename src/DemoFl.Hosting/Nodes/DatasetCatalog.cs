@@ -15,6 +15,9 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     private readonly SortedDictionary<string, NodeDataset> _datasets = new(StringComparer.Ordinal);
     private readonly List<ExternalTrainer> _trainers = [];
 
+    /// <summary>The trainers of the parties after the first, as <c>trainer:ADDRESS</c>.</summary>
+    public IReadOnlyList<string> OtherTrainers { get; init; } = [];
+
     /// <summary>The unnamed dataset, or else the first by name.</summary>
     public NodeDataset First => _datasets.Values.First();
 
@@ -27,7 +30,7 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         foreach (var (name, spec) in settings.Specs)
         {
             _datasets[name] = DataSettings.IsTrainer(spec)
-                ? new TrainerDataset(await ConnectAsync(spec, logging, cancellation), owner.TrainerBookOf(parties[0], name))
+                ? await OpenTrainersAsync(name, [spec, .. OtherTrainers], logging, cancellation)
                 : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
         }
     }
@@ -57,15 +60,32 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         _turns.Dispose();
     }
 
-    private async Task<ExternalTrainer> ConnectAsync(string spec, ILoggerFactory logging, CancellationToken cancellation)
+    private async Task<TrainerDataset> OpenTrainersAsync(string name, string[] specs, ILoggerFactory logging, CancellationToken cancellation)
     {
-        if (parties.Count != 1)
+        if (parties.Count != specs.Length)
         {
             throw new CliException($"--trainer trains one party, and --count is {parties.Count}. Start a node for each trainer.");
         }
 
+        // Parties at one address share a connection: a thousand would exceed the usual limit on open files.
+        var connected = new Dictionary<string, ExternalTrainer>();
+        var trainers = new List<ExternalTrainer>();
+        foreach (var (party, spec) in parties.Zip(specs))
+        {
+            trainers.Add(
+                connected.TryGetValue(spec, out var first)
+                    ? first.For(party)
+                    : connected[spec] = await ConnectAsync(party, spec, logging, cancellation)
+            );
+        }
+
+        return new TrainerDataset(trainers, [.. parties.Select(party => owner.TrainerBookOf(party, name))]);
+    }
+
+    private async Task<ExternalTrainer> ConnectAsync(string party, string spec, ILoggerFactory logging, CancellationToken cancellation)
+    {
         var address = AddressOf(spec[DataSettings.TrainerPrefix.Length..]);
-        _trainers.Add(new ExternalTrainer(parties[0], address, logging.CreateLogger<ExternalTrainer>()));
+        _trainers.Add(new ExternalTrainer(party, address, logging.CreateLogger<ExternalTrainer>()));
         try
         {
             await _trainers[^1].RequireReadyAsync(TrainerPatience, cancellation);

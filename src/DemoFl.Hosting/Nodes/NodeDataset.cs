@@ -24,18 +24,19 @@ internal abstract class NodeDataset
 }
 
 /// <summary>Data that the owner's own trainer holds.</summary>
-/// <param name="trainer">Owned by the caller.</param>
-/// <param name="book">The disclosure log, in the state folder because the data has no path here.</param>
-internal sealed class TrainerDataset(ExternalTrainer trainer, string book) : NodeDataset
+/// <param name="trainers">One for each party; owned by the caller.</param>
+/// <param name="books">The parties' disclosure logs, in the state folder because the data has no path here.</param>
+internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IReadOnlyList<string> books) : NodeDataset
 {
     private const string NoTable = "its trainer holds the data";
 
     public static PartyDataset View(int minRows, bool keepsBook) =>
         new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook);
 
-    public override ITrainer TrainerFor(int party, RunId run) => trainer;
+    public override ITrainer TrainerFor(int party, RunId run) => trainers[party];
 
     public override PartyDataset ViewFor(int party, int minRows, bool keepsBook) => View(minRows, keepsBook);
 
-    public override SpendingRule? SpendingOf(int party, PrivacyBudget? budget) => budget is { } cap ? new SpendingRule(book, cap) : null;
+    public override SpendingRule? SpendingOf(int party, PrivacyBudget? budget) =>
+        budget is { } cap ? new SpendingRule(books[party], cap) : null;
 }

@@ -24,6 +24,9 @@ namespace DemoFl.Hosting.Nodes;
 internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, DataSettings Data, ITrustPolicy Trust, INodeObserver Observer)
 {
     public int Count { get; init; } = 1;
+
+    /// <summary>In a local run: the parties after the first, each with its own name and trainer. They are part of <see cref="Count"/>.</summary>
+    public IReadOnlyList<LocalParty> Beside { get; init; } = [];
     public ServerProxy Proxy { get; init; } = ServerProxy.FromEnvironment;
     public ServerTrust? TlsAuthority { get; init; }
     public bool Insecure { get; init; }
@@ -55,7 +58,15 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>Called with the party's name and the file.</summary>
     public Action<string, string> ModelSaved { get; init; } = (_, _) => { };
 
-    public string NameOf(int party) => Count == 1 ? Name : $"{Name}-{party + 1}";
+    public string NameOf(int party)
+    {
+        if (Count > 1 && Beside.Count == 0)
+        {
+            return $"{Name}-{party + 1}";
+        }
+
+        return party == 0 ? Name : Beside[party - 1].Name;
+    }
 
     /// <summary>Returns each party's outcome. Parties that stay run until cancelled.</summary>
     /// <exception cref="CliException">An option is invalid, or no server answers.</exception>
@@ -71,7 +82,10 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         });
         var group = connections.Length > 1 ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
         var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
-        using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)]);
+        using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)])
+        {
+            OtherTrainers = [.. Beside.Select(party => party.Data)],
+        };
         var keys = new List<IdentityKey>();
         try
         {
@@ -91,11 +105,21 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
+            using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
             return await Task.WhenAll(
                 parties.Select(async party =>
                 {
                     await using var jobs = party.Jobs;
-                    return await jobs.RunAsync(party.Node, stop);
+                    try
+                    {
+                        return await jobs.RunAsync(party.Node, ended.Token);
+                    }
+                    catch (Exception e) when (Beside.Count > 0 && e is not OperationCanceledException)
+                    {
+                        // The run would wait for this party, and hears of its refusal only when the process ends.
+                        await ended.CancelAsync();
+                        throw;
+                    }
                 })
             );
         }

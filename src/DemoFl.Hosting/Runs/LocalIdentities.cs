@@ -11,6 +11,9 @@ namespace DemoFl.Hosting.Runs;
 /// <param name="servers">Their names.</param>
 internal sealed class LocalIdentities(JobValues job, string folder, params IReadOnlyList<string> servers)
 {
+    /// <summary>The hidden option of <c>node</c> for <see cref="Nodes.NodeHost.Beside"/>.</summary>
+    public const string Beside = "--beside";
+
     /// <inheritdoc cref="RunOptions.Parties"/>
     public IReadOnlyList<LocalParty> Parties { get; set; } = [];
 
@@ -26,7 +29,7 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
     public static string ProcessName(int process) => string.Create(CultureInfo.InvariantCulture, $"node-{process + 1:D3}");
 
-    public string NameOf(int process) => Parties.Count > 0 ? Parties[process].Name : ProcessName(process);
+    public string NameOf(int process) => Parties.Count > 0 ? Parties[PartiesOf(process).First].Name : ProcessName(process);
 
     /// <summary>Whether a node of this name is in a process of that one.</summary>
     public static bool IsHosted(string node, string process) => node == process || node.StartsWith($"{process}-", StringComparison.Ordinal);
@@ -113,19 +116,26 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     {
         // Each process would take all cores for itself.
         int threads = (int)Math.Ceiling((double)Environment.ProcessorCount / Math.Min(job.Processes, job.Parties));
-        if (Parties.ElementAtOrDefault(process) is { } party)
+        var (first, count) = PartiesOf(process);
+        if (Parties.ElementAtOrDefault(first) is { } party)
         {
-            return party.Trainer is { } address ? ["--trainer", address] : ["--data", party.Data, "--threads", $"{threads}"];
+            return party.Trainer is { } address
+                ? ["--trainer", address, .. Parties.Skip(first + 1).Take(count - 1).Select(other => $"{Beside}={other.Name}={other.Data}")]
+                : ["--data", party.Data, "--threads", $"{threads}"];
         }
 
-        var (first, count) = PartiesOf(process);
         string[] part = ["--parts", $"{job.Parties}", "--index", $"{first}", "--partition-seed", $"{job.Seed}"];
         return ["--count", $"{count}", "--data", job.Data, "--partition", job.Partition, .. part, "--threads", $"{threads}"];
     }
 
     private IEnumerable<string> NamesOf(int process)
     {
-        int count = PartiesOf(process).Count;
+        var (first, count) = PartiesOf(process);
+        if (Parties.Count > 0)
+        {
+            return Parties.Skip(first).Take(count).Select(party => party.Name);
+        }
+
         return count == 1 ? [NameOf(process)] : Enumerable.Range(1, count).Select(i => $"{ProcessName(process)}-{i}");
     }
 }

@@ -5,7 +5,7 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Runs;
 
-/// <summary>A party of a local run that has its own data and node process.</summary>
+/// <summary>A party of a local run that has its own data.</summary>
 /// <param name="Name">The node's name.</param>
 /// <param name="Data">A dataset, or <c>trainer:</c> and an address or a Python trainer's FILE.py:NAME.</param>
 internal sealed record LocalParty(string Name, string Data)
@@ -14,6 +14,12 @@ internal sealed record LocalParty(string Name, string Data)
 
     /// <summary>Whether the run has to start the trainer.</summary>
     public bool IsScript => Trainer is { } trainer && trainer.Split(':')[0] is not ("unix" or "http" or "https");
+
+    /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
+    public static LocalParty Parse(string text, int index) =>
+        text.Split('=', 2) is [var name, var data] && name.AsSpan().IndexOfAny(@",:/\") < 0 && !File.Exists(text)
+            ? new(name, data)
+            : new(LocalIdentities.ProcessName(index), text);
 }
 
 /// <summary>Reads a job together with <c>--party</c> and <c>--trainer</c>, which decide some of its defaults.</summary>
@@ -22,6 +28,8 @@ internal static class LocalParties
     /// <summary>The fewest parties that nodes accept in a sum by default.</summary>
     private const int DefaultCount = 3;
 
+    private const int MostProcesses = 1_000;
+
     /// <summary>Where the first trainer saves the initial model of a job that names none.</summary>
     public static string StartIn(string folder) => Path.Combine(folder, "start.safetensors");
 
@@ -29,7 +37,7 @@ internal static class LocalParties
     /// <exception cref="SettingsException">The job is invalid.</exception>
     public static (JobValues Job, LocalParty[] Parties) Read(string? path, string[] set, string[] data, string[] trainers, string folder)
     {
-        LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(Parse)];
+        LocalParty[] parties = [.. data.Concat(trainers.Select(trainer => DataSettings.TrainerPrefix + trainer)).Select(LocalParty.Parse)];
         if (parties.Length == 0)
         {
             return (LocalJob.Read(path, set), []);
@@ -53,21 +61,30 @@ internal static class LocalParties
 
         set = [.. set, .. defaults.Where(d => !given.ContainsKey(d.Key)).Select(d => $"{d.Key}={d.Value}")];
         var job = LocalJob.Read(path, set, parties);
-        parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(Parse)] : parties;
+        parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(LocalParty.Parse)] : parties;
+        int processes = ProcessesOf(job, parties, given.ContainsKey("processes"));
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
-            : (LocalJob.Read(path, [.. set, $"processes={parties.Length}"], parties), parties);
+            : (LocalJob.Read(path, [.. set, $"processes={processes}"], parties), parties);
     }
 
-    /// <summary>NAME=DATA or DATA. An option such as <c>a.csv,sheet=May</c> is no name, because of its comma.</summary>
-    private static LocalParty Parse(string text, int index) =>
-        text.Split('=', 2) is [var name, var data] && name.AsSpan().IndexOfAny(@",:/\") < 0 && !File.Exists(text)
-            ? new(name, data)
-            : new(LocalIdentities.ProcessName(index), text);
+    /// <summary>
+    /// A table has a node process of its own. Trainers that are already running share one for each leader, and one that can replace a leader.
+    /// </summary>
+    private static int ProcessesOf(JobValues job, LocalParty[] parties, bool isGiven)
+    {
+        if (Array.Exists(parties, party => party.Trainer is null || (party.IsScript && !isGiven)))
+        {
+            return parties.Length;
+        }
+
+        return Math.Min(parties.Length, isGiven ? job.Processes : job.Leaders + 1);
+    }
 
     private static Dictionary<string, string> Defaults(LocalParty[] parties, Dictionary<string, string> given, string folder)
     {
-        var defaults = new Dictionary<string, string>();
+        // Until the number of leaders is known, any number must pass.
+        var defaults = new Dictionary<string, string> { ["processes"] = $"{MostProcesses}" };
         bool takesAnyData =
             TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);

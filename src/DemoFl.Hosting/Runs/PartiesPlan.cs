@@ -12,13 +12,14 @@ internal sealed record PartiesPlan(JobValues Job, IReadOnlyList<LocalParty> Part
 {
     public long FolderBytes => Parties.Count * Values * sizeof(long);
 
-    public long Memory => ((1 + Parties.Count) * IRunPlan.RuntimeBytes) + (3 * FolderBytes);
+    public long Memory => ((1 + Job.Processes) * IRunPlan.RuntimeBytes) + (3 * FolderBytes);
 
     public JsonObject ToJson() =>
         new()
         {
             ["task"] = Job.Task.Name,
             ["parties"] = Parties.Count,
+            ["processes"] = Job.Processes,
             ["partyData"] = new JsonObject(Parties.Select(party => KeyValuePair.Create(party.Name, (JsonNode?)party.Data))),
             ["memoryBytes"] = Memory,
             ["folder"] = Folder,

@@ -35,7 +35,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
-    private readonly GrpcChannel _channel = address.Open();
+    private GrpcChannel _channel = address.Open();
     private JobTerms? _job;
     private FixedColumns? _columns;
     private bool _measures;
@@ -191,6 +191,15 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         {
             throw new TrainerException(TrainerWords.Of(e, address, time, key), e) { Told = TrainerWords.Told(e) };
         }
+    }
+
+    /// <summary>Another party's trainer at the same address. It uses this one's connection, and needs no disposing.</summary>
+    internal ExternalTrainer For(string other)
+    {
+        var trainer = new ExternalTrainer(other, address, logger, clock);
+        trainer._channel.Dispose();
+        trainer._channel = _channel;
+        return trainer;
     }
 
     /// <summary>Closes the connection.</summary>

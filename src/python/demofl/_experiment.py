@@ -82,7 +82,7 @@ class Experiment(Watcher):
             for callback in self._model_callbacks:
                 with self._turn(), GENERATORS:
                     callback(self._done, dict(self._history.steps.get(self._done, {})), model=self._load(checkpoint))
-        if progress:
+        if progress or event.get("event") == "evaluated":
             self._prune(event["round"])
 
     def _test(self, evaluate: Evaluator, step: int, checkpoint: Path) -> Dict[str, float]:

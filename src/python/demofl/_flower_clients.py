@@ -85,6 +85,12 @@ class NumPyCaller:
     def initial(self) -> List[np.ndarray]:
         return self._client.get_parameters(config={})
 
+    def state(self) -> Any:
+        return None
+
+    def load_state(self, state: Any) -> None:
+        raise ValueError("a NumPyClient has no context.state; resume with the run's ClientApp")
+
     def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
         trained, examples, metrics = _triple(self._client.fit(list(arrays.values()), config), "fit", "arrays")
         # Copied, because Tensor.numpy() shares memory with a module that the next party may train.
@@ -109,6 +115,12 @@ class AppCaller:
 
     def initial(self) -> List[np.ndarray]:
         return []
+
+    def state(self) -> Any:
+        return self._index, self._state_before, self._context.state, self._context.node_id
+
+    def load_state(self, state: Any) -> None:
+        self._index, self._state_before, self._context.state, self._context.node_id = state
 
     def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
         is_late = self._index == 0 and index > 1

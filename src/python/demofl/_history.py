@@ -91,7 +91,7 @@ def checkpoint_of(row: Event) -> str:
 
 def step_of(row: Event) -> int:
     """The step of the model that a round committed."""
-    return row["progress"]["done"] if "progress" in row else row["round"]
+    return row["progress"]["done"] if "progress" in row else row.get("trainingRounds", row["round"])
 
 
 def _metrics_of(event: Event) -> Iterator[Tuple[int, str, Mapping[str, Any]]]:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import logging
 import os
 import sys
 import tempfile
 import threading
 import time
+from concurrent.futures import Executor
 from pathlib import Path
-from typing import Any, Callable, Iterator, List, Optional, Tuple
+from typing import Any, Callable, Iterable, Iterator, List, Mapping, Optional, Set, Tuple
 
 import grpc
 
@@ -18,9 +20,11 @@ from . import _frames
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
 from ._program import POLL_SECONDS
+from ._router import Router
 from ._seeding import Seeded
 from ._service import TrainerService
 from ._settings import is_path
+from ._simulated import Maker, Shipped
 from ._strategy_service import StrategyService
 from .errors import Error
 from .flower import FlowerTrainer
@@ -28,6 +32,8 @@ from .serving import Server, _listen
 
 _MAX_SOCKET_PATH = 100
 _CANCEL_SECONDS = 5
+_WAITING_CALLS = 32
+_CONCURRENT_CALLS = 1024
 
 
 def is_table(data: Any) -> bool:
@@ -50,12 +56,12 @@ def as_trainer(party: Any, index: int, count: int) -> Any:
 class Host(contextlib.ExitStack):
     """Owns a private temporary folder, with the sockets of trainers and the copies of DataFrames."""
 
-    def __init__(self, *, parallel: bool = True, accept_failures: bool = True) -> None:
+    def __init__(self, *, parallel: bool = True, accept_failures: bool = True, executor: Optional[Executor] = None) -> None:
         super().__init__()
         self.trainers: List[Any] = []
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")))
-        self._turn = None if parallel else threading.RLock()
-        self._accept_failures = accept_failures
+        self._turn = None if parallel and executor is None else threading.RLock()
+        self._accept_failures, self._executor = accept_failures, executor
         self.failures: List[Tuple[str, str, Exception]] = []  # party, step and exception
         self._strategy_failures: List[Exception] = []
         self._numbers = itertools.count(1)
@@ -65,19 +71,41 @@ class Host(contextlib.ExitStack):
         """A table's path or ``trainer:ADDRESS``, as ``--party`` and ``--dataset`` take them."""
         if is_table(data):
             return self.table(data)
-        trainer = as_trainer(data, index, count)
+        service = self._service_of(self.stand_in(self.adopt(as_trainer(data, index, count))), name)
+        return self._serve(service, [service])
+
+    def adopt(self, trainer: Any) -> Any:
+        """Enters a trainer that is a context manager, and lists it in ``trainers``."""
         if hasattr(trainer, "__enter__") and not any(trainer is other for other in self.trainers):
             self.enter_context(trainer)
         self.trainers.append(trainer)
+        return trainer
 
-        def record(what: str, error: Exception) -> None:
-            self.failures.append((name, what, error))
+    def stand_in(self, trainer: Any) -> Any:
+        """The object that a node's calls go to."""
+        if self._executor is not None:
+            return Shipped(trainer, self._executor, self._turn)
+        return trainer if self._turn is None else Seeded(trainer)  # concurrent trainers would draw from each other's seeds
 
-        turn = self._turn or threading.RLock()
-        served = trainer if self._turn is None else Seeded(trainer)  # concurrent trainers would draw from each other's seeds
-        server = _listen(_HostedService(served, turn, None if self._accept_failures else record), self._address())
-        self.callback(self._stop, server, turn)
-        return f"trainer:{server.address}"
+    def maker(self, make: Callable[[int], Any], folder: Path) -> Maker:
+        """Adopts the first party's trainer. The others' would repeat its warnings in every round."""
+        seen: Set[str] = set()
+
+        def is_new(record: logging.LogRecord) -> bool:
+            is_repeat = record.levelno == logging.WARNING and record.getMessage() in seen
+            seen.add(record.getMessage())
+            return not is_repeat
+
+        logging.getLogger("demofl").addFilter(is_new)
+        self.callback(logging.getLogger("demofl").removeFilter, is_new)
+        return Maker(make, self.adopt(make(0)), folder, self._executor, seeds=self._turn is not None)
+
+    def offer_all(self, stand_ins: Mapping[str, Any]) -> str:
+        """One ``trainer:ADDRESS`` for all these parties, by name."""
+        services = {name: self._service_of(served, name) for name, served in stand_ins.items()}
+        # A call that waits for its turn in a thread already holds a model. A party's next call may overlap its cancelled one.
+        threads = _WAITING_CALLS if self._turn is not None and self._executor is None else min(2 * len(services) + 1, _CONCURRENT_CALLS)
+        return self._serve(Router(services), services.values(), threads)
 
     def offer_strategy(self, strategy: Any) -> str:
         """The address for the job key ``strategy``. An exception in its step always ends the run."""
@@ -115,12 +143,25 @@ class Host(contextlib.ExitStack):
         """A trainer's own ``__exit__`` cannot suppress a run's failure."""
         super().__exit__(*failure)
 
-    def _stop(self, server: Server, turn: Any) -> None:
+    def _service_of(self, served: Any, name: str) -> _HostedService:
+        def record(what: str, error: Exception) -> None:
+            self.failures.append((name, what, error))
+
+        turn = self._turn if self._turn is not None and self._executor is None else threading.RLock()
+        return _HostedService(served, turn, None if self._accept_failures else record)
+
+    def _serve(self, service: TrainerService, parties: Iterable[_HostedService], threads: Optional[int] = None) -> str:
+        server = _listen(service, self._address(), threads)
+        self.callback(self._stop, server, {party._turn for party in parties})
+        return f"trainer:{server.address}"
+
+    def _stop(self, server: Server, turns: Iterable[Any]) -> None:
         server.stop()
         # A cancelled call keeps changing the model until its next plan.check().
         self._deadline = self._deadline or time.monotonic() + _CANCEL_SECONDS
-        if turn.acquire(timeout=max(0, self._deadline - time.monotonic())):
-            turn.release()
+        for turn in turns:
+            if turn.acquire(timeout=max(0, self._deadline - time.monotonic())):
+                turn.release()
 
     def _address(self) -> str:
         if sys.platform == "win32":

@@ -57,10 +57,13 @@ class Seeded:
 
         @functools.wraps(member)
         def call(parameters: Parameters, plan: Plan) -> Any:
-            with seeded(plan):
-                return member(parameters, plan)
+            return self._call(name, parameters, plan)
 
         return call
+
+    def _call(self, method: str, parameters: Parameters, plan: Plan) -> Any:
+        with seeded(plan):
+            return getattr(self._trainer, method)(parameters, plan)
 
 
 def seed_of(plan: Plan, stream: int) -> int:

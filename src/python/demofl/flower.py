@@ -67,6 +67,14 @@ class FlowerTrainer:
         reply = _call(self._client.evaluate, arrays, dataclasses.replace(plan, proximal=0), self._evaluate_config)
         return figures_of(count_of(reply.examples, least=0), self._metrics.translate(reply.metrics, "evaluation"))
 
+    def party_state(self) -> Any:
+        """An app's ``context.state``, also as it was before the last round. A client object has none."""
+        return self._client.state()
+
+    def load_party_state(self, state: Any) -> None:
+        """Continues from another trainer's :meth:`party_state`."""
+        self._client.load_state(state)
+
     def save_start(self, path: str) -> None:
         """Writes the initial model as a job's ``start:`` file."""
         if not self._initial:

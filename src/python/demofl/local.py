@@ -2,22 +2,26 @@
 
 from __future__ import annotations
 
+import collections
 import contextlib
+import functools
 import json
 import numbers
 import shutil
 import sys
 import time
 import warnings
+from concurrent.futures import Executor
 from pathlib import Path
-from typing import Any, Dict, Iterable, List, Mapping, Optional, Sequence, Union
+from typing import Any, Callable, Dict, Iterable, List, Mapping, Optional, Sequence, Union
 
 from . import _settings
 from ._experiment import Evaluator, Experiment
 from ._history import Callback, Listener, Watcher
-from ._hosting import Host, is_table
+from ._hosting import Host, as_trainer, is_table
 from ._program import FOLLOW, Process, ask
 from ._settings import JobLike, PathLike
+from ._simulated import Maker
 from .errors import Error
 from .results import Result
 from .strategy import Strategy
@@ -27,13 +31,14 @@ def run(
     parties: Union[Iterable[Any], Mapping[str, Any], int, None] = None, job: JobLike = None, *, folder: Optional[PathLike] = None,
     resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
     parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, verbose: bool = False,
-    evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None, **settings: Any,
+    evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None,
+    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, **settings: Any,
 ) -> Result:
-    """Runs a job with a server and a node process per party, and the same protocol as across machines. Raises :class:`Error`.
+    """Runs a job with a server and a node for each party, and the same protocol as across machines. Raises :class:`Error`.
 
     parties
         A list, or a dict by name, of trainers, pandas or Polars frames, or paths of tables. With a number or None, the job's
-        ``data`` is split.
+        ``data`` is split, unless there is a ``trainer``. The nodes of trainers share a few processes, which ``processes`` sets.
     job
         A job file, or a dict of job keys.
     folder
@@ -60,6 +65,12 @@ def run(
         the history. It replaces the server's evaluation. True or False is the job key.
     strategy
         A :class:`Strategy`, which computes each next model in this process; or the address of one.
+    trainer
+        A function ``trainer(index)`` that makes a party's trainer, for a number of ``parties``; the index counts from 0. It is called
+        whenever that party trains or evaluates. Only the trainer's ``party_state()`` outlives the call, in the run's folder.
+    executor
+        A ``concurrent.futures.Executor`` on which the trainers work, such as Dask's ``client.get_executor(pure=False)``. Its workers get
+        a pickled trainer, or the function ``trainer``, with every call, and see the party's data and unmasked update.
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame, and
         ``start`` a dict of arrays. By default, the first trainer's ``save_start(path)`` writes the start model.
@@ -77,21 +88,23 @@ def run(
     if isinstance(parties, numbers.Integral):
         keys["parties"], parties = parties, None
     named = _named(parties)
+    _require_trainers(named, keys, trainer, executor)
     place = _settings.new_folder(time.strftime("%Y%m%d-%H%M%S")) if folder is None else _settings.path_of(folder)
     is_own = folder is None or not place.exists()
     place.mkdir(parents=True, exist_ok=True)
     try:
-        with contextlib.ExitStack() as afterwards, Host(parallel=parallel, accept_failures=accept_failures) as host:
+        with contextlib.ExitStack() as afterwards, Host(parallel=parallel, accept_failures=accept_failures, executor=executor) as host:
             watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
             afterwards.enter_context(watcher.entered())
-            arguments = [f"--party={name}={host.offer(data, name, i, len(named))}" for i, (name, data) in enumerate(named.items())]
-            _require_separate(host.trainers, parallel)
+            maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"]), list(keys)), place)
+            arguments = _offer_made(host, maker, int(keys["parties"])) if maker else _offer(host, named)
+            _require_separate(host.trainers, parallel and executor is None)
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
-            for trainer in host.trainers:
-                if hasattr(trainer, "_take_keys"):
-                    trainer._take_keys(keys)
-                    afterwards.callback(trainer._take_keys, ())
+            for own in host.trainers if maker is None else ():
+                if hasattr(own, "_take_keys"):
+                    own._take_keys(keys)
+                    afterwards.callback(own._take_keys, ())
             if host.trainers and hasattr(host.trainers[0], "job_defaults") and not _settings.is_path(job):
                 keys = {**host.trainers[0].job_defaults(), **keys}
             if "data" in keys:
@@ -105,9 +118,11 @@ def run(
             arguments += _settings.flags({**watcher.options(options or {}), "folder": place, "resume": bool(resume)})
             _follow(["run", *_settings.job_arguments(job, keys, place), *arguments, *FOLLOW], host, watcher, place, accept_failures)
             result = Result(place)
-            for trainer in host.trainers:
-                if hasattr(trainer, "load_result") and result.model is not None:
-                    trainer.load_result(result.model)
+            if maker is not None:
+                maker.finish(_name_of(0))
+            for own in host.trainers:
+                if hasattr(own, "load_result") and result.model is not None:
+                    own.load_result(result.model)
     except BaseException as error:
         if not _has_begun(place):
             if is_own:
@@ -143,8 +158,10 @@ def _named(parties: Any) -> Dict[str, Any]:
     if parties is None:
         return {}
     if is_table(parties) or not isinstance(parties, Iterable):
-        raise TypeError("parties takes a list with a trainer or table for each party; give a job file as job=, a table to split as data=")
-    pairs = parties.items() if isinstance(parties, Mapping) else ((f"node-{i:03}", party) for i, party in enumerate(parties, 1))
+        raise TypeError(
+            "parties takes a list with a trainer or table for each party; give a job file as job=, a table to split as data=, "
+            "and a function that makes trainers as trainer=")
+    pairs = parties.items() if isinstance(parties, Mapping) else ((_name_of(i), party) for i, party in enumerate(parties))
     named = {str(name): party for name, party in pairs}
     if not named:
         raise ValueError("there are no parties; give a trainer or table for each")
@@ -154,12 +171,50 @@ def _named(parties: Any) -> Dict[str, Any]:
     return named
 
 
+def _name_of(index: int) -> str:
+    """As the program names a party."""
+    return f"node-{index + 1:03}"
+
+
+def _require_trainers(named: Mapping[str, Any], keys: Mapping[str, Any], make: Any, executor: Any) -> None:
+    if make is not None and (named or not callable(make) or not isinstance(keys.get("parties"), numbers.Integral) or keys["parties"] < 1):
+        raise ValueError("trainer= takes a function of a party's index, with the number of parties, as in run(100, trainer=make)")
+    if executor is not None and not isinstance(executor, Executor):
+        raise TypeError(f"executor= takes a concurrent.futures.Executor, not a {type(executor).__name__}; for Dask, client.get_executor()")
+    if executor is not None and make is None and all(map(is_table, named.values())):
+        raise ValueError("executor= runs Python trainers, and this run has none; leave it out")
+
+
+def _make(function: Callable[[int], Any], count: int, keys: List[str], index: int) -> Any:
+    if is_table(party := function(index)):
+        raise TypeError("the function of trainer= must return a trainer; give tables as a list of parties")
+    trainer = as_trainer(party, index, count)
+    if hasattr(trainer, "_take_keys"):
+        trainer._take_keys(keys)
+    return trainer
+
+
+def _offer(host: Host, named: Mapping[str, Any]) -> List[str]:
+    """The program's options for these parties."""
+    trainers = {
+        name: host.stand_in(host.adopt(as_trainer(party, index, len(named))))
+        for index, (name, party) in enumerate(named.items()) if not is_table(party)}
+    address = host.offer_all(trainers) if trainers else None
+    return [f"--party={name}={address if name in trainers else host.table(party)}" for name, party in named.items()]
+
+
+def _offer_made(host: Host, maker: Maker, count: int) -> List[str]:
+    address = host.offer_all({_name_of(index): maker.party(index) for index in range(count)})
+    return [f"--trainer={address.removeprefix('trainer:')}"]
+
+
 def _require_separate(trainers: List[Any], parallel: bool) -> None:
     models = [id(trainer.model if hasattr(getattr(trainer, "model", None), "state_dict") else trainer) for trainer in trainers]
     if parallel and len(set(models)) < len(models):
         raise ValueError("with parallel=True, parties cannot share a model; give each a copy.deepcopy(model)")
+    uses = collections.Counter(map(id, trainers))
     for trainer in trainers:
-        if sum(trainer is other for other in trainers) > 1 and getattr(trainer, "local_tensors", dict)():
+        if uses[id(trainer)] > 1 and getattr(trainer, "local_tensors", dict)():
             raise ValueError("with local tensors, parties cannot share a trainer; make one for each party")
 
 

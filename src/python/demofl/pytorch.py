@@ -6,12 +6,11 @@ import logging
 import warnings
 from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Sequence, Tuple, Union
 
-import numpy as np
 import torch
 from torch.utils.data import DataLoader, Dataset
 
 from . import scaling
-from ._torch.data import Collate, Source, to_device
+from ._torch.data import Collate, Source
 from ._torch.forward import DefaultForward, Forward
 from ._torch.local import LocalState
 from ._torch.loop import Loop
@@ -29,7 +28,6 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan,
 Loss = Callable[[Any, Any], torch.Tensor]
 Data = Union[Dataset, DataLoader, Sequence]
 
-_STATISTICS_BATCH = 256
 _TELLING_SAMPLE = 8  # fewer examples may all be broken ones by chance
 _log = logging.getLogger("demofl")
 
@@ -149,7 +147,8 @@ class PyTorchTrainer:
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """One round of local training, or the columns' statistics before it."""
         if plan.stage != "training":
-            return scaling.measure(parameters, self._features(plan), plan)
+            with self._modes.evaluation():
+                return scaling.measure(parameters, self._loop.features(self._dataset, plan), plan)
         plan = self._steps.scheduled(plan)
         with self._modes.training(), self._local.training(plan), self._dataset.seeded(plan):
             selection, own = self._load(parameters)
@@ -214,6 +213,19 @@ class PyTorchTrainer:
         with self._modes.training():
             self._local.keep(path, resume)
 
+    def party_state(self) -> Any:
+        """Local tensors and integer buffers, also as they were before the last round; None without any."""
+        with self._modes.training():
+            return self._local.export()
+
+    def load_party_state(self, state: Any) -> None:
+        """Continues from another trainer's :meth:`party_state`."""
+        with self._modes.training():
+            self._local.adopt(state)
+
+    def _save_state(self) -> None:
+        self._local._save()
+
     def _require_per_example(self, selection: Selection, names: Collection[str]) -> int:
         """The dataset's size. Raises ValueError unless this trainer can run DP-SGD."""
         if self._optimizer is not sgd or self._steps != Steps() or self._sample_count is not None:
@@ -242,21 +254,6 @@ class PyTorchTrainer:
 
     def _measure(self, holdout: Source, plan: Plan) -> Evaluation:
         return self._loop.evaluate(holdout, plan)
-
-    def _features(self, plan: Plan) -> np.ndarray:
-        """The inputs of the scaling layer, whatever form the batches have."""
-        rows = []
-
-        def capture(_: torch.nn.Module, inputs: Any) -> None:
-            rows.append(inputs[0].cpu().double().reshape(len(inputs[0]), -1).numpy().copy())
-
-        with self.model.get_submodule("scaling").register_forward_pre_hook(capture), self._modes.evaluation(), torch.no_grad():
-            for batch in self._dataset.batches(_STATISTICS_BATCH):
-                plan.check()
-                self._loop.forward(self.model, to_device(batch.content, self._loop.device))
-        if not rows:
-            raise ValueError("the module does not call its scaling layer; begin forward() with self.scaling(inputs)")
-        return np.concatenate(rows)
 
 
 class Scaling(torch.nn.Module):

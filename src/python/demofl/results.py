@@ -160,8 +160,9 @@ class Result:
         return _table(columns, ([_prediction(*cell) for cell in zip(columns, row)] for row in rows))
 
     def _checkpoints(self) -> Dict[int, Path]:
-        paths = [(step_of(row), self.folder / checkpoint_of(row)) for row in self.report.get("rounds") or []]
-        return {step: path for step, path in paths if path.is_file()}
+        """An evaluation round saves its model again, and that file may be the one that is left."""
+        rows = sorted([*(self.report.get("rounds") or []), *(self.report.get("evaluations") or [])], key=lambda row: row["round"])
+        return {step_of(row): self.folder / checkpoint_of(row) for row in rows if (self.folder / checkpoint_of(row)).is_file()}
 
     def _tested(self) -> List[Dict[str, Any]]:
         return [json.loads(line) for line in self._read(TESTED).splitlines()]

@@ -8,7 +8,7 @@ import signal
 import threading
 import time
 from concurrent import futures
-from typing import Union
+from typing import Optional, Union
 from urllib.parse import urlsplit
 
 import grpc
@@ -21,6 +21,7 @@ from .trainer import Trainer
 _THREADS = 4
 _MAX_CALLS = 16
 _GRACE_SECONDS = 2
+_LONG_QUEUE = [("grpc.server.max_pending_requests", 1 << 20), ("grpc.server.max_pending_requests_hard_limit", 1 << 20)]
 
 
 class AddressError(ValueError):
@@ -59,12 +60,14 @@ def start(trainer: Union[Trainer, Strategy], address: str) -> Server:
     return _listen(StrategyService(trainer) if _is_strategy(trainer) else TrainerService(trainer), address)
 
 
-def _listen(service: Union[TrainerService, StrategyService], address: str) -> Server:
+def _listen(service: Union[TrainerService, StrategyService], address: str, threads: Optional[int] = None) -> Server:
+    """With ``threads``, any number of calls may wait for one."""
     target = _target(address)
     server = grpc.server(
-        futures.ThreadPoolExecutor(max_workers=_THREADS, thread_name_prefix="demofl"), maximum_concurrent_rpcs=_MAX_CALLS,
+        futures.ThreadPoolExecutor(max_workers=threads or _THREADS, thread_name_prefix="demofl"),
+        maximum_concurrent_rpcs=None if threads else _MAX_CALLS,
         # Otherwise a second trainer on the same port would silently take half of the calls.
-        options=[("grpc.so_reuseport", 0)])
+        options=[("grpc.so_reuseport", 0), *(_LONG_QUEUE if threads else ())])
     server.add_generic_rpc_handlers(service.handlers())
     # A socket gets its permissions from the mask at its making: a moment later would be too late.
     mask = os.umask(0o177) if target.startswith("unix:") else None

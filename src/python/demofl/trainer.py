@@ -162,6 +162,9 @@ class Trainer(Protocol):
     argument named ``plan``; an attribute ``evaluates`` overrides that.
 
     One that supports differential privacy per record has ``clipped_gradients(parameters, plan)``, which returns a :class:`GradientSum`.
+
+    One with state from round to round, in a :func:`run` with ``trainer=`` or ``executor=``, has ``party_state()``, which returns that
+    state or None, and ``load_party_state(state)``. The state is pickled.
     """
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:

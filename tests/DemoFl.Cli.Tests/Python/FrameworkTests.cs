@@ -24,6 +24,12 @@ public sealed class FrameworkTests
     [FrameworkFact("pytest", "flwr")]
     public Task Flower_ItsOwnTests_Pass() => PassAsync("tests/test_flower.py");
 
+    [FrameworkFact("pytest", "lightning")]
+    public Task Lightning_ItsOwnTests_Pass() => PassAsync("tests/test_lightning.py");
+
+    [FrameworkFact("pytest", "torch", "pandas", "distributed")]
+    public Task Dask_ItsOwnTests_Pass() => PassAsync("tests/test_dask.py");
+
     [QuickstartFact]
     public async Task FlowerQuickstart_LeaderKilled_EqualsFlowersFedAvg() =>
         Assert.Contains("killing the leader", await RunAsync(InPackage("examples/flower_check.py"), Quickstart!), StringComparison.Ordinal);

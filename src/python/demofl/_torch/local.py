@@ -119,6 +119,19 @@ class LocalState:
         self._index = None
         self._save()
 
+    def export(self) -> Any:
+        """All that :meth:`adopt` needs, or None if the module has nothing local."""
+        now = self.snapshot()
+        return (self._index, self._before, now) if now.tensors or now.extra else None
+
+    def adopt(self, exported: Any) -> None:
+        """Continues from the state of the same party's other trainer."""
+        self._load()
+        self._index, self._before, now = exported
+        self._is_new, self._has_trained, self._replaced = False, True, None
+        self._restore(now)
+        self._remember()
+
     def snapshot(self) -> _Snapshot:
         """This party's values, also while the module has another party's."""
         return self._read() if self._aside is None else self._aside

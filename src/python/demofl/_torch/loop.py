@@ -6,6 +6,7 @@ import itertools
 from dataclasses import dataclass
 from typing import Any, Iterable, List, Optional, Tuple
 
+import numpy as np
 import torch
 
 from ..trainer import Evaluation, Plan
@@ -14,6 +15,7 @@ from .forward import Forward
 from .objective import NO_EXAMPLES, Objective
 from .steps import Proximal, Steps
 
+_STATISTICS_BATCH = 256
 _Result = Tuple[torch.Tensor, Any, Any]  # loss, output, target
 
 
@@ -57,6 +59,22 @@ class Loop:
             plan.check()
             total = self.objective.add(total, batch.size, *self.run(batch))
         return total
+
+    @torch.no_grad()
+    def features(self, data: Source, plan: Plan) -> np.ndarray:
+        """The inputs of the scaling layer, whatever form the batches have."""
+        rows = []
+
+        def capture(_: torch.nn.Module, inputs: Any) -> None:
+            rows.append(inputs[0].cpu().double().reshape(len(inputs[0]), -1).numpy().copy())
+
+        with self.model.get_submodule("scaling").register_forward_pre_hook(capture):
+            for batch in data.batches(_STATISTICS_BATCH):
+                plan.check()
+                self.forward(self.model, to_device(batch.content, self.device))
+        if not rows:
+            raise ValueError("the module does not call its scaling layer; begin forward() with self.scaling(inputs)")
+        return np.concatenate(rows)
 
     def run(self, batch: Batch) -> _Result:
         """A batch's loss, output and target."""

@@ -23,11 +23,13 @@ FACTORS = {
     "server": ["none", "momentum", "adam", "yogi"], "proximal": [False, True], "sample": [False, True],
     "layout": ["masked", "rotating", "plain"], "encoding": ["default", "ring-64", "clipped", *COMPRESSED], "rule": ["mean", *RULES],
     "privacy": ["none", *PRIVATE], "evaluate": [False, True], "interruption": ["none", "abort", "drop", "resume", "not-finite"],
+    "steps": [False, True],
 }
 
 MEANINGLESS = [
     {"trainer": ["script"], "shared": [True]},  # each script is a process
     {"trainer": ["flower", "function"], "model": ["local"]},  # they choose their arrays themselves
+    {"trainer": ["script", "flower", "function"], "steps": [True]},  # they have their own loops
     {"interruption": ["drop"], "sample": [True]},  # with too few parties left, these abort the round
     {"interruption": ["drop"], "rule": ["krum:1", "multi-krum:1", "group-median:3"]},
 ]
@@ -45,6 +47,7 @@ REFUSED = [
     ({"privacy": PRIVATE, "evaluate": [True]}, "evaluate-every"),
     ({"privacy": PRIVATE, "encoding": ["ring-64", "clipped", *COMPRESSED]}, "ring|clip|compress"),
     ({"privacy": ["record"], "proximal": [True]}, "proximal"),
+    ({"privacy": ["record"], "steps": [True]}, "steps="),
     ({"privacy": ["record"], "optimizer": ["momentum", "adam"]}, "momentum|optimizer="),
     ({"privacy": ["record"], "model": ["batch-norm", "cumulative-norm", "local"]}, "'norm'|'head.weight'"),
     ({"privacy": ["record"], "trainer": ["script", "flower", "function"]}, "per-example gradients"),
@@ -75,7 +78,8 @@ def quick():
         {**exact, "model": "local", "trainer": "pytorch", "interruption": "resume"},
         {"privacy": "record", "loss": "weighted", "interruption": "none"},
     ]
-    return [{**drawn(draw, FACTORS, _trains, seed), "seed": seed} for seed, draw in enumerate(given)] + [
+    others = {name: values for name, values in FACTORS.items() if name != "steps"}
+    return [{**drawn(draw, others, _trains, seed), "steps": seed in (1, 2), "seed": seed} for seed, draw in enumerate(given)] + [
         {**_USUAL, "privacy": "record", "model": "batch-norm", "seed": 0}]
 
 

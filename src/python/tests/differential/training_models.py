@@ -5,6 +5,8 @@ from torch import nn
 
 MODELS = ["plain", "batch-norm", "cumulative-norm", "dropout", "tied", "frozen", "local", "embedding"]
 BATCH, EPOCHS, LR = 8, 2, 0.05
+STEPS, MAX_NORM, DECAY = 5, 0.5, 0.8
+"""Of a draw with steps: their number, the clipped norm of a gradient, and the factor of the learning rate after each."""
 _SIZES = {"equal": [16] * 6, "unequal": [9, 40, 16, 26, 12, 20], "missing-class": [16, 24, 16, 20, 16, 12]}
 
 

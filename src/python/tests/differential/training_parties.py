@@ -6,8 +6,9 @@ import secrets
 import sys
 
 import torch
+from torch.optim.lr_scheduler import ExponentialLR
 from torch.utils.data import DataLoader, TensorDataset
-from training_models import BATCH, EPOCHS, LR, data_of, loss_of, model_of
+from training_models import BATCH, DECAY, EPOCHS, LR, MAX_NORM, STEPS, data_of, loss_of, model_of
 
 import demofl
 import demofl.client
@@ -33,9 +34,11 @@ def trainer_of(draw, party, model):
         if draw["trainer"] == "loader":  # every other one has its own generator
             own_generator = torch.Generator().manual_seed(secrets.randbits(32))
             data = DataLoader(data, BATCH, shuffle=True, generator=own_generator if party % 2 else None)
+        steps = {"steps": STEPS, "max_grad_norm": MAX_NORM, "scheduler": lambda optimizer: ExponentialLR(optimizer, DECAY)}
         trainer = PyTorchTrainer(
             model, data, loss_of(draw), holdout=TensorDataset(*data_of(draw, party, held_out=True)) if draw["evaluate"] else None,
-            local=_local(draw), **({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {}))
+            local=_local(draw), **(steps if draw["steps"] else {}),
+            **({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {}))
     return trainer, lambda: model.log
 
 

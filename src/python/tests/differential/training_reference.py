@@ -8,7 +8,7 @@ import math
 
 import numpy as np
 import torch
-from training_models import BATCH, EPOCHS, LR, data_of, loss_of, model_of, weights_of
+from training_models import BATCH, DECAY, EPOCHS, LR, MAX_NORM, STEPS, data_of, loss_of, model_of, weights_of
 
 
 class Party:
@@ -44,7 +44,10 @@ class Party:
             optimizer.zero_grad()
             distance = sum((model.get_parameter(name) - weight).square().sum() for name, weight in start.items())
             (loss_of(self.draw)(model(self.rows[rows]), self.labels[rows]) + mu / 2 * distance).backward()
+            if self.draw["steps"]:
+                torch.nn.utils.clip_grad_norm_(model.parameters(), MAX_NORM)
             optimizer.step()
+            optimizer.param_groups[0]["lr"] *= DECAY if self.draw["steps"] else 1
         return self.flat().astype(np.float64)
 
     def clipped_gradients(self, vector, batches, clip):
@@ -72,9 +75,11 @@ class Party:
     def _require_epochs(self, batches):
         count = len(self.rows) - (len(self.rows) % BATCH == 1 and "norm" in self.draw["model"])  # a batch norm needs two examples
         sizes = [min(BATCH, count - start) for start in range(0, count, BATCH)]
-        assert [len(batch) for batch in batches] == sizes * EPOCHS, f"the batches are {batches}"
-        for epoch in np.reshape(sum(batches, []), (EPOCHS, count)):
-            assert len(set(epoch)) == count, f"an epoch has the rows {epoch}"
+        expected = (sizes * STEPS)[:STEPS] if self.draw["steps"] else sizes * EPOCHS
+        assert [len(batch) for batch in batches] == expected, f"the batches are {batches}"
+        for first in range(0, len(batches), len(sizes)):
+            epoch = sum(batches[first:first + len(sizes)], [])
+            assert len(set(epoch)) == len(epoch), f"an epoch has the rows {epoch}"
 
 
 def clipped(vector, norm):

@@ -1,0 +1,184 @@
+"""Stand-ins for the trainers of a local run that are made for each call, or that work on an executor."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import importlib
+import importlib.util
+import os
+import pickle
+import threading
+from concurrent import futures
+from pathlib import Path
+from typing import Any, Callable, NamedTuple, Optional, Tuple
+
+from ._program import POLL_SECONDS
+from ._seeding import Seeded, seeded
+from .trainer import Evaluation, Job, Parameters, Plan
+
+
+class Call(NamedTuple):
+    """A call of a trainer's method. ``seeds`` says whether a repeatable plan may seed the global generators."""
+
+    method: str
+    parameters: Parameters
+    plan: Plan
+    seeds: bool
+
+    def on(self, trainer: Any) -> Any:
+        with self.seeding(0):
+            return getattr(trainer, self.method)(self.parameters, self.plan)
+
+    def seeding(self, stream: int) -> Any:
+        return seeded(dataclasses.replace(self.plan, seed=self.plan.seed ^ stream)) if self.seeds else contextlib.nullcontext()
+
+
+class Shipped(Seeded):
+    """Sends a copy of the trainer to the executor for each call, and takes its state back. ``turn`` guards a shared module."""
+
+    def __init__(self, trainer: Any, executor: futures.Executor, turn: Any) -> None:
+        super().__init__(trainer)
+        self._executor, self._turn = executor, turn
+
+    def describe(self, job: Job) -> Any:
+        with self._turn:
+            return self._trainer.describe(job)
+
+    def _call(self, method: str, parameters: Parameters, plan: Plan) -> Any:
+        with self._turn:
+            trainer = _dumps(self._trainer)
+        answer, state = _submit(self._executor, _on_copy, Call(method, parameters, plan, True), trainer)
+        with self._turn:
+            if not _names_state(self._trainer):
+                vars(self._trainer).update(state)
+            elif state is not None:
+                self._trainer.load_party_state(state)
+                getattr(self._trainer, "_save_state", bool)()
+        return answer
+
+
+class Maker:
+    """Makes the parties' trainers by a function of their index. The first party's is kept, and describes all of them."""
+
+    def __init__(self, make: Callable[[int], Any], first: Any, folder: Path, executor: Optional[futures.Executor], seeds: bool) -> None:
+        self._first, self._folder, self._executor, self._seeds = first, folder, executor, seeds
+        self._make = make if executor is None else _dumps(make)
+        self._describing = threading.Lock()
+        self._job: Optional[Job] = None
+        self._shapes: Any = None
+
+    def party(self, index: int) -> Any:
+        """The stand-in for a party's trainer, which holds neither data nor a model."""
+        return _Made(self._first, self, index)
+
+    def describe(self, job: Job) -> Any:
+        job = dataclasses.replace(job, party="")
+        with self._describing:
+            if job != self._job:
+                self._shapes, self._job = self._first.describe(job), job
+            return self._shapes
+
+    def call(self, index: int, method: str, parameters: Parameters, plan: Plan) -> Any:
+        path, job = self._path(plan.party), self._job and dataclasses.replace(self._job, party=plan.party)
+        arguments = (Call(method, parameters, plan, self._seeds), self._make, index, job, path.read_bytes() if path.exists() else None)
+        answer, state = _on_new(*arguments) if self._executor is None else _submit(self._executor, _on_new, *arguments)
+        if state is not None:
+            _write(path, state)
+        return answer
+
+    def finish(self, party: str) -> None:
+        """Gives the first party's trainer its state, which goes with the final model."""
+        if self._path(party).exists():
+            self._first.load_party_state(pickle.loads(self._path(party).read_bytes()))
+
+    def _path(self, party: str) -> Path:
+        return self._folder / "local" / f"{party}.state"
+
+
+class _Made(Seeded):
+    def __init__(self, first: Any, maker: Maker, index: int) -> None:
+        super().__init__(first)
+        self._maker, self._index = maker, index
+
+    def describe(self, job: Job) -> Any:
+        return self._maker.describe(job)
+
+    def _call(self, method: str, parameters: Parameters, plan: Plan) -> Any:
+        return self._maker.call(self._index, method, parameters, plan)
+
+
+def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Optional[bytes]) -> Tuple[Any, Optional[bytes]]:
+    """The answer of a new trainer, and its state afterwards."""
+    with call.seeding(1):
+        trainer = (pickle.loads(make) if isinstance(make, bytes) else make)(index)
+    with contextlib.ExitStack() as stack:
+        if hasattr(trainer, "__enter__"):
+            stack.enter_context(trainer)
+        if call.method == "evaluate" and not getattr(trainer, "evaluates", hasattr(trainer, "evaluate")):
+            return Evaluation(0.0, 0, 0), None
+        if job is not None:
+            trainer.describe(job)
+        if not hasattr(trainer, "party_state"):
+            return call.on(trainer), None
+        if (initial := trainer.party_state()) is not None:
+            # The function may give the same module to every party, and a party's first round must not start from another's state.
+            stack.callback(trainer.load_party_state, pickle.loads(_dumps(initial)))
+        if state is not None or initial is not None:
+            trainer.load_party_state(initial if state is None else pickle.loads(state))
+        answer, after = call.on(trainer), trainer.party_state()
+        return answer, None if after is None else _dumps(after)
+
+
+def _on_copy(call: Call, pickled: bytes) -> Tuple[Any, Any]:
+    """The answer of a trainer's copy, and its state afterwards."""
+    trainer = pickle.loads(pickled)
+    if not _names_state(trainer):
+        return call.on(trainer), vars(trainer)
+    if hasattr(trainer, "keep_state"):
+        trainer.keep_state(None, False)  # the run's folder may be on another machine
+    return call.on(trainer), trainer.party_state()
+
+
+def _names_state(trainer: Any) -> bool:
+    """An inherited ``party_state`` does not know the attributes of a user's subclass, so all of them return."""
+    kind = type(trainer)
+    return hasattr(kind, "party_state") and ("party_state" in vars(kind) or kind.__module__.startswith("demofl."))
+
+
+def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call, *arguments: Any) -> Any:
+    """Everything travels as bytes, so that a worker thread also gets copies, and no executor looks into them."""
+    detached = call._replace(plan=dataclasses.replace(call.plan, cancelled=bool))
+    future = executor.submit(_work, function, pickle.dumps((detached, *arguments)))
+    try:
+        while not futures.wait([future], POLL_SECONDS).done:
+            call.plan.check()
+    finally:
+        future.cancel()
+    return pickle.loads(future.result())
+
+
+def _work(function: Callable[..., Any], arguments: bytes) -> bytes:
+    return _dumps(function(*pickle.loads(arguments)))
+
+
+def _dumps(value: Any) -> bytes:
+    """cloudpickle, which Dask also uses, can send lambdas and the classes of a notebook."""
+    module = importlib.import_module("cloudpickle") if importlib.util.find_spec("cloudpickle") else pickle
+    try:
+        return module.dumps(value)
+    except (pickle.PicklingError, TypeError, AttributeError) as error:
+        raise TypeError(
+            f"a trainer or its state cannot be pickled ({error}); install cloudpickle for lambdas and local classes, "
+            "and open files or processes in a function given as trainer=") from error
+
+
+def _write(path: Path, content: bytes) -> None:
+    """Atomically and with mode 0600, because the state derives from one party's data."""
+    path.parent.mkdir(exist_ok=True)
+    temporary = path.with_suffix(".tmp")
+    with open(temporary, "wb", opener=lambda name, flags: os.open(name, flags, 0o600)) as file:
+        file.write(content)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(temporary, path)

@@ -1,0 +1,81 @@
+"""SCAFFOLD (Karimireddy et al., 2020, algorithm 1 with option II) on synthetic data, where each party has two of ten classes.
+
+The server's control variate c is a buffer of the model, so secure aggregation covers its updates too. A party's c_i is a local tensor.
+"""
+
+from concurrent.futures import Executor
+from typing import Any, Dict, Iterable, Optional
+
+import torch
+from torch import nn
+from torch.nn.functional import cross_entropy
+from torch.utils.data import TensorDataset
+
+import demofl
+from demofl import pytorch
+from demofl.trainer import Parameters
+
+PARTIES, STEPS, RATE = 10, 20, 0.3
+RANDOM = torch.Generator().manual_seed(0)
+LABELS = torch.arange(600) % 10
+ROWS = torch.randn(10, 8, generator=RANDOM)[LABELS] + 1.5 * torch.randn(600, 8, generator=RANDOM)
+PARTS = demofl.partition(TensorDataset(ROWS, LABELS), PARTIES, "shards:2")
+
+
+class Model(nn.Linear):
+    c: torch.Tensor
+    c_i: torch.Tensor
+
+    def __init__(self) -> None:
+        super().__init__(8, 10)
+        for weight in self.parameters():
+            nn.init.zeros_(weight)
+        for name in ("c", "c_i"):
+            self.register_buffer(name, torch.zeros(sum(weight.numel() for weight in self.parameters())))
+
+
+class CorrectedSGD(torch.optim.Optimizer):
+    """Steps along g - c_i + c. Option II's new c_i is the mean of the round's gradients g."""
+
+    def __init__(self, model: Model, weights: Iterable[nn.Parameter], plan: demofl.Plan) -> None:
+        super().__init__(weights, {})
+        self.model, self.rate, self.steps, self.total = model, plan.learning_rate, 0, torch.zeros_like(model.c)
+
+    @torch.no_grad()
+    def step(self, closure: Any = None) -> None:
+        model, weights = self.model, self.param_groups[0]["params"]
+        gradient = torch.cat([weight.grad.flatten() for weight in weights])
+        for weight, part in zip(weights, (gradient - model.c_i + model.c).split([weight.numel() for weight in weights])):
+            weight -= self.rate * part.view_as(weight)
+        self.total, self.steps = self.total + gradient, self.steps + 1
+        if self.steps == STEPS:
+            model.c += self.total / STEPS - model.c_i
+            model.c_i.copy_(self.total / STEPS)
+
+
+class Scaffold:
+    """Keeps c the mean of all parties' c_i, although only the sampled ones have changed."""
+
+    def step(self, model: Parameters, mean: Parameters, round: demofl.Round) -> Parameters:
+        return {name: model[name] + mean[name] * (round.parties / PARTIES if name == "c" else 1) for name in model}
+
+
+def trainer_of(index: int) -> pytorch.PyTorchTrainer:
+    model = Model()
+    return pytorch.PyTorchTrainer(
+        model, PARTS[index], cross_entropy, steps=STEPS, local="c_i", sample_count=1,
+        optimizer=lambda weights, plan: CorrectedSGD(model, weights, plan))
+
+
+def evaluate(parameters: Parameters) -> Dict[str, float]:
+    pytorch.load(model := Model(), parameters, strict=False)
+    return {"loss": cross_entropy(model(ROWS), LABELS).item()}
+
+
+def run(executor: Optional[Executor] = None, **settings: Any) -> demofl.Result:
+    job = {"rounds": 20, "fraction": 0.5, "lr": RATE, "batch": 60, "seed": 1}
+    return demofl.run(PARTIES, job, trainer=trainer_of, strategy=Scaffold(), evaluate=evaluate, executor=executor, **settings)
+
+
+if __name__ == "__main__":
+    run()
