@@ -59,7 +59,8 @@ internal static class NodeCommand
     };
     private static readonly Option<string[]> Beside = new(LocalIdentities.Beside)
     {
-        Description = "A further party, as NAME=trainer:ADDRESS. For use by a parent process.", Hidden = true, DefaultValueFactory = _ => [],
+        Description = "A further party, as NAME=trainer:ADDRESS. For use by a parent process.", Hidden = true,
+        DefaultValueFactory = _ => [],
     };
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly TrustOptions Trust = new();

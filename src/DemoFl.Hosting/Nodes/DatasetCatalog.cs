@@ -60,7 +60,12 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         _turns.Dispose();
     }
 
-    private async Task<TrainerDataset> OpenTrainersAsync(string name, string[] specs, ILoggerFactory logging, CancellationToken cancellation)
+    private async Task<TrainerDataset> OpenTrainersAsync(
+        string name,
+        string[] specs,
+        ILoggerFactory logging,
+        CancellationToken cancellation
+    )
     {
         if (parties.Count != specs.Length)
         {

@@ -25,7 +25,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
 {
     public int Count { get; init; } = 1;
 
-    /// <summary>In a local run: the parties after the first, each with its own name and trainer. They are part of <see cref="Count"/>.</summary>
+    /// <summary>In a local run: the parties after the first, with their names and trainers. <see cref="Count"/> includes them.</summary>
     public IReadOnlyList<LocalParty> Beside { get; init; } = [];
     public ServerProxy Proxy { get; init; } = ServerProxy.FromEnvironment;
     public ServerTrust? TlsAuthority { get; init; }

@@ -28,8 +28,6 @@ internal static class LocalParties
     /// <summary>The fewest parties that nodes accept in a sum by default.</summary>
     private const int DefaultCount = 3;
 
-    private const int MostProcesses = 1_000;
-
     /// <summary>Where the first trainer saves the initial model of a job that names none.</summary>
     public static string StartIn(string folder) => Path.Combine(folder, "start.safetensors");
 
@@ -69,7 +67,8 @@ internal static class LocalParties
     }
 
     /// <summary>
-    /// A table has a node process of its own. Trainers that are already running share one for each leader, and one that can replace a leader.
+    /// With a table among the parties, each has a node process of its own, and by default also with a script. Running trainers share one
+    /// process for each leader, and one that can replace a leader.
     /// </summary>
     private static int ProcessesOf(JobValues job, LocalParty[] parties, bool isGiven)
     {
@@ -83,8 +82,7 @@ internal static class LocalParties
 
     private static Dictionary<string, string> Defaults(LocalParty[] parties, Dictionary<string, string> given, string folder)
     {
-        // Until the number of leaders is known, any number must pass.
-        var defaults = new Dictionary<string, string> { ["processes"] = $"{MostProcesses}" };
+        var defaults = new Dictionary<string, string>();
         bool takesAnyData =
             TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);

@@ -127,7 +127,8 @@ def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Option
         if state is not None or initial is not None:
             trainer.load_party_state(initial if state is None else pickle.loads(state))
         answer, after = call.on(trainer), trainer.party_state()
-        return answer, None if after is None else _dumps(after)
+        state = None if after is None else _dumps(after)
+    return answer, state
 
 
 def _on_copy(call: Call, pickled: bytes) -> Tuple[Any, Any]:

@@ -14,7 +14,16 @@ public sealed class PartitionTests
     [PythonFact("grpc", "google.protobuf", "numpy")]
     public async Task Partition_InPython_GivesThePartsOfTheProgram()
     {
-        string[] schemes = ["iid", "shards:3", "dirichlet:0.01", "dirichlet:0.5", "dirichlet:4", "dirichlet-equal:0.001", "dirichlet-equal:9"];
+        string[] schemes =
+        [
+            "iid",
+            "shards:3",
+            "dirichlet:0.01",
+            "dirichlet:0.5",
+            "dirichlet:4",
+            "dirichlet-equal:0.001",
+            "dirichlet-equal:9",
+        ];
         var data = new Dataset(new InputShape(1, 1, 1), 7, new float[500], [.. Enumerable.Range(0, 500).Select(row => row * row % 7)]);
 
         string parts = await Interpreter.RunAsync(["-c", Script, .. schemes]).SucceededAsync();

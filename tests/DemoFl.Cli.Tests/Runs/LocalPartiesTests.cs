@@ -50,12 +50,15 @@ public sealed class LocalPartiesTests : FolderTests
     [Theory]
     [InlineData("unix:a.sock", "parties=3", 3)]
     [InlineData("unix:a.sock", "parties=1000", 4)]
-    [InlineData("unix:a.sock", "parties=20 leaders=12", 13)]
+    [InlineData("unix:a.sock", "parties=20 leaders=5", 6)]
     [InlineData("unix:a.sock", "parties=7 processes=3", 3)]
     [InlineData("unix:a.sock", "parties=7 processes=9", 7)]
     [InlineData("party.py", "parties=7 processes=3", 3)]
     public void Read_Trainers_ShareNodeProcesses(string trainer, string keys, int processes) =>
-        Assert.Equal(processes, LocalParties.Read(null, [.. keys.Split(' '), "start=a.safetensors"], [], [trainer], Folder.Path).Job.Processes);
+        Assert.Equal(
+            processes,
+            LocalParties.Read(null, [.. keys.Split(' '), "start=a.safetensors"], [], [trainer], Folder.Path).Job.Processes
+        );
 
     [Fact]
     public async Task DryRun_Trainer_ListsThePartiesAndStartsNothing()

@@ -7,7 +7,7 @@ import contextlib
 import importlib
 import logging
 import threading
-from typing import Any, Callable, Deque, Dict, Iterable, Iterator, Mapping, Optional, Sequence, Tuple
+from typing import Any, Callable, Deque, Iterable, Iterator, Mapping, Optional, Sequence, Tuple
 
 import torch
 
@@ -74,7 +74,7 @@ class LightningLoop:
         return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
 
     @contextlib.contextmanager
-    def _trainer(self, hooks: Dict[str, Callable[..., None]], **settings: Any) -> Iterator[Any]:
+    def _trainer(self, hooks: Mapping[str, Any], **settings: Any) -> Iterator[Any]:
         own = self._options.get("callbacks") or []
         callbacks = [self.package.callbacks.LambdaCallback(**hooks), *(own if isinstance(own, (list, tuple)) else [own])]
         options = {**_QUIET, "accelerator": "cpu", "devices": 1, **self._options, **settings, "callbacks": callbacks}
