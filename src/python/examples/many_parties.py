@@ -28,7 +28,7 @@ SAMPLED, BATCH, RATE = 20, 10, 0.05
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--data", required=True, help="folder of MNIST's files")
 parser.add_argument("--parties", type=int, default=1000)
-parser.add_argument("--rounds", type=int, default=30)
+parser.add_argument("--rounds", type=int, default=20)
 parser.add_argument("--large", action="store_true", help="the CNN of McMahan et al. with 1,663,370 parameters, in place of 54,314")
 arguments = parser.parse_args()
 
