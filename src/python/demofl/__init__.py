@@ -6,13 +6,14 @@
 :func:`run` runs a federation on this machine. Across machines, each data owner calls :func:`join`, and an analyst submits jobs through
 :func:`connect`. All three start the program ``demofl``, which does the masking and the networking.
 
-A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.scikit`, :mod:`demofl.arrays`. :func:`serve`
-offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a :class:`Strategy` replaces the
-server's step.
+A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mod:`demofl.lightning`, :mod:`demofl.scikit`,
+:mod:`demofl.arrays`. :func:`serve` offers one to a node that you start yourself. :mod:`demofl.scaling` standardises columns, and a
+:class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment.
 """
 
 from . import scaling, trees
 from .local import describe, run
+from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
@@ -23,6 +24,6 @@ from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, Tr
 
 __all__ = [
     "AddressError", "Error", "Evaluation", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob", "Result", "Round", "Server",
-    "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "run", "scaling", "serve", "start",
-    "trees",
+    "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "run", "scaling",
+    "serve", "start", "trees",
 ]
