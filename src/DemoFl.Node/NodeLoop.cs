@@ -48,7 +48,7 @@ internal sealed class NodeLoop : IDisposable
         (_options, _session, _observer, _logger, _inbox) = (options, session, observer, logger, new NodeInbox(clock));
         var gate = DisclosureGate.Of(options);
         var self = new NodeId(new Hash256(options.Key.Id.Span));
-        var (times, spares) = (new RoundTimes(options.Name, self, clock), new SpareVectors());
+        var (times, spares) = (new RoundTimes(options.Name, self, clock), options.Spares ?? new SpareVectors());
         _watch = new TrainingWatch(earlier.Watch);
         var training = new TrainingParty(TrainAsync, _watch, spares)
         {

@@ -75,6 +75,9 @@ public sealed record NodeOptions
     /// <summary>The task names of <c>--allow</c>.</summary>
     internal IReadOnlyCollection<string> AllowedByName { get; init; } = [];
 
+    /// <summary>A pool of large arrays that the parties of a process share; null for one of this node's own.</summary>
+    internal Sharing.SpareVectors? Spares { get; init; }
+
     /// <summary>Shared by all jobs of this node.</summary>
     internal EpsilonLatch EpsilonLatch { get; init; } = new();
 

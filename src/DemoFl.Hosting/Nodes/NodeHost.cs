@@ -91,10 +91,14 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         {
             await datasets.OpenAsync(isForOneJob: !Stays && !RequiresApproval, logging, stop);
             var parties = new List<(Node.Node Node, JobAttendance Jobs)>();
+
+            // With a pool of its own, every party that was ever sampled would keep three vectors.
+            var spares = Beside.Count > 0 ? new Sharing.SpareVectors() : null;
             for (int party = 0; party < Count; party++)
             {
                 keys.Add(KeyOf(NameOf(party)));
                 var options = WithState(OptionsOf(party, keys[party], datasets.First.TrainerFor(party, default), group, incarnation));
+                options = options with { Spares = spares };
                 var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
                 parties.Add((node, jobs));

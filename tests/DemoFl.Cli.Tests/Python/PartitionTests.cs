@@ -1,5 +1,4 @@
 using System.Text.Json;
-using DemoFl.Learning;
 
 namespace DemoFl.Cli.Tests.Python;
 
