@@ -39,9 +39,8 @@ internal static class AnswerHeader
         fault switch
         {
             SiteFault.Unfit => "the table cannot be read or does not fit the schema (the node's output has the details)",
-            SiteFault.Refused =>
-                "the values do not suit the question, such as an event other than 0 and 1 or a negative time "
-                    + "(the node's output has the reason)",
+            SiteFault.Refused => "the values do not suit the question, such as an event other than 0 and 1 or a negative time "
+                + "(the node's output has the reason)",
             _ => "the table has changed, or the approval was revoked or no longer covers the answer (submit the plan again)",
         };
 }
