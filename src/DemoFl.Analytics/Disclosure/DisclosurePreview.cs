@@ -41,7 +41,13 @@ internal static class DisclosurePreview
             }
         );
         var (test, all) = log.Test(earlier, [.. asked], table, cancellation);
-        return Of(test, all, all.Length - questions.Count, questions.Max(question => question.Question.MinRows));
+        return
+        [
+            .. Of(test, all, all.Length - questions.Count, questions.Max(question => question.Question.MinRows)),
+            .. from question in questions
+            where question.Question.Fitted is not null
+            select $"'{question.Name}' validates a fitted model, whose scores were not tested. Approve it only if you trust its source.",
+        ];
     }
 
     /// <summary>The findings of a test in words.</summary>

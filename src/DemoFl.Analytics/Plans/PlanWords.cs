@@ -61,6 +61,6 @@ internal static class PlanWords
             ("where", var value) => $"; only rows where {value}",
             ("complete", var value) => $"; only rows that have {value}",
             ("derive", var value) => $"; with {value}",
-            var (name, value) => $"; {name} {value}",
+            var (name, value) => $"; {JsonNamingPolicy.KebabCaseLower.ConvertName(name)} {value}",
         };
 }

@@ -15,9 +15,9 @@ internal sealed class CategoryCounts(Study study, long[][] cells)
     /// <summary>Whether these categories together have enough rows in every group, or are known to have none there.</summary>
     /// <remarks>Counts of patients do not add up, because one patient can have rows in several categories. One must then suffice.</remarks>
     public bool IsSafe(List<int> levels) =>
-        study.Cohort.Unit is not null && levels.Count > 1
-            ? levels.Exists(level => IsSafe([level]))
-            : cells[0].Select((_, group) => levels.Sum(level => cells[level][group])).All(n => study.IsEnoughOrNone(n, levels.Count));
+        cells[0]
+            .Select((_, group) => levels.Select(level => cells[level][group]))
+            .All(n => study.Cohort.Unit is null ? study.IsEnoughOrNone(n.Sum(), levels.Count) : study.IsEnoughOrNone(n.Max()));
 
     /// <summary>Joins rare categories of a scale with each other until they suffice, and the rest with the smaller neighbour.</summary>
     public List<List<int>> JoinNeighbours()

@@ -22,7 +22,7 @@ internal sealed record OwnValidation(string Run, string Text, int Rows, OwnFigur
     {
         using var fileLock = OwnerBook.AcquireLock(book);
         var entries = JsonLines.Read(PathOf(book), QuestionLogJson.Default.OwnValidation, out int length);
-        if (!entries.Exists(other => (other.Run, other.Text) == (Run, Text)))
+        if (!entries.Exists(other => (other.Run, other.Text) == (Run, Text) && other.Figures.SequenceEqual(Figures)))
         {
             var entry = this with { Time = TimeProvider.System.GetUtcNow() };
             JsonLines.Append(PathOf(book), length, JsonSerializer.SerializeToUtf8Bytes(entry, QuestionLogJson.Default.OwnValidation));

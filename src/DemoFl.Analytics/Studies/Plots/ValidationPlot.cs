@@ -15,17 +15,19 @@ internal static class ValidationPlot
     public static string Of((double X, double Y)[] roc, (double X, double Y)[] calibration, (string X, string Y) axes)
     {
         var canvas = new SvgCanvas("Validation", Top + Side + 50);
-        if (roc is not [])
-        {
-            Panel(canvas, Margin, "ROC curve", roc, (0, 1), ("False positive rate", "True positive rate"));
-        }
-
         double[] values = [.. calibration.SelectMany(point => new[] { point.X, point.Y })];
         double slack = values is [] ? 0 : (values.Max() - values.Min()) / 20;
+        int left = roc is not [] && double.IsNormal(slack) ? Margin : (SvgCanvas.Width - Side) / 2;
+        if (roc is not [])
+        {
+            Panel(canvas, left, "ROC curve", roc, (0, 1), ("False positive rate", "True positive rate"));
+            left += SvgCanvas.Width / 2;
+        }
+
         if (double.IsNormal(slack))
         {
-            int left = Margin + (roc is [] ? 0 : SvgCanvas.Width / 2);
-            Panel(canvas, left, "Calibration", calibration, (values.Min() - slack, values.Max() + slack), axes);
+            double from = values.Min() < 0 ? values.Min() - slack : Math.Max(0, values.Min() - slack);
+            Panel(canvas, left, "Calibration", calibration, (from, values.Max() + slack), axes);
         }
 
         return roc is [] && !double.IsNormal(slack) ? "" : canvas.ToString();

@@ -14,7 +14,7 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
     private const int Tenths = 10;
 
     /// <summary>The titles of a calibration plot's axes.</summary>
-    public (string X, string Y) Axes =>
+    private (string X, string Y) Axes =>
         Scored.Outcome.Times is not null ? ("Expected events per row", "Observed events per row")
         : Scored.Outcome.IsBinary ? ("Predicted probability", "Observed share")
         : ("Mean prediction", "Mean outcome");
@@ -52,11 +52,15 @@ internal sealed record RiskGroups(ScoredRows Scored, int[] OfBin, (double Rows, 
         return new ResultTable("calibration", "Groups by score", columns, [.. rows]);
     }
 
+    /// <summary>The plots; none for a single group, whose ROC curve would be the diagonal.</summary>
+    public string Figure() =>
+        Totals is [_] ? "" : ValidationPlot.Of(Scored.Outcome.IsBinary ? RocPoints() : [], Scored.IsCalibrated ? Points() : [], Axes);
+
     /// <summary>Each group's mean prediction and outcome.</summary>
-    public (double X, double Y)[] Points() => Array.ConvertAll(Totals, g => (g.Predicted / g.Rows, g.Observed / g.Rows));
+    private (double X, double Y)[] Points() => Array.ConvertAll(Totals, g => (g.Predicted / g.Rows, g.Observed / g.Rows));
 
     /// <summary>The false and true positive rates at the groups' edges, from the highest threshold down.</summary>
-    public (double X, double Y)[] RocPoints()
+    private (double X, double Y)[] RocPoints()
     {
         var (events, others) = (Totals.Sum(g => g.Observed), Totals.Sum(g => g.Rows - g.Observed));
         var above = Enumerable.Range(0, Totals.Length + 1).Select(count => Totals[^count..]);

@@ -96,6 +96,12 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
             {
                 await Strata.CountAsync(study, width: 1, rows => stratum => Array.Exists(stratum, row => rows[Value][row] != 0));
             }
+            else if (await AreEventsAtOneSiteAsync(study))
+            {
+                throw new StudyRefusal(
+                    "all events are at one site, whose own figures the answer would show; add sites or widen the filter"
+                );
+            }
 
             return events;
         }
@@ -105,5 +111,15 @@ internal sealed record ValidatedOutcome(string Family, RowExpression Value)
                 ? throw new StudyRefusal($"too few rows differ from the rest in '{Value.Name}' ({study.Minimum}); widen the filter")
             : IsBinary ? (long)(await study.SumAsync(1, rows => [ValuesOf(rows).Sum()]))[0]
             : null;
+    }
+
+    /// <summary>Survival times are compared within sites, so a site without events adds nothing to the measures.</summary>
+    private async Task<bool> AreEventsAtOneSiteAsync(Study study)
+    {
+        var round = new StudyRound.Counts(1, IsExact: true, rows => [Array.Exists(rows[Value], happened => happened != 0) ? 1 : 0])
+        {
+            Redact = sites => [sites[0] < Math.Min(2, study.State.Parties.Length) ? 1 : 0],
+        };
+        return await study.AskAsync(round) is [1];
     }
 }

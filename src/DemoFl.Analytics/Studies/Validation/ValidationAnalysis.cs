@@ -61,6 +61,14 @@ internal sealed class ValidationAnalysis : Analysis
             study.Warnings.Add("The calibration slope is undefined: the score separates the outcome, or one row dominates its fit.");
         }
 
+        if (outcome.HasEvents && measures[0].Value + (Inference.Z * measures[0].Error) < 0.5)
+        {
+            study.Warnings.Add(
+                $"The {measures[0].Name} is below 0.5: the score falls with the risk of {outcome.Event}. "
+                    + "Check the event and the score's sign."
+            );
+        }
+
         await study.AskAsync(StudyRound.DryRun with { OwnFigures = rows => Compare(rows, scored, bins, measures) });
         var table = new ResultTable("measures", "Measures", Measure.Columns, Array.ConvertAll(measures, measure => measure.Cells));
         var printed = table with
@@ -79,8 +87,8 @@ internal sealed class ValidationAnalysis : Analysis
                 ["outcomeEvent"] = events is null ? null : outcome.Event,
                 ["bins"] = bins.Sizes.Length,
             },
-            Notes = [.. scored.Notes, .. Notes(scored, bins, events)],
-            Figure = ValidationPlot.Of(outcome.IsBinary ? groups.RocPoints() : [], scored.IsCalibrated ? groups.Points() : [], groups.Axes),
+            Notes = [.. scored.Notes, .. Notes(scored, bins, groups, events)],
+            Figure = groups.Figure(),
             Model = scored.Model,
         };
     }
@@ -96,7 +104,7 @@ internal sealed class ValidationAnalysis : Analysis
         static double? Known(double value) => double.IsFinite(value) ? value : null;
     }
 
-    private IEnumerable<string> Notes(ScoredRows scored, ScoreBins bins, long? events)
+    private IEnumerable<string> Notes(ScoredRows scored, ScoreBins bins, RiskGroups groups, long? events)
     {
         if (scored.Outcome.IsBinary)
         {
@@ -111,6 +119,16 @@ internal sealed class ValidationAnalysis : Analysis
         yield return scored.IsCalibrated
             ? "A perfectly calibrated score has a slope of 1. Groups are tenths of the rows by score, merged where a cell is too small."
             : "The score only ranks rows, so there is no calibration.";
+        if (scored is { IsCalibrated: true, Outcome.Times: not null })
+        {
+            yield return "Predicted and observed are events per row. Predictions use each site's own baseline hazard.";
+        }
+
+        if (groups.Totals is [_])
+        {
+            yield return "The rows do not suffice for two groups, so there is no figure.";
+        }
+
         if (Unit is not null)
         {
             yield return $"Intervals take the rows of one {Unit.Name} as independent.";

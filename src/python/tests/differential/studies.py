@@ -37,7 +37,7 @@ SMALL_CELLS = {
     "small cell": "a coefficient of '([^']*)' would rest on too few rows",
     "small piece": "a piece of '([^']*)' would rest on too few rows",
     "thin fold": r"in one of \d+ folds, '([^']*)' would rest on too few rows",
-    "few sites": "the outcome varies at fewer than 3 sites",
+    "few sites": "the outcome varies at fewer than 3 sites|all events are at one site",
 }
 REASONS = {
     **SMALL_CELLS,

@@ -21,6 +21,9 @@ internal sealed class FittedScore : ScoreSource
     /// <summary>The question's columns that the outcome reads.</summary>
     private readonly RowExpression[] _observed;
 
+    /// <summary>The outcome or event in the model's own schema.</summary>
+    private readonly RowExpression _modelled;
+
     public FittedScore(Analysis analysis, ModelFile file)
     {
         (_file, _formula) = (file, file.Trained is null ? new FormulaPredictor(FormulaModel.Parse(file.Content)) : null);
@@ -29,6 +32,8 @@ internal sealed class FittedScore : ScoreSource
         _inputs = [.. (_formula?.LinearPredictor.Fields ?? [.. _schema.Inputs]).Select(field => (field, _columns.InputOf(field)))];
         _predictor = _formula is null ? null : _columns.Adapt(_formula.LinearPredictor) with { Name = "the model's prediction" };
         string family = _formula?.Model.Family ?? file.Trained!.Family;
+        _modelled = _formula?.Outcome ?? new ExpressionScope(_schema).Bind(_schema.Fields[_schema.Target!.Value].Name);
+        Array.ForEach(_inputs, input => _columns.RequireUnit(input.Field));
         if (analysis.Question.Outcome is { } text)
         {
             Outcome = ValidatedOutcome.Of(analysis.Scope, text, family);
@@ -36,10 +41,17 @@ internal sealed class FittedScore : ScoreSource
         }
         else
         {
-            var value = _formula?.Outcome ?? new ExpressionScope(_schema).Bind(_schema.Fields[_schema.Target!.Value].Name);
-            var own = new ValidatedOutcome(family, value) { Times = _formula?.Times };
-            var times = own.Times is { } t ? new SurvivalOutcome(_columns.Adapt(t.Time), value) { Start = Adapted(t.Start) } : null;
-            Outcome = (own with { Times = times }).With(_columns.Adapt(value));
+            var own = new ValidatedOutcome(family, _modelled) { Times = _formula?.Times };
+            var times = own.Times is { } t ? new SurvivalOutcome(_columns.Adapt(t.Time), _modelled) { Start = Adapted(t.Start) } : null;
+            Outcome = (own with { Times = times }).With(_columns.Adapt(_modelled));
+
+            // Survival times are only ranked, so their unit does not matter.
+            foreach (int field in _modelled.Fields)
+            {
+                _columns.RequireUnit(field);
+                _columns.RequireOutcome(field);
+            }
+
             _observed = [.. own.Variables.SelectMany(variable => variable.Fields).Distinct().Select(_columns.ColumnOf)];
         }
 
@@ -91,18 +103,28 @@ internal sealed class FittedScore : ScoreSource
     public override async Task<ScoredRows> ScoreAsync(Study study)
     {
         await study.DeclareWeightsAsync();
+        bool hasOwnOutcome = study.State.Question.Outcome is null;
+        study.Warnings.AddRange(_columns.WarningsFor([.. _inputs.Select(input => input.Field), .. hasOwnOutcome ? _modelled.Fields : []]));
         bool isCalibrated = _formula is not { IsRelative: true, Times: null };
         string model = _formula is null ? $"a trained model of {Outcome.Value.Name}" : $"the fitted formula {_formula.Model.Formula}";
         return new ScoredRows(
             $"Validation of {model}",
             _predictor ?? study.Define("the model's prediction", Run),
-            study.State.Question.Outcome is null ? Outcome : Outcome.Oriented(study),
+            hasOwnOutcome ? Outcome : WithModelsEvent() ?? Outcome.Oriented(study),
             isCalibrated
         )
         {
             Notes = ["The measures are optimistic if the model was fitted on these rows."],
         };
     }
+
+    /// <summary>The outcome in the order of the model's two categories; null if it has others.</summary>
+    private ValidatedOutcome? WithModelsEvent() =>
+        Outcome.Value is not { Type: FieldType.Category, Levels: [var first, var second] } ? null
+        : _modelled.Levels.SequenceEqual([first, second], StringComparer.OrdinalIgnoreCase) ? Outcome
+        : _modelled.Levels.SequenceEqual([second, first], StringComparer.OrdinalIgnoreCase)
+            ? Outcome.With(RareCategories.Recode(Outcome.Value, level => 1 - level, [second, first]))
+        : null;
 
     private double[] Run(StudyRows rows)
     {

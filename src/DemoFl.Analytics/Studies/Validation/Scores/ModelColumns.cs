@@ -43,9 +43,46 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
             throw new ExpressionException(own.Name, $"the model needs {kind} here; give the column that type in the schema");
         }
 
-        return own.Type == FieldType.Category || (own.HasLevels && !column.IsIndicator)
-            ? RareCategories.Recode(column, level => codes[level], own.Levels)
-            : column;
+        return IsMatchedByName(own, column) ? RareCategories.Recode(column, level => codes[level], own.Levels) : column;
+    }
+
+    /// <summary>A warning for each field with categories that the model does not know.</summary>
+    public IEnumerable<string> WarningsFor(IEnumerable<int> fields) =>
+        from field in fields.Distinct()
+        let unknown = UnknownOf(field)
+        where unknown is not []
+        select $"The model does not know {Quoted(unknown)} of '{model.Fields[field].Name}', only {Quoted(model.Fields[field].Levels)}. "
+            + "Any such values count as missing.";
+
+    /// <exception cref="ExpressionException">Both schemas give the column a unit, and those differ.</exception>
+    public void RequireUnit(int field)
+    {
+        if (
+            (model.Fields[field].Unit, ColumnOf(field).Column?.Unit) is ({ } own, { } other)
+            && !own.Equals(other, StringComparison.OrdinalIgnoreCase)
+            && (Unit.Find(own) is not { } known || known != Unit.Find(other))
+        )
+        {
+            throw new ExpressionException(
+                model.Fields[field].Name,
+                $"the model needs the unit '{own}' here, not '{other}'; give the column that unit in the schema, and map the tables to it"
+            );
+        }
+    }
+
+    /// <summary>Rows with a renamed outcome would count as missing, and the measures would be those of the other outcomes alone.</summary>
+    /// <exception cref="ExpressionException">Each schema has a category that the other lacks.</exception>
+    public void RequireOutcome(int field)
+    {
+        var own = model.Fields[field];
+        string[] absent = [.. own.Levels.Except(ColumnOf(field).Levels, StringComparer.OrdinalIgnoreCase)];
+        if (absent is not [] && UnknownOf(field) is { Length: > 0 } unknown)
+        {
+            throw new ExpressionException(
+                own.Name,
+                $"the model's outcome has the category {Quoted(absent)}, and the schema has {Quoted(unknown)}; set outcome"
+            );
+        }
     }
 
     /// <summary>Turns a function of the model's rows into one of the question's. The result has no text that binds to it.</summary>
@@ -69,6 +106,16 @@ internal sealed class ModelColumns(TableSchema model, ExpressionScope scope)
             Fields = [.. inputs.SelectMany(input => input.Value.Fields)],
         };
     }
+
+    private static string Quoted(IEnumerable<string> categories) => string.Join(", ", categories.Select(category => $"'{category}'"));
+
+    private string[] UnknownOf(int field) =>
+        (model.Fields[field], ColumnOf(field)) is var (own, column) && IsMatchedByName(own, column)
+            ? [.. column.Levels.Where(level => IndexOf(own, level) < 0)]
+            : [];
+
+    private static bool IsMatchedByName(SchemaField field, RowExpression column) =>
+        field.Type == FieldType.Category || (field.HasLevels && !column.IsIndicator);
 
     private static int IndexOf(SchemaField field, string category) =>
         field.Levels.IndexOf(category) is >= 0 and int exact ? exact : field.Levels.IndexOf(category, 0, StringComparer.OrdinalIgnoreCase);
