@@ -82,7 +82,7 @@ internal sealed class CrossValidation : ScoreSource
         var score = study.Define("the held-out prediction", rows => ScoresOf(rows, rows[fold], fits, centres));
         return new ScoredRows($"Cross-validation of {_model.Question.Formula}", score, outcome, !IsRelative || outcome.Times is not null)
         {
-            Notes = [$"Each row is predicted by the fit without its fold. Each of the {_folds} folds has rows of every site."],
+            Notes = [$"Each row is predicted by the fit without its fold. Every site deals its rows to the {_folds} folds in turn."],
             Model = whole.ToFile(),
         };
     }
