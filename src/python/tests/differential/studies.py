@@ -40,7 +40,7 @@ SMALL_CELLS = {
 }
 REASONS = {
     **SMALL_CELLS,
-    "few sites": "the outcome varies at fewer than 3 sites",
+    "few sites": "the outcome varies at fewer than 3 sites|all events are at one site",
     "many coefficients": r"the model has \d+ coefficients",
     "collinear": "is collinear with|does not vary among the rows|is constant within each site",
     "separation": "separates the outcome|did not converge",
