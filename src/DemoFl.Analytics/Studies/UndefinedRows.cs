@@ -38,14 +38,16 @@ internal static class UndefinedRows
                 study.Warnings.Add(
                     $"'{variable.Name}' is undefined in {(study.IsStrict ? "about " : "")}{count:N0} "
                         + $"{(count == 1 ? "row" : "rows")} without "
-                        + "a missing cell, which then count as missing. "
-                        + (
-                            variable.Type == Tables.FieldType.Category
-                                ? "An interval of cut excludes its lower edge; use -inf and inf as the outer edges."
-                                : "Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0."
-                        )
+                        + "a missing cell, which then count as missing."
+                        + AdviceFor(variable)
                 );
             }
         }
     }
+
+    /// <summary>None for a variable that the analyst did not write, such as a model's prediction.</summary>
+    private static string AdviceFor(RowExpression variable) =>
+        variable.Source is "" ? ""
+        : variable.Type == Tables.FieldType.Category ? " An interval of cut excludes its lower edge; use -inf and inf as the outer edges."
+        : " Look for a logarithm of 0, a root of a negative number or a division by 0; log1p accepts 0.";
 }

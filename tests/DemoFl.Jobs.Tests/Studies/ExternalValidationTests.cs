@@ -45,6 +45,7 @@ public sealed class ExternalValidationTests : FolderTests
 
         Assert.Equal(100, (long)result.Details["missing"]!);
         Assert.Contains(result.Warnings, warning => warning.Contains("'intensive' of 'ward'", StringComparison.Ordinal));
+        Assert.DoesNotContain(result.Warnings, warning => warning.Contains("logarithm", StringComparison.Ordinal));
     }
 
     /// <summary>With another name for the censored rows, only the events would remain.</summary>
