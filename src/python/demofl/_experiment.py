@@ -8,7 +8,7 @@ import json
 import re
 import time
 from pathlib import Path
-from typing import Any, Callable, ContextManager, Dict, Mapping, Optional, Sequence
+from typing import Any, Callable, ContextManager, Dict, Mapping, Optional, Sequence, Set
 
 from . import safetensors
 from ._history import TESTED, Listener, Watcher, checkpoint_of
@@ -38,6 +38,7 @@ class Experiment(Watcher):
         self._verbose, self._evaluate, self._folder, self._turn = verbose, evaluate, folder, turn
         self._model_callbacks = [callback for callback in self._callbacks if _takes_model(callback)]
         self._older: Optional[int] = None
+        self._own_names: Set[str] = set()
         self._began = time.monotonic()
         self._done, self._total, self._unit, self._printed = 0, 0, "round", 0
 
@@ -64,6 +65,7 @@ class Experiment(Watcher):
             super()._show(event, re.sub(r"^(WARNING: )?round +(?=\d)", r"\1protocol round ", text))
 
     def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
+        self._require_own_columns()
         progress = event.get("progress") if event.get("event") == "round" else None
         checkpoint = None
         if progress and progress["done"] > self._done:
@@ -94,10 +96,16 @@ class Experiment(Watcher):
             raise TypeError("evaluate= must return a dict of numbers, such as {'accuracy': 0.9}") from None
         if not all(isinstance(name, str) and name != "round" for name in numbers):
             raise ValueError("evaluate= must name its metrics with strings other than 'round'")
+        self._own_names.update(numbers)
+        self._require_own_columns()
         event = {"event": "tested", "step": step, "metrics": numbers}
         with (self._folder / TESTED).open("a", encoding="utf-8") as file:
             file.write(json.dumps(event) + "\n")
         return self._history.add(event).get(step, {})
+
+    def _require_own_columns(self) -> None:
+        for name in sorted(self._own_names & self._history.reported):
+            raise ValueError(f"evaluate= returns '{name}', which the parties also report; give it another name, such as 'global_{name}'")
 
     @staticmethod
     def _load(checkpoint: Path) -> Parameters:

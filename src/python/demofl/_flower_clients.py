@@ -110,7 +110,7 @@ class AppCaller:
             raise ValueError("the ClientApp has no @app.train() function; queries and named actions need Flower's server")
         self._flwr, self._app = common, app
         self._context = common.Context(0, secrets.randbits(63), dict(node_config), common.RecordDict(), dict(run_config))
-        self._index, self._state_before = 0, common.RecordDict()
+        self._index, self._state_before, self._is_kept = 0, common.RecordDict(), False
         self.evaluates = "evaluate.default" in app._registered_funcs
 
     def initial(self) -> List[np.ndarray]:
@@ -121,9 +121,10 @@ class AppCaller:
 
     def load_state(self, state: Any) -> None:
         self._index, self._state_before, self._context.state, self._context.node_id = state
+        self._is_kept = True
 
     def train(self, arrays: Parameters, config: Dict[str, Any], index: int) -> Reply:
-        is_late = self._index == 0 and index > 1
+        is_late = self._index == 0 and index > 1 and not self._is_kept
         # A repeated round starts from the state before it. A lower index is a new job.
         if index != self._index:
             self._state_before = self._context.state if index > self._index else self._flwr.RecordDict()

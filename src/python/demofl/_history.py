@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import sys
-from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Sequence, Tuple
+from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Sequence, Set, Tuple
 
 from ._program import Event
 from ._seeding import GENERATORS
@@ -21,6 +21,8 @@ class History:
 
     def __init__(self) -> None:
         self.steps: Dict[int, Dict[str, float]] = {}
+        self.reported: Set[str] = set()
+        """The names of the metrics that came from the program."""
         self._trees: Optional[int] = None
 
     def add(self, event: Event) -> Dict[int, Dict[str, float]]:
@@ -31,6 +33,8 @@ class History:
             event, self._trees = {} if self._trees is None else {**event, "progress": {"done": self._trees}}, progress["done"]
         for step, prefix, metrics in _metrics_of(event):
             for name, value in metrics.items():
+                if value is not None and event["event"] != "tested":
+                    self.reported.add(prefix + name)
                 if value is not None and prefix + name not in self.steps.setdefault(step, {}):
                     self.steps[step][prefix + name] = added.setdefault(step, {})[prefix + name] = float(value)
         return added

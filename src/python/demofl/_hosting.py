@@ -19,6 +19,7 @@ import grpc
 from . import _frames
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
+from ._module_turns import turn_with
 from ._program import POLL_SECONDS
 from ._router import Router
 from ._seeding import Seeded
@@ -66,6 +67,7 @@ class Host(contextlib.ExitStack):
         self._strategy_failures: List[Exception] = []
         self._numbers = itertools.count(1)
         self._deadline = 0.0
+        self._first_made: Any = None
 
     def offer(self, data: Any, name: str, index: int = 0, count: int = 1) -> str:
         """A table's path or ``trainer:ADDRESS``, as ``--party`` and ``--dataset`` take them."""
@@ -98,7 +100,8 @@ class Host(contextlib.ExitStack):
 
         logging.getLogger("demofl").addFilter(is_new)
         self.callback(logging.getLogger("demofl").removeFilter, is_new)
-        return Maker(make, self.adopt(make(0)), folder, self._executor, seeds=self._turn is not None)
+        self._first_made = self.adopt(make(0))
+        return Maker(make, self._first_made, folder, self._executor, seeds=self._turn is not None)
 
     def offer_all(self, stand_ins: Mapping[str, Any]) -> str:
         """One ``trainer:ADDRESS`` for all these parties, by name."""
@@ -121,6 +124,7 @@ class Host(contextlib.ExitStack):
                 while not self._turn.acquire(timeout=POLL_SECONDS):
                     self.check()
                 stack.callback(self._turn.release)
+            stack.enter_context(turn_with(self._first_made))
             yield
 
     def table(self, data: Any) -> str:

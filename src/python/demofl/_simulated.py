@@ -13,6 +13,7 @@ from concurrent import futures
 from pathlib import Path
 from typing import Any, Callable, NamedTuple, Optional, Tuple
 
+from ._module_turns import made_alone
 from ._program import POLL_SECONDS
 from ._seeding import Seeded, seeded
 from .trainer import Evaluation, Job, Parameters, Plan
@@ -54,7 +55,7 @@ class Shipped(Seeded):
                 vars(self._trainer).update(state)
             elif state is not None:
                 self._trainer.load_party_state(state)
-                getattr(self._trainer, "_save_state", bool)()
+            getattr(self._trainer, "_save_state", bool)()
         return answer
 
 
@@ -110,9 +111,11 @@ class _Made(Seeded):
 
 def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Optional[bytes]) -> Tuple[Any, Optional[bytes]]:
     """The answer of a new trainer, and its state afterwards."""
-    with call.seeding(1):
-        trainer = (pickle.loads(make) if isinstance(make, bytes) else make)(index)
-    with contextlib.ExitStack() as stack:
+    def new() -> Any:
+        with call.seeding(1):
+            return (pickle.loads(make) if isinstance(make, bytes) else make)(index)
+
+    with made_alone(new) as trainer, contextlib.ExitStack() as stack:
         if hasattr(trainer, "__enter__"):
             stack.enter_context(trainer)
         if call.method == "evaluate" and not getattr(trainer, "evaluates", hasattr(trainer, "evaluate")):
@@ -134,16 +137,16 @@ def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Option
 def _on_copy(call: Call, pickled: bytes) -> Tuple[Any, Any]:
     """The answer of a trainer's copy, and its state afterwards."""
     trainer = pickle.loads(pickled)
-    if not _names_state(trainer):
-        return call.on(trainer), vars(trainer)
-    if hasattr(trainer, "keep_state"):
-        trainer.keep_state(None, False)  # the run's folder may be on another machine
-    return call.on(trainer), trainer.party_state()
+    with getattr(trainer, "_unsaved", contextlib.nullcontext)():  # its files may be on another machine
+        answer = call.on(trainer)
+    return answer, trainer.party_state() if _names_state(trainer) else vars(trainer)
 
 
 def _names_state(trainer: Any) -> bool:
-    """An inherited ``party_state`` does not know the attributes of a user's subclass, so all of them return."""
+    """An inherited ``party_state`` does not know the attributes of a user's subclass or of a Flower client, so all of them return."""
     kind = type(trainer)
+    if getattr(trainer, "_has_client_object", False):
+        return False
     return hasattr(kind, "party_state") and ("party_state" in vars(kind) or kind.__module__.startswith("demofl."))
 
 

@@ -13,7 +13,7 @@ from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Tuple, Unio
 from . import safetensors
 from ._figures import count_of, figures_of, update_of
 from ._flower_buffers import buffers_of, unrecognised
-from ._flower_clients import Reply, caller_of
+from ._flower_clients import Reply, caller_of, is_a
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
@@ -40,6 +40,7 @@ class FlowerTrainer:
         run_config: Optional[Mapping[str, Any]] = None, train_config: Config = None, evaluate_config: Config = None,
     ) -> None:
         self._client = caller_of(client, node_config or {}, dict(_flat(run_config or {})))
+        self._has_client_object = is_a(client, "NumPyClient", "Client")
         self._initial = named_arrays(self._client.initial() if initial is None else initial)
         self._buffers = buffers_of(initial, self._initial)
         self._train_config, self._evaluate_config = train_config, evaluate_config

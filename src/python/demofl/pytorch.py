@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import logging
 import warnings
-from typing import Any, Callable, Collection, Dict, Iterable, Mapping, Optional, Sequence, Tuple, Union
+from typing import Any, Callable, Collection, ContextManager, Dict, Iterable, Mapping, Optional, Sequence, Tuple, Union
 
 import torch
 from torch.utils.data import DataLoader, Dataset
@@ -225,6 +225,9 @@ class PyTorchTrainer:
 
     def _save_state(self) -> None:
         self._local._save()
+
+    def _unsaved(self) -> ContextManager[None]:
+        return self._local.unsaved()
 
     def _require_per_example(self, selection: Selection, names: Collection[str]) -> int:
         """The dataset's size. Raises ValueError unless this trainer can run DP-SGD."""

@@ -83,6 +83,18 @@ def test_evaluation_that_cannot_be_recorded_is_refused(folder, answer, event, wo
         experiment(folder, evaluate=lambda model: answer).event(event)
 
 
+def test_a_column_never_mixes_the_functions_values_with_the_parties(folder):
+    watcher = experiment(folder, evaluate=lambda model: {"train_loss": 9})
+    with pytest.raises(ValueError, match="'train_loss', which the parties also report"):
+        watcher.event(ROUNDS[1])
+
+    watcher = experiment(folder, evaluate=lambda model: {"val_loss": 9})
+    for event in [*ROUNDS[1:3], {"event": "evaluated", "round": 3, "trainingRounds": 2}]:
+        watcher.event(event)
+    with pytest.raises(ValueError, match="'val_loss', which the parties also report"):
+        watcher.event({"event": "evaluated", "round": 4, "trainingRounds": 2, "loss": 1})
+
+
 def test_waiting_for_the_turn_ends_if_its_trainer_has_failed():
     with Host(parallel=False) as host:
         holder = threading.Thread(target=host._turn.acquire)

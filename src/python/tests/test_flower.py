@@ -4,6 +4,7 @@ import importlib.util
 import os
 import sys
 import types
+from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 import pytest
@@ -12,7 +13,7 @@ from own_loop import plan
 import demofl
 from demofl import safetensors
 from demofl._flower_clients import _COMPAT_MODULES, Names
-from demofl._hosting import as_trainer
+from demofl._hosting import Host, as_trainer
 from demofl.flower import FlowerTrainer, load
 
 os.environ["FLWR_TELEMETRY_ENABLED"] = "0"
@@ -189,6 +190,39 @@ def test_an_app_that_keeps_state_and_starts_late_warns_once(first, warnings, cap
         trainer.train(MODEL, plan(index))
 
     assert caplog.text.count("context.state started empty") == warnings
+
+
+class Remembering(NumPyClient):
+    calls = 0
+
+    def fit(self, parameters, config):
+        self.calls += 1
+        return [parameters[0] * self.calls], 1, {}
+
+
+def test_a_client_object_keeps_its_attributes_on_an_executor():
+    with ThreadPoolExecutor(1) as threads, Host(executor=threads) as host:
+        party = host.stand_in(as_trainer(Remembering(), 0, 1))
+        assert [party.train(MODEL, plan(index)).parameters["w"][0] for index in (1, 2, 3)] == [2, 4, 6]
+
+
+@needs_flower
+@pytest.mark.parametrize("is_remote", [False, True])
+def test_a_made_app_keeps_its_state_and_a_late_party_has_lost_none(is_remote, tmp_path, caplog):
+    def train(content, context):
+        state = context.state.setdefault("own", ConfigRecord({"calls": 0}))
+        state["calls"] += 1
+        return reply(ArrayRecord([content["arrays"]["w"].numpy() * state["calls"]]))
+
+    if is_remote:
+        pytest.importorskip("cloudpickle")
+    with ThreadPoolExecutor(1) as threads, Host(parallel=False, executor=threads if is_remote else None) as host:
+        maker = host.maker(lambda index: as_trainer(app_of(train), index, 2), tmp_path)
+        calls = [(0, 1), (0, 2), (0, 2), (1, 3), (0, 4), (1, 4)]
+        updates = [maker.party(party).train(MODEL, plan(index, party=str(party))) for party, index in calls]
+
+    assert [update.parameters["w"][0] for update in updates] == [2, 4, 4, 2, 6, 4]
+    assert "started empty" not in caplog.text
 
 
 @needs_flower

@@ -2,6 +2,8 @@
 
 import copy
 import functools
+import os
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
@@ -66,6 +68,66 @@ def test_a_subclass_gets_its_own_attributes_back_from_an_executor():
         for index in (1, 2):
             host.stand_in(trainer).train(start_of(trainer), plan(round=index))
     assert trainer.rounds == 2
+
+
+@pytest.mark.parametrize("kind", [PyTorchTrainer, Counting])
+def test_local_tensors_are_saved_by_the_caller_and_not_on_a_worker(kind, tmp_path, monkeypatch):
+    writers, replace = [], os.replace
+    monkeypatch.setattr(os, "replace", lambda *paths: writers.append(threading.current_thread()) or replace(*paths))
+    trainers = [kind(normed(), PAIRS, F.cross_entropy, local="2", local_path=path) for path in (None, str(tmp_path / "own.pt"))]
+    trainers[0].keep_state(str(tmp_path / "run.pt"), True)
+
+    with ThreadPoolExecutor(1) as threads, Host(executor=threads) as host:
+        for trainer, name in zip(trainers, ("run.pt", "own.pt")):
+            host.stand_in(trainer).train(start_of(trainer), plan())
+            assert_matches(trainer.local_tensors(), torch.load(tmp_path / name)["tensors"])
+    assert writers == [threading.current_thread()] * 2
+
+
+def test_made_trainers_that_share_a_module_take_turns_in_threads(tmp_path):
+    shared, is_training, is_made = normed(), threading.Event(), threading.Event()
+    start = start_of(make(normed(), 0))
+    reference = make(normed(), 0)
+    reference.train(start, plan())
+    expected = [reference.train(start, plan(round=2)), make(normed(), 1).train(start, plan(round=2))]
+
+    def loss(output, target):
+        is_training.set()
+        assert is_made.wait(60)
+        return F.cross_entropy(output, target)
+
+    def overlapping(index):
+        trainer = trainer_of(shared, loss=loss, **OPTIONS)
+        if index == 1:  # while the module has party 0's local tensors
+            is_made.set()
+        return trainer
+
+    with ThreadPoolExecutor(1) as threads, Host(parallel=True) as host:
+        maker = host.maker(overlapping, tmp_path)
+        is_made.set()
+        maker.party(0).train(start, plan(party="0"))
+        is_made.clear()
+        is_training.clear()
+        first = threads.submit(maker.party(0).train, start, plan(party="0", round=2))
+        assert is_training.wait(60)
+        second = maker.party(1).train(start, plan(party="1", round=2))
+
+    for update, wanted in zip((first.result(), second), expected):
+        assert_matches(update.parameters, {name: torch.tensor(array) for name, array in wanted.parameters.items()})
+
+
+def test_evaluation_in_the_shared_module_does_not_freeze_a_later_trainers_batch_norm(tmp_path):
+    shared, reference = normed(), normed()
+    for model in (shared, reference):
+        model[1].requires_grad_(False)
+    start = start_of(trainer_of(reference))
+    trainer_of(reference).train(start, plan())
+
+    with Host(parallel=False) as host:
+        maker = host.maker(lambda index: trainer_of(shared), tmp_path)
+        with host.turn():
+            shared.eval()
+        assert_matches(maker.party(1).train(start, plan()).parameters, reference.state_dict())
 
 
 def test_scaffold_equals_the_papers_algorithm(tmp_path):

@@ -113,6 +113,15 @@ class LocalState:
         finally:
             self._restore(current)
 
+    @contextmanager
+    def unsaved(self) -> Iterator[None]:
+        """Writes no file meanwhile."""
+        path, self._path = self._path, None
+        try:
+            yield
+        finally:
+            self._path = path
+
     def settle(self) -> None:
         """Between two jobs: puts the state into the module. The next round continues from it, whatever its index."""
         self._load()
