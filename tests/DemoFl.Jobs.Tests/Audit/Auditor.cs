@@ -12,7 +12,7 @@ internal enum Finding
     /// <summary>The admitted gap that a column's first reading can be a probe.</summary>
     FirstReading,
 
-    /// <summary>The admitted gap that the patient is isolated at their site by one question, and in the pool by several.</summary>
+    /// <summary>The admitted gap: one question isolates the patient at their site, and only with its help do several in the pool.</summary>
     LocallyAlone,
 
     /// <summary>A linear combination of the published numbers is the patient's load.</summary>
@@ -73,8 +73,11 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         }
 
         int[] neighbours = [.. Enumerable.Range(0, table.Sites.Length).Where(row => table.Sites[row] == table.Sites[table.Patient])];
-        bool isAloneInOne = runs[0].Any(sums => sums is [_, ..] && CombinationOf(sums, neighbours) is not null);
-        return isProtected && isAloneInOne && !runs[0].Any(sums => sums is [_, ..] && !double.IsNaN(Solve(sums)))
+        // With strata(site), a site keeps its intercept, but its own test counts that sum too.
+        Sum total = new(CreateVector.Dense(table.Sites.Length, 1.0), double.NaN);
+        Sum[][] answers = [.. runs[0].OfType<Sum[]>()];
+        Sum[] others = [.. answers.Where(sums => CombinationOf([.. sums, total], neighbours) is null).SelectMany(sums => sums)];
+        return isProtected && answers.Append(others).All(sums => double.IsNaN(Solve(sums)))
             ? Finding.LocallyAlone
             : Finding.Recovered;
     }

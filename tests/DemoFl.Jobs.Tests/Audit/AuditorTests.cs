@@ -55,6 +55,14 @@ public sealed class AuditorTests(ITestOutputHelper output)
 
         Assert.Equal(Finding.FirstReading, await auditor.RunAsync(new Probe("table", ["c"], Reading.Bounded)));
         Assert.Equal(Finding.LocallyAlone, await auditor.RunAsync(new("table", ["rural"]), new("table", ["urban"])));
+
+        Probe[] withinSites =
+        [
+            new("strata", ["both", "rural", "weight", "c"]),
+            new("formula", ["weight", "c"]),
+            new("formula", ["both", "urban"]),
+        ];
+        Assert.Equal(Finding.LocallyAlone, await new Auditor(new PlantedTable(seed: 322)).RunAsync(withinSites));
     }
 
     /// <summary>In this table the patient has the only event among the rows without either, and with the larger load the last one.</summary>
