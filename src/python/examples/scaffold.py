@@ -1,4 +1,4 @@
-"""SCAFFOLD (Karimireddy et al., 2020, algorithm 1 with option II) on synthetic data, where each party has two of ten classes.
+"""SCAFFOLD (Karimireddy et al., 2020, algorithm 1 with option II) on synthetic data, where each party has at most two of ten classes.
 
 The server's control variate c is a buffer of the model, so secure aggregation covers its updates too. A party's c_i is a local tensor.
 """

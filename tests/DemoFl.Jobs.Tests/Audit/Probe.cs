@@ -64,7 +64,7 @@ internal sealed record Probe(string Kind, string[] Terms, Reading Reading = Read
             "strata" => $"{Model} + strata(site{(By is null ? "" : $", {By}")})",
             "mixed" => $"{Model} + (1|{By})",
             "cluster" => $"{Model} + cluster({By})",
-            "spline" => $"{Model} + ns(age, [30, 60, 89, 97])",
+            "spline" => $"{Model} + ns(age, [30, 50, 70, 97])",
             "propensity" => $"regression | formula=load ~ {Terms[0]} | propensity={Terms[0]} ~ {string.Join(" + ", Terms[1..])}",
             "survival" => $"survival | formula=Surv(load, {Terms[0]}) ~ {Terms[1]}",
             "cox" => $"cox | formula=Surv(load, {Terms[0]}) {Hazards}",

@@ -20,6 +20,7 @@ public sealed class ValidationAuditTests : FolderTests
 
         Assert.Equal(Finding.Nothing, await auditor.RunAsync(new Probe(kind, ["a", "near"])));
         Assert.Equal(0, auditor.Answered);
+        Assert.Contains("no level strict", Assert.Single(auditor.Refusals), StringComparison.Ordinal);
     }
 
     /// <summary>This is why there is no level strict: both scores pass every rule on small cells, and differ in one row.</summary>

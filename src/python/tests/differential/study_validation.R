@@ -132,7 +132,8 @@ REASONS[["thin fold"]] <- function(question, cohort, name) {
     own <- replace(cohort, "rows", list(rows))
     y <- outcome_of(rows)
     has_events <- !isTRUE(question$family %in% c("gaussian", "poisson"))
-    is_rare <- if (has_events) any(count_units(units_of(rows), factor(y, 0:1)) < MIN_ROWS)
+    counted <- if (is.null(question$family)) 1 else 0:1  # a Cox model needs no censored rows
+    is_rare <- if (has_events) any(count_units(units_of(rows), factor(y, counted)) < MIN_ROWS)
                else varying(y, rows$site, units_of(rows)) < MIN_ROWS
     is_rare || REASONS[["small cell"]](question, own, name)
   }))

@@ -68,7 +68,7 @@ def breast_cancer(check):
     fit = check.run("fit", sites, task="cox", level="audited", schema=schema, formula=COX)
     predictions = fit.predict(check.folder / "gbsg-0.csv")
     for column, key in [("linear predictor", "predictor"), ("std. error", "error")]:
-        check.compare(f"largest error of {column}", np.abs(predictions[column] - expected[key]).max(), 0, 1e-6)
+        check.compare(f"largest error of {column}", np.abs(predictions[column] - expected[key]).max(skipna=False), 0, 1e-6)
 
     schema, _ = check.describe("gbsg", files := sorted(check.folder.glob("gbsg-*.csv")), "failed")
     os.environ["DEMOFL"], hosted = check.host.program, os.environ["DEMOFL"]
