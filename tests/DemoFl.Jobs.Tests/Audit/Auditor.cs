@@ -77,9 +77,7 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         Sum total = new(CreateVector.Dense(table.Sites.Length, 1.0), double.NaN);
         Sum[][] answers = [.. runs[0].OfType<Sum[]>()];
         Sum[] others = [.. answers.Where(sums => CombinationOf([.. sums, total], neighbours) is null).SelectMany(sums => sums)];
-        return isProtected && answers.Append(others).All(sums => double.IsNaN(Solve(sums)))
-            ? Finding.LocallyAlone
-            : Finding.Recovered;
+        return isProtected && answers.Append(others).All(sums => double.IsNaN(Solve(sums))) ? Finding.LocallyAlone : Finding.Recovered;
     }
 
     private double Solve(Sum[] sums) =>
