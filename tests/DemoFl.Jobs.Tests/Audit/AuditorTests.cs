@@ -65,7 +65,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
         Assert.Equal(Finding.LocallyAlone, await new Auditor(new PlantedTable(seed: 322)).RunAsync(withinSites));
     }
 
-    /// <summary>In this table the patient has the only event among the rows without either, and with the larger load the last one.</summary>
+    /// <summary>The patient has the only event among the rows without either, and with the larger load the last one.</summary>
     [Fact]
     public async Task Run_ACoxCoefficientOfOneEvent_TellsOnlyWithoutTheOwnersRules()
     {

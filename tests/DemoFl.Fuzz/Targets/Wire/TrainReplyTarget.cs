@@ -24,7 +24,8 @@ internal sealed class TrainReplyTarget() : Target("trainer-replies", InputForm.P
         using var call = new AsyncDuplexStreamingCall<TrainRequest, TrainReply>(
             new NullWriter<TrainRequest>(), new ListReader<TrainReply>(replies), Task.FromResult(new Metadata()), () => Status.DefaultSuccess, () => [], () => { });
         var parameters = new float[Parameters.Length];
-        var result = new TrainerCall(() => call, TrainerAddress.Parse("http://127.0.0.1:9")).RunAsync(new TrainHeader(), parameters, Parameters, CancellationToken.None)
+        var result = new TrainerCall(() => call, TrainerAddress.Parse("http://127.0.0.1:9"))
+            .RunAsync(new TrainHeader(), parameters, Parameters, CancellationToken.None)
             .GetAwaiter().GetResult();
         BrokenPromiseException.Unless(Array.TrueForAll(parameters, float.IsFinite) && double.IsFinite(result.LossSum), "a value that is taken is not finite");
         BrokenPromiseException.Unless(
