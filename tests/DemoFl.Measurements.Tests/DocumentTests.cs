@@ -65,7 +65,7 @@ public sealed partial class DocumentTests
         Assert.Empty(Others.SelectMany(text => Percentage().Matches(Block().Replace(text, ""))).Select(m => m.Value).Intersect(measured));
     }
 
-    [GeneratedRegex(@"(?<figures>scripts/figures [^`\n]*)?--only (?<name>[a-z][a-z0-9-]*)", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"scripts/(bench|(?<figures>figures)) [^`\n]*?--only (?<name>[a-z][a-z0-9-]*)", RegexOptions.ExplicitCapture)]
     private static partial Regex Only();
 
     [GeneratedRegex(@"^\| row \|.*\n(?<row>\|.*\n)+", RegexOptions.ExplicitCapture | RegexOptions.Multiline)]
