@@ -1,18 +1,17 @@
-"""Follows a local run: prints progress by the history's rounds, and gives each global model to the caller's functions."""
+"""Follows a local run, and gives each global model to the caller's functions."""
 
 from __future__ import annotations
 
 import contextlib
 import inspect
 import json
-import re
-import time
 from pathlib import Path
 from typing import Any, Callable, ContextManager, Dict, Mapping, Optional, Sequence, Set
 
 from . import safetensors
-from ._history import TESTED, Listener, Watcher, checkpoint_of
+from ._history import TESTED, Listener, checkpoint_of
 from ._program import Event
+from ._progress import Progress
 from ._seeding import GENERATORS
 from .errors import Error
 from .results import Result
@@ -20,27 +19,21 @@ from .trainer import Parameters
 
 Evaluator = Callable[[Parameters], Mapping[str, Any]]
 
-_BAR = 20
 _OLDER_CHECKPOINTS = 2
-_ROUTINE = frozenset((
-    "listening", "leadersSeated", "keysReady", "calibrated", "leaderLost", "reorganising", "replaced", "resumed", "tenureOver",
-    "roundTakenUp", "round", "evaluated"))
 
 
-class Experiment(Watcher):
+class Experiment(Progress):
     """``turn`` gives a context in which no trainer uses a shared module."""
 
     def __init__(
         self, progress: bool, verbose: bool, callbacks: Sequence[Any], on_event: Optional[Listener], evaluate: Optional[Evaluator],
         folder: Path, turn: Callable[[], ContextManager[Any]],
     ) -> None:
-        super().__init__(progress or verbose, callbacks, on_event)
-        self._verbose, self._evaluate, self._folder, self._turn = verbose, evaluate, folder, turn
+        super().__init__(progress, verbose, callbacks, on_event)
+        self._evaluate, self._folder, self._turn = evaluate, folder, turn
         self._model_callbacks = [callback for callback in self._callbacks if _takes_model(callback)]
         self._older: Optional[int] = None
         self._own_names: Set[str] = set()
-        self._began = time.monotonic()
-        self._done, self._total, self._unit, self._printed = 0, 0, "round", 0
 
     def options(self, given: Mapping[str, Any]) -> Dict[str, Any]:
         """The program's options. The server does not wait for this process, which therefore deletes the checkpoints that it has read."""
@@ -59,32 +52,18 @@ class Experiment(Watcher):
                 if step > 0 and step not in tested:
                     self._test(self._evaluate, step, checkpoint)
 
-    def _show(self, event: Event, text: str) -> None:
-        if self._verbose or not (event.get("event") in _ROUTINE or event.get("overflow")):
-            # Calibrations, evaluations and repeats also take one of these numbers.
-            super()._show(event, re.sub(r"^(WARNING: )?round +(?=\d)", r"\1protocol round ", text))
-
     def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
         self._require_own_columns()
-        progress = event.get("progress") if event.get("event") == "round" else None
-        checkpoint = None
-        if progress and progress["done"] > self._done:
-            self._done, self._total, self._unit = progress["done"], progress["total"], progress["unit"]
-            checkpoint = self._folder / checkpoint_of(event)
-            if self._evaluate is not None and (tested := self._test(self._evaluate, self._done, checkpoint)):
-                added.setdefault(self._done, {}).update(tested)
-            if not added:
-                self._print(self._done, {})
-        for step, metrics in sorted(added.items()):
-            self._print(step, metrics)
-        if event.get("event") == "finished" and self._printed < self._done:
-            self._print(self._done, {})
+        checkpoint = self._folder / checkpoint_of(event) if self._advance(event) else None
+        if checkpoint is not None and self._evaluate is not None and (tested := self._test(self._evaluate, self._done, checkpoint)):
+            added.setdefault(self._done, {}).update(tested)
+        self._draw(event, added, checkpoint is not None)
         self._call([callback for callback in self._callbacks if not any(callback is other for other in self._model_callbacks)], added)
         if checkpoint is not None:
             for callback in self._model_callbacks:
                 with self._turn(), GENERATORS:
                     callback(self._done, dict(self._history.steps.get(self._done, {})), model=self._load(checkpoint))
-        if progress or event.get("event") == "evaluated":
+        if event.get("event") == "evaluated" or event.get("event") == "round" and event.get("progress"):
             self._prune(event["round"])
 
     def _test(self, evaluate: Evaluator, step: int, checkpoint: Path) -> Dict[str, float]:
@@ -121,14 +100,6 @@ class Experiment(Watcher):
             for number in sorted(number for number in files if number <= last)[:-1 - self._older]:
                 with contextlib.suppress(OSError):
                     files[number].unlink()
-
-    def _print(self, step: int, metrics: Mapping[str, float]) -> None:
-        self._printed = max(self._printed, step)
-        if self._progress:
-            total = max(self._total, step, 1)
-            bar = ("#" * (_BAR * step // total)).ljust(_BAR, "-")
-            figures = "".join(f"  {name} {value:.4g}" for name, value in metrics.items())
-            print(f"{self._unit} {step:{len(str(total))}}/{total} [{bar}] {time.monotonic() - self._began:.0f} s{figures}", flush=True)
 
 
 def _takes_model(callback: Any) -> bool:

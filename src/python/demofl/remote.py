@@ -12,6 +12,7 @@ from . import _settings
 from ._history import Callback, Listener, Watcher
 from ._hosting import Host
 from ._program import FOLLOW, Event, Process, ask
+from ._progress import Progress
 from ._settings import JobLike, PathLike
 from .errors import Error
 from .results import Result, Table, _table
@@ -100,11 +101,12 @@ class Service:
 
     def run(
         self, job: JobLike = None, *, name: Optional[str] = None, folder: Optional[PathLike] = None, progress: bool = True,
-        callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None, timeout: Optional[float] = None, **settings: Any,
+        callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None, timeout: Optional[float] = None, verbose: bool = False,
+        **settings: Any,
     ) -> Result:
         """:meth:`submit`, then :meth:`RemoteJob.wait`."""
         submitted = self.submit(job, name=name, **settings)
-        return submitted.wait(folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout)
+        return submitted.wait(folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout, verbose=verbose)
 
     def __repr__(self) -> str:
         return f"<demofl.Service {self._client.options['server']}>"
@@ -150,10 +152,10 @@ class RemoteJob:
 
     def wait(
         self, *, folder: Optional[PathLike] = None, progress: bool = True, callbacks: Sequence[Callback] = (),
-        on_event: Optional[Listener] = None, timeout: Optional[float] = None,
+        on_event: Optional[Listener] = None, timeout: Optional[float] = None, verbose: bool = False,
     ) -> Result:
         """Follows :meth:`events` as :func:`run` does, then downloads the result. Neither Ctrl-C nor a timeout stops the job."""
-        watcher = Watcher(progress, callbacks, on_event)
+        watcher = Progress(progress, verbose, callbacks, on_event)
         try:
             with watcher.entered(), contextlib.closing(self.events(timeout)) as events:
                 for event in events:

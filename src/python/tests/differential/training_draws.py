@@ -10,7 +10,7 @@ import training_reference as reference
 from pairwise import covering, drawn
 from training_models import LR, MODELS
 from training_parties import TRAINERS
-from training_run import CAP, CLIP, DELTA, EPSILON, GRADIENT_CLIP, MU, ROUNDS, Run, compression_clip, flat, party_count
+from training_run import CAP, CLIP, DELTA, EPSILON, GRADIENT_CLIP, MU, ROUNDS, Run, compression_clip, fingerprint, flat, party_count
 
 import demofl
 from demofl import safetensors
@@ -20,14 +20,15 @@ RULES, PRIVATE, COMPRESSED = [*OPEN_RULES, "group-median:3"], ["record", "owner"
 FACTORS = {
     "model": MODELS, "trainer": TRAINERS, "shared": [False, True], "loss": ["plain", "weighted"],
     "parties": ["equal", "unequal", "missing-class"], "optimizer": ["sgd", "momentum", "adam"],
-    "server": ["none", "momentum", "adam", "yogi"], "proximal": [False, True], "sample": [False, True],
+    "server": ["none", "momentum", "adam", "yogi", "strategy"], "proximal": [False, True], "sample": [False, True],
     "layout": ["masked", "rotating", "plain"], "encoding": ["default", "ring-64", "clipped", *COMPRESSED], "rule": ["mean", *RULES],
     "privacy": ["none", *PRIVATE], "evaluate": [False, True], "interruption": ["none", "abort", "drop", "resume", "not-finite"],
-    "steps": [False, True],
+    "steps": [False, True], "hosting": ["list", "made", "executor", "made-executor"], "test": [False, True],
 }
 
 MEANINGLESS = [
     {"trainer": ["script"], "shared": [True]},  # each script is a process
+    {"trainer": ["script"], "hosting": ["made", "executor", "made-executor"]},
     {"trainer": ["flower", "function"], "model": ["local"]},  # they choose their arrays themselves
     {"trainer": ["script", "flower", "function"], "steps": [True]},  # they have their own loops
     {"interruption": ["drop"], "sample": [True]},  # with too few parties left, these abort the round
@@ -50,7 +51,7 @@ REFUSED = [
     ({"privacy": ["record"], "steps": [True]}, "steps="),
     ({"privacy": ["record"], "optimizer": ["momentum", "adam"]}, "momentum|optimizer="),
     ({"privacy": ["record"], "model": ["batch-norm", "cumulative-norm", "local"]}, "'norm'|'head.weight'"),
-    ({"privacy": ["record"], "trainer": ["script", "flower", "function"]}, "per-example gradients"),
+    ({"privacy": ["record"], "trainer": ["script", "flower", "function", "lightning"]}, "per-example gradients"),
 ]
 """The pairs that the manual excludes, each with words of its refusal. Any other refusal is a failure."""
 
@@ -64,6 +65,7 @@ SIGMAS = 7
 def draws(seed):
     """A covering array of the pairs that must train. A refusal hides a draw's other pairs, so each refused pair has a draw of its own."""
     trained, pairs = covering(FACTORS, _trains, seed), _expanded(pair for pair, _ in REFUSED)
+    pairs = [pair for pair in pairs if pair.get("trainer", "pytorch") in TRAINERS]
     refused = [{**_USUAL, **({"layout": "plain"} if pair.get("rule") in OPEN_RULES else {}), **pair} for pair in pairs]
     return [{**draw, "seed": 1000 * seed + number} for number, draw in enumerate(trained + refused)]
 
@@ -78,8 +80,10 @@ def quick():
         {**exact, "model": "local", "trainer": "pytorch", "interruption": "resume"},
         {"privacy": "record", "loss": "weighted", "interruption": "none"},
     ]
-    others = {name: values for name, values in FACTORS.items() if name != "steps"}
-    return [{**drawn(draw, others, _trains, seed), "steps": seed in (1, 2), "seed": seed} for seed, draw in enumerate(given)] + [
+    more = [{"hosting": "executor"}, {"steps": True}, {"steps": True, "hosting": "made", "server": "strategy"},
+            {"hosting": "made-executor", "test": True}, {}]
+    usual = {name: _USUAL[name] for name in ("steps", "hosting", "test")}
+    return [{**drawn({**usual, **draw, **more[seed]}, FACTORS, _trains, seed), "seed": seed} for seed, draw in enumerate(given)] + [
         {**_USUAL, "privacy": "record", "model": "batch-norm", "seed": 0}]
 
 
@@ -119,6 +123,7 @@ def _compare(draw, run, result):
     is_parameter = parties[0].flat(lambda name, _: id(parties[0].model.state_dict(keep_vars=True)[name]) in parameters)
     is_variance = parties[0].flat(lambda name, _: name.endswith("running_var"))
     model, deltas, committed = parties[0].flat().astype(np.float64), [], [row["round"] for row in result.report["rounds"]]
+    server = "momentum" if draw["server"] == "strategy" else draw["server"]
     for index in range(1, ROUNDS + 1):
         attempts = [call for call in run.calls if call.index == index]
         calls = _summed(draw, attempts, committed)
@@ -129,11 +134,13 @@ def _compare(draw, run, result):
             continue
         delta, error = _aggregate(draw, calls, answers, [len(party.rows) for party in parties], model)
         deltas.append(delta)
-        low, high = (model + step for step in reference.step_range(draw["server"], deltas, error + FLOAT_ERROR, is_parameter))
+        low, high = (model + step for step in reference.step_range(server, deltas, error + FLOAT_ERROR, is_parameter))
         last = max(round_ for round_ in committed if round_ <= max(call.round for call in calls) or round_ == committed[0])
         model = flat(safetensors.load(f"{result.folder}/checkpoints/round-{last:06}.safetensors"))
         assert (model[is_variance] >= 0).all(), f"round {index} has the variances {model[is_variance]}"
         _require_close(model, np.clip(model, low, np.where(is_variance, np.maximum(high, 0), high)), f"the model of round {index}", 1e-6)
+        if draw["test"]:
+            _require_close(result.history.set_index("round").fingerprint[index], fingerprint(model), f"the test of round {index}", 1e-9)
         if draw["evaluate"]:
             losses, counts = zip(*(copy.deepcopy(party).validate(model) for party in parties))
             shown = result.history.set_index("round").val_loss[index]

@@ -40,10 +40,10 @@ class Net(nn.Module):
         return self.head(hidden)
 
 
-def model_of(draw):
+def model_of(draw, kind=Net):
     with torch.random.fork_rng():
         torch.manual_seed(draw["seed"])
-        return Net(draw["model"])
+        return kind(draw["model"])
 
 
 def loss_of(draw):

@@ -1,10 +1,13 @@
 """Each kind of trainer, as a user would write it. Run as a script, this file is a party with its own loop."""
 
+import functools
+import importlib.util
 import json
 import pathlib
 import secrets
 import sys
 
+import numpy as np
 import torch
 from torch.optim.lr_scheduler import ExponentialLR
 from torch.utils.data import DataLoader, TensorDataset
@@ -16,30 +19,56 @@ from demofl.arrays import FunctionTrainer
 from demofl.flower import FlowerTrainer
 from demofl.pytorch import PyTorchTrainer
 
-TRAINERS = ["pytorch", "loader", "script", "flower", "function"]
+TRAINERS = ["pytorch", "loader", "script", "flower", "function", *(["lightning"] if importlib.util.find_spec("lightning") else [])]
 NumPyClient = type("NumPyClient", (), {"__module__": "flwr.client"})  # Flower need not be installed: DemoFl knows the class by its name
 
 
-def trainer_of(draw, party, model):
-    """A trainer, and a function that gives the batches of its last training."""
+def module_of(draw):
+    if draw["trainer"] != "lightning":
+        return model_of(draw)
+    return model_of(draw, functools.partial(importlib.import_module("training_lightning").LightningNet, draw))
+
+
+def trainer_of(draw, shared, party):
+    """A trainer that can be pickled. Its ``net`` is its module, also in a copy."""
+    model = module_of(draw) if shared is None else shared
+    own, data = OwnLoop(draw, party, model), TensorDataset(*data_of(draw, party))
+    options = {
+        "holdout": TensorDataset(*data_of(draw, party, held_out=True)) if draw["evaluate"] else None, "local": _local(draw),
+        **({"steps": STEPS, "max_grad_norm": MAX_NORM} if draw["steps"] else {})}
     if draw["trainer"] == "script":
-        return demofl.client.Script(__file__, json.dumps(draw), party), lambda: json.loads(pathlib.Path(f"{party}.json").read_text())
-    own = OwnLoop(draw, party, model)
-    if draw["trainer"] == "flower":
-        trainer = FlowerTrainer(type("Client", (Client,), {"evaluate": Client.validate} if draw["evaluate"] else {})(own))
+        trainer = demofl.client.Script(__file__, json.dumps(draw), party)
+    elif draw["trainer"] == "flower":
+        trainer = FlowerTrainer((ValidatingClient if draw["evaluate"] else Client)(own))
     elif draw["trainer"] == "function":
         trainer = FunctionTrainer(own.update, evaluate=own.evaluation if draw["evaluate"] else None)
+    elif draw["trainer"] == "lightning":
+        trainer = importlib.import_module("demofl.lightning").LightningTrainer(model, data, **options)
     else:
-        data = TensorDataset(*data_of(draw, party))
         if draw["trainer"] == "loader":  # every other one has its own generator
             own_generator = torch.Generator().manual_seed(secrets.randbits(32))
             data = DataLoader(data, BATCH, shuffle=True, generator=own_generator if party % 2 else None)
-        steps = {"steps": STEPS, "max_grad_norm": MAX_NORM, "scheduler": lambda optimizer: ExponentialLR(optimizer, DECAY)}
-        trainer = PyTorchTrainer(
-            model, data, loss_of(draw), holdout=TensorDataset(*data_of(draw, party, held_out=True)) if draw["evaluate"] else None,
-            local=_local(draw), **(steps if draw["steps"] else {}),
-            **({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {}))
-    return trainer, lambda: model.log
+        options.update({"scheduler": functools.partial(ExponentialLR, gamma=DECAY)} if draw["steps"] else {})
+        options.update({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {})
+        trainer = PyTorchTrainer(model, data, loss_of(draw), **options)
+    trainer.net = model
+    return trainer
+
+
+def batches_of(draw, party, trainer):
+    """The batches of a trainer's last training."""
+    return json.loads(pathlib.Path(f"{party}.json").read_text()) if draw["trainer"] == "script" else trainer.net.log
+
+
+class Momentum:
+    """FedAvgM as a strategy."""
+
+    def step(self, model, mean, round):
+        names = [name for name in model if name not in round.buffers]
+        velocity = np.concatenate([mean[name].ravel() for name in names]) + 0.9 * np.frombuffer(round.memory or bytes(8))
+        round.memory = velocity.tobytes()
+        steps = dict(zip(names, np.split(velocity, np.cumsum([model[name].size for name in names]))))
+        return {name: model[name] + steps.get(name, mean[name]).reshape(model[name].shape) for name in model}
 
 
 class OwnLoop:
@@ -97,7 +126,9 @@ class Client(NumPyClient):
         examples = self.own.train(config.get("proximal_mu", 0))
         return self.get_parameters(config), examples, {}
 
-    def validate(self, arrays, config):
+
+class ValidatingClient(Client):
+    def evaluate(self, arrays, config):
         self.own.load(arrays)
         figures = self.own.validate()
         return figures["loss"], figures["examples"], {}

@@ -1,14 +1,17 @@
 """Runs a draw through demofl.run, interrupts it as drawn, and records what each trainer gets and gives."""
 
+import functools
 import logging
 import random
 import re
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
+from unittest import mock
 
 import numpy as np
 import torch
-from training_models import BATCH, EPOCHS, LR, model_of
-from training_parties import OwnLoop, trainer_of
+from training_models import BATCH, EPOCHS, LR
+from training_parties import Momentum, OwnLoop, batches_of, module_of, trainer_of
 
 import demofl
 
@@ -35,6 +38,10 @@ def flat(arrays):
     return np.concatenate([np.ravel(array) for array in arrays.values()]).astype(np.float64)
 
 
+def fingerprint(vector):
+    return vector @ np.cos(np.arange(len(vector)))
+
+
 def party_count(draw):
     return 6 if "krum" in draw["rule"] or "group" in draw["rule"] else 4
 
@@ -45,7 +52,8 @@ def compression_clip(draw):
 
 
 def job_of(draw):
-    job = {"rounds": ROUNDS, "lr": LR, "seed": draw["seed"], "layout": draw["layout"], "server_optimizer": draw["server"]}
+    job = {"rounds": ROUNDS, "lr": LR, "seed": draw["seed"], "layout": draw["layout"]}
+    job.update({} if draw["server"] == "strategy" else {"server_optimizer": draw["server"]})
     if draw["privacy"] != "none":
         job.update(epsilon=EPSILON, delta=DELTA, unit=draw["privacy"], gradient_clip=GRADIENT_CLIP[draw["privacy"]])
     job.update({"sample_rate": 1} if draw["privacy"] == "record" else {"batch": BATCH, "epochs": EPOCHS})
@@ -83,31 +91,36 @@ class Run:
         return result
 
     def _run(self):
-        draw, shared = self.draw, model_of(self.draw)
-        self.trainers = [self._watched(party, shared if draw["shared"] else model_of(draw)) for party in range(party_count(draw))]
-        return demofl.run(
-            self.trainers, job_of(draw), start=OwnLoop(draw, 0, shared).arrays() if draw["trainer"] == "function" else None,
-            folder="run", resume=self._has_resumed, progress=False, accept_failures=draw["interruption"] in ("abort", "drop"),
-            options={"keep_checkpoints": "all", "allow_plain": draw["layout"] == "plain", "min_k": 2})
+        draw, shared = self.draw, module_of(self.draw)
+        make = functools.partial(trainer_of, draw, shared if draw["shared"] else None)
+        self.trainers = [] if "made" in draw["hosting"] else [make(party) for party in range(party_count(draw))]
+        kind = type(self.trainers[0] if self.trainers else trainer_of(draw, None, 0))
+        method = "clipped_gradients" if draw["privacy"] == "record" and hasattr(kind, "clipped_gradients") else "train"
+        # An executor's workers get copies, so the trainers' class is watched.
+        with ThreadPoolExecutor(1) as executor, mock.patch.object(kind, method, self._watched(getattr(kind, method), method)):
+            return demofl.run(
+                self.trainers or party_count(draw), job_of(draw), trainer=None if self.trainers else make,
+                executor=executor if "executor" in draw["hosting"] else None, strategy=Momentum() if draw["server"] == "strategy" else None,
+                evaluate=(lambda model: {"fingerprint": fingerprint(flat(model))}) if draw["test"] else None,
+                start=OwnLoop(draw, 0, shared).arrays() if draw["trainer"] == "function" else None,
+                folder="run", resume=self._has_resumed, progress=False, accept_failures=draw["interruption"] in ("abort", "drop"),
+                options={"keep_checkpoints": "all", "allow_plain": draw["layout"] == "plain", "min_k": 2})
 
-    def _watched(self, party, model):
-        trainer, batches = trainer_of(self.draw, party, model)
-        method = "clipped_gradients" if self.draw["privacy"] == "record" and hasattr(trainer, "clipped_gradients") else "train"
-        inner = getattr(trainer, method)
-
-        def call(parameters, plan):
+    def _watched(self, inner, method):
+        @functools.wraps(inner)
+        def call(trainer, parameters, plan):
+            party, model = int(plan.party.removeprefix("node-")) - 1, trainer.net
             if self._fails(party, plan):
                 return self._failure(parameters, method)
             # Logging does not work under vmap, so with dropout the examples go one by one.
             received, model.log = flat(parameters), [] if method == "train" or self.draw["model"] == "dropout" else None
-            answer = inner(parameters, plan)
-            arrays = answer.parameters if method == "train" else answer.gradients
-            self.calls.append(Call(party, plan.round, plan.index, received, batches(), flat({name: arrays[name] for name in parameters})))
+            answer = inner(trainer, parameters, plan)
+            arrays, batches = answer.parameters if method == "train" else answer.gradients, batches_of(self.draw, party, trainer)
+            self.calls.append(Call(party, plan.round, plan.index, received, batches, flat({name: arrays[name] for name in parameters})))
             model.log = None
             return answer
 
-        setattr(trainer, method, call)
-        return trainer
+        return call
 
     def _fails(self, party, plan):
         """In the second round, one party trains and all others fail; or only the first fails, and is dropped."""

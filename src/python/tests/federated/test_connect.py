@@ -18,7 +18,7 @@ def server():
         yield next(event["address"] for event in process.events() if event["event"] == "listening")
 
 
-def test_owners_join_and_an_analyst_runs_jobs(server):
+def test_owners_join_and_an_analyst_runs_jobs(server, capsys):
     with pytest.raises(demofl.Error) as caught:
         demofl.connect(server, token="x" * 43)
     assert caught.value.exit_code == 3 and "xxx" not in str(caught.value)
@@ -44,6 +44,8 @@ def test_owners_join_and_an_analyst_runs_jobs(server):
         trees = service.run(task="trees", dataset="trial", parties=3, schema=demofl.describe(table), rounds=3, max_depth=2)
         assert list(trees.predict(table[["x"]].iloc[[0, 49]])["class"]) == ["low", "high"]
         assert list(trees.history["round"]) == [1, 2, 3] and (trees.history.loss.diff()[1:] < 0).all()
+        bars = [line.split(" [")[0] for line in capsys.readouterr().out.splitlines() if line.startswith("boosting round")]
+        assert list(dict.fromkeys(bars)) == [f"boosting round {step}/3" for step in (1, 2, 3)]
         assert service.nodes().set_index("name").loc["a", ["online", "datasets"]].tolist() == [True, ["trial"]]
     service.job(1).delete()
     assert service.jobs()[["number", "name", "state"]].values.tolist() == [[2, "steps", "succeeded"], [3, "trees", "succeeded"]]
