@@ -20,6 +20,7 @@ from .trainer import Parameters
 Evaluator = Callable[[Parameters], Mapping[str, Any]]
 
 _OLDER_CHECKPOINTS = 2
+_NO_MODEL = "This job saves no model of tensors after its rounds. Leave out evaluate= and the callbacks' parameter model."
 
 
 class Experiment(Progress):
@@ -32,6 +33,7 @@ class Experiment(Progress):
         super().__init__(progress, verbose, callbacks, on_event)
         self._evaluate, self._folder, self._turn = evaluate, folder, turn
         self._model_callbacks = [callback for callback in self._callbacks if _takes_model(callback)]
+        self._needs_models = evaluate is not None or bool(self._model_callbacks)
         self._older: Optional[int] = None
         self._own_names: Set[str] = set()
 
@@ -39,7 +41,7 @@ class Experiment(Progress):
         """The program's options. The server does not wait for this process, which therefore deletes the checkpoints that it has read."""
         options = {name.replace("-", "_"): value for name, value in given.items() if value is not None}
         older = str(options.get("keep_checkpoints", _OLDER_CHECKPOINTS))
-        if (self._evaluate is not None or self._model_callbacks) and older.isdecimal():
+        if self._needs_models and older.isdecimal():
             self._older, options["keep_checkpoints"] = int(older), "all"
         return options
 
@@ -54,6 +56,8 @@ class Experiment(Progress):
 
     def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
         self._require_own_columns()
+        if self._needs_models and event.get("event") in ("round", "block") and not event.get("progress"):
+            raise Error(_NO_MODEL, 2)
         checkpoint = self._folder / checkpoint_of(event) if self._advance(event) else None
         if checkpoint is not None and self._evaluate is not None and (tested := self._test(self._evaluate, self._done, checkpoint)):
             added.setdefault(self._done, {}).update(tested)
@@ -63,7 +67,7 @@ class Experiment(Progress):
             for callback in self._model_callbacks:
                 with self._turn(), GENERATORS:
                     callback(self._done, dict(self._history.steps.get(self._done, {})), model=self._load(checkpoint))
-        if event.get("event") == "evaluated" or event.get("event") == "round" and event.get("progress"):
+        if event.get("event") in ("round", "evaluated"):
             self._prune(event["round"])
 
     def _test(self, evaluate: Evaluator, step: int, checkpoint: Path) -> Dict[str, float]:
@@ -89,7 +93,7 @@ class Experiment(Progress):
     @staticmethod
     def _load(checkpoint: Path) -> Parameters:
         if not checkpoint.is_file():
-            raise Error("This job has no model of tensors. Leave out evaluate= and the callbacks' parameter model.", 2)
+            raise Error(_NO_MODEL, 2)
         return safetensors.load(str(checkpoint))
 
     def _prune(self, last: int) -> None:

@@ -77,7 +77,8 @@ def test_progress_hides_the_protocol_but_not_a_dropped_party(folder, capsys, ver
 
 
 @pytest.mark.parametrize("answer, event, words", [
-    (0.9, ROUNDS[1], "dict of numbers"), ({"round": 1}, ROUNDS[1], "other than 'round'"), ({}, row(9, 1), "no model of tensors")])
+    (0.9, ROUNDS[1], "dict of numbers"), ({"round": 1}, ROUNDS[1], "other than 'round'"), ({}, row(9, 1), "no model of tensors"),
+    ({}, {"event": "round", "round": 1}, "no model of tensors"), ({}, {"event": "block", "block": 1, "writer": "a"}, "no model")])
 def test_evaluation_that_cannot_be_recorded_is_refused(folder, answer, event, words):
     with pytest.raises((TypeError, ValueError, demofl.Error), match=words):
         experiment(folder, evaluate=lambda model: answer).event(event)

@@ -37,4 +37,6 @@ internal sealed class PrivateTrainerRun(CoordinatorRules rules, ParameterLayout 
 
     /// <inheritdoc/>
     public SubjectReport Show(SubjectState state) => new();
+
+    public TaskProgress? ProgressOf(SubjectState state) => new(((TrainingState)state).CommittedRounds, _terms.Rounds);
 }

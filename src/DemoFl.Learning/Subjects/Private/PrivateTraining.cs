@@ -63,4 +63,6 @@ public sealed class PrivateTraining(CoordinatorRules rules, Model model, Dataset
 
     /// <inheritdoc/>
     public SubjectReport Show(SubjectState state) => heldOut is null ? new SubjectReport() : _evaluator.Show((TrainingState)state);
+
+    TaskProgress? IRoundSubject.ProgressOf(SubjectState state) => new(((TrainingState)state).CommittedRounds, _terms.Rounds);
 }

@@ -39,6 +39,7 @@ REFUSED = [
     ({"rule": OPEN_RULES, "layout": ["masked", "rotating"]}, "rule"),
     ({"rule": ["group-median:3"], "layout": ["plain"]}, "rule"),
     ({"rule": ["group-median:3"], "sample": [True]}, "fraction"),
+    ({"rule": ["group-median:3"], "server": ["strategy"]}, "strategy"),
     ({"rule": RULES, "encoding": COMPRESSED}, "compress"),
     ({"rule": RULES, "evaluate": [True]}, "evaluate-every"),
     ({"layout": ["plain"], "encoding": COMPRESSED}, "compress"),
@@ -46,7 +47,8 @@ REFUSED = [
     ({"privacy": PRIVATE, "rule": RULES}, "rule"),
     ({"privacy": PRIVATE, "sample": [True]}, "fraction"),
     ({"privacy": PRIVATE, "evaluate": [True]}, "evaluate-every"),
-    ({"privacy": PRIVATE, "encoding": ["ring-64", "clipped", *COMPRESSED]}, "ring|clip|compress"),
+    ({"privacy": PRIVATE, "encoding": ["ring-64", "clipped", *COMPRESSED]}, "ring|clip|compress|max-samples"),
+    ({"privacy": PRIVATE, "server": ["strategy"]}, "strategy"),
     ({"privacy": ["record"], "proximal": [True]}, "proximal"),
     ({"privacy": ["record"], "steps": [True]}, "steps="),
     ({"privacy": ["record"], "optimizer": ["momentum", "adam"]}, "momentum|optimizer="),
@@ -140,7 +142,8 @@ def _compare(draw, run, result):
         assert (model[is_variance] >= 0).all(), f"round {index} has the variances {model[is_variance]}"
         _require_close(model, np.clip(model, low, np.where(is_variance, np.maximum(high, 0), high)), f"the model of round {index}", 1e-6)
         if draw["test"]:
-            _require_close(result.history.set_index("round").fingerprint[index], fingerprint(model), f"the test of round {index}", 1e-9)
+            shown = result.history.set_index("round").fingerprint[len(deltas)]
+            _require_close(shown, fingerprint(model), f"the test of round {index}", 1e-9)
         if draw["evaluate"]:
             losses, counts = zip(*(copy.deepcopy(party).validate(model) for party in parties))
             shown = result.history.set_index("round").val_loss[index]

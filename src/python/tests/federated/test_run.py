@@ -63,9 +63,12 @@ def test_epsilon_makes_a_round_a_noisy_gradient_step():
         def clipped_gradients(self, parameters, plan):
             return demofl.GradientSum({"w": np.zeros(500)}, 1000)
 
-    result = demofl.run([Private(i) for i in range(3)], epsilon=3, rounds=1, start={"w": np.zeros(500)}, parallel=True)
+    result = demofl.run(
+        [Private(i) for i in range(3)], epsilon=3, rounds=1, start={"w": np.zeros(500)}, parallel=True,
+        evaluate=lambda model: {"spread": model["w"].std()})
 
-    assert 1e-3 < result.model["w"].std() < 0.1 and result.history.empty
+    assert 1e-3 < result.model["w"].std() < 0.1
+    assert result.history.to_dict("list") == {"round": [1], "spread": [pytest.approx(result.model["w"].std())]}
 
 
 def test_regression_over_dataframes_equals_the_pooled_fit():
