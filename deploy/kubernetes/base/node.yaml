@@ -76,6 +76,11 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: state, mountPath: /var/lib/demofl }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        # The root file system is read-only. SQLite and large models need scratch files, on disk rather than in memory.
+        - name: tmp
+          emptyDir: {}
   # Its key, and the record of what left it.
   volumeClaimTemplates:
     - metadata: { name: state }

@@ -75,6 +75,11 @@ spec:
             capabilities: { drop: [ALL] }
           volumeMounts:
             - { name: state, mountPath: /var/lib/demofl }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        # The root file system is read-only. Large models need scratch files, on disk rather than in memory.
+        - name: tmp
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata: { name: state }
       spec:

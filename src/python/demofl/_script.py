@@ -11,7 +11,7 @@ import socket
 import subprocess
 import sys
 import threading
-from typing import Any, Callable, Mapping, Optional, Union
+from typing import Any, Callable, Mapping, Optional, Sequence, Union
 
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
@@ -84,7 +84,7 @@ class Script:
         if not os.path.isfile(path):
             raise FileNotFoundError(f"there is no script '{path}'; give its path, then each of its arguments separately")
         self._name = os.fspath(path)
-        self._command = [sys.executable, os.path.abspath(path), *map(str, arguments)]
+        self._arguments = [os.path.abspath(path), *map(str, arguments)]
         self._env = dict(env or {})
         self._turn = threading.Lock()
         self._running = self._failed = False
@@ -137,13 +137,12 @@ class Script:
         with theirs:
             environment = {**os.environ, **self._env, _SOCKET_VARIABLE: str(theirs.fileno())}
             if sys.platform == "win32":
-                self._process = subprocess.Popen(self._command, env=environment, stdin=subprocess.PIPE)
-                with self._process.stdin as handover:
-                    handover.write(theirs.share(self._process.pid))
+                self._process = _start_on_windows(self._arguments, environment, theirs)
             else:
                 # In a session of its own, so that Ctrl-C reaches only the parent, which stops everything in order.
                 self._process = subprocess.Popen(
-                    self._command, env=environment, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()], start_new_session=True)
+                    [sys.executable, *self._arguments], env=environment, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()],
+                    start_new_session=True)
         self._channel, self._running, self._failed = Channel(ours), True, False
 
     def _stop(self, patiently: bool) -> int:
@@ -194,6 +193,21 @@ class Script:
         if isinstance(reply, Exception):
             raise reply
         return reply
+
+
+def _start_on_windows(arguments: Sequence[str], environment: Mapping[str, str], end: Any) -> subprocess.Popen:
+    """Windows shares a socket with one process id, so the child must be the interpreter itself."""
+    # A virtual environment's python.exe only launches the base interpreter. Bypass it, as multiprocessing does (bpo-35797).
+    interpreter = getattr(sys, "_base_executable", sys.executable)
+    if interpreter != sys.executable:
+        environment = {**environment, "__PYVENV_LAUNCHER__": sys.executable}
+    # In a group of its own, so that Ctrl-C reaches only the parent.
+    process = subprocess.Popen(
+        [interpreter, *arguments], env=environment, stdin=subprocess.PIPE, creationflags=getattr(subprocess, "CREATE_NEW_PROCESS_GROUP", 0))
+    assert process.stdin is not None
+    with process.stdin as handover:
+        handover.write(end.share(process.pid))
+    return process
 
 
 def _never() -> bool:

@@ -1,13 +1,15 @@
 """A script with its own loop, in a real child process."""
 
 import os
+import sys
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
 from own_loop import plan, script
 
 import demofl
-from demofl import client, safetensors
+from demofl import _script, client, safetensors
 
 MODEL = {"w": np.array([2, 4], np.float32)}
 
@@ -77,6 +79,19 @@ def test_an_interrupted_run_ends_the_script_before_it_saves_a_result(tmp_path, c
 
     [pid] = capfd.readouterr().out.split()
     assert not os.path.exists(f"/proc/{pid}")
+
+
+def test_in_a_windows_virtual_environment_the_socket_is_shared_with_the_interpreter_and_not_its_launcher(tmp_path, monkeypatch, capfd):
+    launcher = tmp_path / "python.exe"
+    launcher.write_text(f'#!/bin/sh\n"{sys.executable}" "$@"\nexit\n')
+    launcher.chmod(0o755)
+    monkeypatch.setattr(_script, "sys", SimpleNamespace(executable=str(launcher), _base_executable=sys.executable))
+    end = SimpleNamespace(share=lambda pid: str(pid).encode())
+    source = "import os, sys; print(int(input()) == os.getpid(), sys.executable)"
+
+    _script._start_on_windows(["-c", source], os.environ, end).wait()
+
+    assert capfd.readouterr().out == f"True {launcher}\n"
 
 
 @pytest.mark.parametrize("arguments, message", [

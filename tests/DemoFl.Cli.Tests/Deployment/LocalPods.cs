@@ -69,11 +69,12 @@ internal sealed partial class LocalPods(Overlay overlay, string volumes) : IDisp
             .Select(a => mounts.Where(m => a.Contains(m.Path, StringComparison.Ordinal)).Select(m => a.Replace(m.Path, m.Folder, StringComparison.Ordinal)).FirstOrDefault(a))];
     }
 
-    /// <summary>Longest first.</summary>
+    /// <summary>Longest first. This machine's /tmp, which holds the other volumes, stands for the pod's.</summary>
     private (string Path, string Folder)[] Mounts(JsonNode pod, JsonNode container, string name) =>
     [
         .. container["volumeMounts"]!.AsArray()
             .Select(m => (Path: m!["mountPath"]!.GetValue<string>(), Folder: FolderOf(pod, m["name"]!.GetValue<string>(), name)))
+            .Where(m => m.Path != "/tmp")
             .OrderByDescending(m => m.Path.Length),
     ];
 

@@ -68,7 +68,7 @@ public sealed partial class ManifestTests
         }
     }
 
-    /// <summary>What the namespace enforces ("restricted"), and beyond that no token and no file system to write to.</summary>
+    /// <summary>What the namespace enforces ("restricted"), and beyond that no token and a read-only root file system.</summary>
     [KustomizeTheory]
     [InlineData("local")]
     [InlineData("production")]
@@ -89,6 +89,14 @@ public sealed partial class ManifestTests
                 Assert.Equal(
                     """{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}""", container["securityContext"]!.ToJsonString());
                 Assert.NotNull(container["resources"]!["limits"]!["memory"]);
+            }
+
+            // SQLite and large models need a writable temporary folder, and one in memory would count against the limit.
+            foreach (var container in Items(spec, "containers").Where(_ => owner != "demofl-chaos"))
+            {
+                var mount = Assert.Single(Items(container, "volumeMounts"), m => m.Text("mountPath") == "/tmp" && m["readOnly"] is null);
+                var volume = Assert.Single(Items(spec, "volumes"), v => v.Text("name") == mount.Text("name"));
+                Assert.Equal("{}", volume["emptyDir"]?.ToJsonString());
             }
         }
     }

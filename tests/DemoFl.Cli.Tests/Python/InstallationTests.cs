@@ -41,7 +41,7 @@ public sealed class InstallationTests : FolderTests
         await environment.AssertReadmeTrainsAsync();
     }
 
-    /// <summary>Copies the package without git-ignored files, because building leaves files next to the source.</summary>
+    /// <summary>Copies only the Python part, so that pip builds no program.</summary>
     private async Task MakeRepositoryAsync()
     {
         string repository = Folder["repository"];
@@ -91,9 +91,6 @@ public sealed class InstallationTests : FolderTests
                 start.WorkingDirectory = Folder.Path;
                 start.Environment["DEMOFL"] = $"dotnet {TestedProgram.Path}";
                 start.Environment["PIP_NO_INDEX"] = "1";
-
-                // To pip, 0 disables build isolation, so builds use Debian's setuptools.
-                start.Environment["PIP_NO_BUILD_ISOLATION"] = "0";
             })
             .SucceededAsync();
 }

@@ -89,7 +89,11 @@ spec:
             - { name: job, mountPath: /etc/demofl, readOnly: true }
             - { name: peers, mountPath: /etc/demofl-peers, readOnly: true }
             - { name: data, mountPath: /data, readOnly: true }
+            - { name: tmp, mountPath: /tmp }
       volumes:
+        # The root file system is read-only. SQLite and large models need scratch files, on disk rather than in memory.
+        - name: tmp
+          emptyDir: {}
         - name: secret
           secret: { secretName: demofl-institution-keys }
         - name: job

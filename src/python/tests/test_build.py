@@ -1,0 +1,127 @@
+"""The build backend, in a copy of the repository's layout, with a stand-in for dotnet. scripts/check-install uses the real SDK."""
+
+import importlib.util
+import os
+import shutil
+import subprocess
+import sys
+import tarfile
+import zipfile
+from pathlib import Path
+
+import pytest
+
+pytest.importorskip("tomllib")
+ROOT = Path(__file__).resolve().parents[3]
+DOTNET = r"""#!/bin/sh
+[ "$1" != --version ] || exit "${SDK_STATUS:-0}"
+[ -z "$BUILD_ERROR" ] || { echo "$BUILD_ERROR"; exit 1; }
+for argument; do
+  case "$previous $argument" in "-o "*) out=$argument ;; *SingleFileRuntime=*) runtime=${argument#*=} ;; esac
+  previous=${argument%%=*}
+done
+case $runtime in win-*) name=demofl.exe ;; *) name=demofl ;; esac
+/bin/mkdir -p "$out" && printf '#!/bin/sh\necho built for %s\n' "$runtime" >"$out/$name"
+"""
+
+
+@pytest.fixture
+def clone(tmp_path, monkeypatch):
+    clone = tmp_path / "clone"
+    shutil.copytree(ROOT / "src/python", clone / "src/python", ignore=shutil.ignore_patterns("tests", "examples", "__pycache__"))
+    for name in ("pyproject.toml", "LICENSE"):
+        shutil.copy(ROOT / name, clone)
+    (clone / "src/DemoFl.Cli").mkdir()
+    (clone / "src/DemoFl.Cli/DemoFl.Cli.csproj").touch()
+    (clone / "dotnet").write_text(DOTNET)
+    (clone / "dotnet").chmod(0o755)
+    monkeypatch.setenv("PATH", f"{clone}{os.pathsep}{os.environ['PATH']}")
+    monkeypatch.delenv("DEMOFL_PYTHON_ONLY", raising=False)
+    return clone
+
+
+@pytest.fixture
+def backend(clone):
+    return load(clone / "src/python")
+
+
+def load(source):
+    spec = importlib.util.spec_from_file_location("demofl_build", source / "backend/demofl_build.py")
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+def contents(wheel):
+    with zipfile.ZipFile(wheel) as archive:
+        return {name: archive.read(name) for name in archive.namelist()}
+
+
+def pip_install(*arguments):
+    pytest.importorskip("pip")
+    options = ["--no-index", "--no-deps", "--no-build-isolation", "--no-cache-dir", "--no-compile"]
+    subprocess.run([sys.executable, "-m", "pip", "install", *options, *arguments], check=True)
+
+
+@pytest.mark.parametrize("fragment", ["", "#subdirectory=src/python"])
+def test_a_git_url_installs_the_program_where_the_package_finds_it(clone, backend, tmp_path, fragment):
+    for command in (["init"], ["add", "."], ["-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "-m", "All"]):
+        subprocess.run(["git", "-C", clone, *command], check=True)
+
+    pip_install("--target", tmp_path / "site", f"git+{clone.as_uri()}{fragment}")
+
+    source = "import subprocess; from demofl._program import command; subprocess.run(command())"
+    run = subprocess.run([sys.executable, "-c", source], env={"PYTHONPATH": str(tmp_path / "site")}, cwd=tmp_path, capture_output=True)
+    assert run.stdout.decode() == f"built for {backend._native_runtime()}\n", run.stderr
+
+
+@pytest.mark.parametrize("system, machine, tag, program", [
+    ("linux", "x86_64", "manylinux_2_28_x86_64", "demofl"), ("linux", "aarch64", "manylinux_2_28_aarch64", "demofl"),
+    ("darwin", "arm64", "macosx_14_0_arm64", "demofl"), ("win32", "AMD64", "win_amd64", "demofl.exe")])
+def test_each_platform_gets_its_tag_and_program(backend, tmp_path, monkeypatch, system, machine, tag, program):
+    monkeypatch.setattr(backend, "sys", type("sys", (), dict(platform=system, stderr=sys.stderr)))
+    monkeypatch.setattr(backend.platform, "machine", lambda: machine)
+
+    name = backend.build_wheel(tmp_path)
+
+    assert name.endswith(f"-py3-none-{tag}.whl") and backend.SCRIPTS + program in contents(tmp_path / name)
+
+
+@pytest.mark.parametrize("change, reason", [
+    (lambda patch, backend: patch.setenv("DEMOFL_PYTHON_ONLY", "1"), "DEMOFL_PYTHON_ONLY is set"),
+    (lambda patch, backend: patch.setenv("PATH", str(backend.SOURCE)), "SDK is not on the PATH"),
+    (lambda patch, backend: patch.setenv("SDK_STATUS", "145"), "SDK is not on the PATH"),
+    (lambda patch, backend: patch.setattr(backend.platform, "libc_ver", lambda: ("", "")), "no single file for linux-musl"),
+    (lambda patch, backend: shutil.rmtree(backend.COMMAND_PROJECT), "source is missing")])
+def test_only_the_python_part_is_packed_if_the_program_is_unwanted_or_cannot_be_built(backend, tmp_path, monkeypatch, capfd, change, reason):
+    change(monkeypatch, backend)
+
+    name = backend.build_wheel(tmp_path)
+
+    assert name.endswith("-py3-none-any.whl") and reason in capfd.readouterr().out
+    assert {path.split("/")[0] for path in contents(tmp_path / name)} == {"demofl", backend.INFO}
+
+
+def test_a_failed_build_shows_its_errors_and_names_the_variable(backend, tmp_path, monkeypatch, capfd):
+    monkeypatch.setenv("BUILD_ERROR", "error NU1301")
+    with pytest.raises(SystemExit, match="set DEMOFL_PYTHON_ONLY=1"):
+        backend.build_wheel(tmp_path)
+    assert "error NU1301" in capfd.readouterr().err and not list(tmp_path.glob("*.whl"))
+
+
+def test_an_editable_install_points_at_the_clone_and_builds_nothing(clone, tmp_path, monkeypatch):
+    monkeypatch.setenv("BUILD_ERROR", "dotnet was called")
+
+    pip_install("--target", tmp_path / "site", "--editable", clone / "src/python")
+
+    assert (tmp_path / "site/demofl.pth").read_text() == f"{clone / 'src/python'}\n"
+
+
+def test_a_source_distribution_builds_the_same_python_part(backend, tmp_path, monkeypatch):
+    monkeypatch.setenv("DEMOFL_PYTHON_ONLY", "1")
+    with tarfile.open(tmp_path / backend.build_sdist(tmp_path)) as archive:
+        archive.extractall(tmp_path)
+
+    name = load(tmp_path / backend.STEM).build_wheel(tmp_path / "again")
+
+    assert contents(tmp_path / "again" / name) == contents(tmp_path / backend.build_wheel(tmp_path))
