@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
+using DemoFl.Storage;
 
 namespace DemoFl.Cli;
 
@@ -16,6 +17,21 @@ internal static class EmbeddedLibrary
         if (content is null)
         {
             return 0;
+        }
+
+        // Memory comes first, because the temporary folder may be read-only or mounted noexec.
+        if (AnonymousFile.TryCreate(name) is { } memory)
+        {
+            using var stream = new FileStream(memory, FileAccess.Write, bufferSize: 0);
+            content.CopyTo(stream);
+            if (NativeLibrary.TryLoad($"/proc/self/fd/{memory.DangerousGetHandle()}", out nint library))
+            {
+                // The descriptor stays open: the loader would take another library under the same path for this one.
+                memory.SetHandleAsInvalid();
+                return library;
+            }
+
+            content.Position = 0;
         }
 
         // A private folder prevents other users from swapping the library. The file can be deleted once it is loaded.

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
@@ -74,6 +75,10 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
     {
         var ready = new TaskCompletionSource<LocalParty>(TaskCreationOptions.RunContinuationsAsynchronously);
         var python = new ProcessStartInfo(Interpreter(), ["-u", "-m", "demofl._party", party.Trainer!, start ?? ""]);
+        python.StandardOutputEncoding = python.StandardErrorEncoding = Encoding.UTF8;
+
+        // Windows would encode the pipes in its ANSI code page, in which printing a progress bar raises an exception.
+        python.Environment["PYTHONIOENCODING"] = "utf-8:backslashreplace";
         (python.Environment["DEMOFL_PARTY"], python.Environment["DEMOFL_PARTIES"]) = ($"{index}", $"{count}");
         python.Environment["DEMOFL_PARTY_STATE"] = Path.Combine(options.Folder, "local", $"{party.Name}.pt");
         python.Environment["DEMOFL_PARTY_RESUMES"] = options.Resume ? "1" : "0";

@@ -11,9 +11,12 @@ namespace DemoFl.Lab.Doctor;
 /// <summary>The processor, memory, runtime and clock.</summary>
 internal static class MachineChecks
 {
-    private const string CryptographyFix = "install the system's OpenSSL 3 (libssl3).";
     private const int KeyBytes = 16;
     private const long ComfortableMemory = 1L << 30;
+
+    private static readonly string CryptographyFix = OperatingSystem.IsLinux()
+        ? "install the system's OpenSSL 3 (libssl3)."
+        : "use Windows 10, macOS 14 or later; Wine lacks these algorithms.";
 
     /// <summary>Room for a clock that is a little behind the one that dated the program.</summary>
     private static readonly TimeSpan ClockTolerance = TimeSpan.FromDays(2);

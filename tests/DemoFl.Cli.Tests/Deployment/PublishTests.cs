@@ -32,6 +32,7 @@ public sealed class PublishTests : FolderTests
         }
 
         await AssertExportsTelemetryAsync(Path.Combine(release, "linux-x64", "demofl"));
+        await AssertReadsSqliteWithoutTemporaryFolderAsync(Path.Combine(release, "linux-x64", "demofl"));
         if (hasPython)
         {
             var environment = new VirtualEnvironment(Folder);
@@ -39,6 +40,15 @@ public sealed class PublishTests : FolderTests
             Assert.Contains("keys", await environment.ShellAsync("demofl --help").SucceededAsync(), StringComparison.Ordinal);
             await environment.AssertReadmeTrainsAsync();
         }
+    }
+
+    private async Task AssertReadsSqliteWithoutTemporaryFolderAsync(string program)
+    {
+        SqliteFile.Write(Folder, "clinic.db", "CREATE TABLE t (age, sick); INSERT INTO t VALUES (50, 'no'), (60, 'yes');");
+        string query = Folder.Write("clinic.sql", "-- connection: Data Source=clinic.db\nSELECT * FROM t");
+        string[] describe = [program, "data", "describe", query, "--target", "sick"];
+        string output = await Programs.RunAsync(describe, with: start => start.Environment["TMPDIR"] = Folder["missing"]).SucceededAsync();
+        Assert.Contains("age", output, StringComparison.Ordinal);
     }
 
     private async Task AssertExportsTelemetryAsync(string program)

@@ -61,6 +61,14 @@ public sealed partial class ServiceFileTests : FolderTests
         Assert.All(commands[1..], c => Assert.Empty(CommandLine.Parse(c[0] == commands[0][0] ? c[1..] : c).Errors.Select(e => e.Message)));
     }
 
+    /// <summary>SQLite and large models need one, and the root file system is read-only.</summary>
+    [Theory]
+    [InlineData("container/Containerfile", "VOLUME /tmp")]
+    [InlineData("systemd/demofl-node@.service", "PrivateTmp=yes")]
+    [InlineData("systemd/demofl-server.service", "PrivateTmp=yes")]
+    public void Service_ItsTemporaryFolder_IsWritable(string file, string line) =>
+        Assert.Contains(line, File.ReadAllLines(Path.Combine(Shipped, file)));
+
     [GeneratedRegex("(?<=DEMOFL_OPTIONS=)[^`]+")]
     private static partial Regex Added();
 

@@ -74,6 +74,14 @@ def test_command_names_party_round_and_tensor():
         _program.ask("run", "--trainer=party.py")
 
 
+def test_a_trainer_may_print_any_character_where_pipes_have_a_windows_code_page(monkeypatch):
+    monkeypatch.setenv("PYTHONIOENCODING", "cp1252")
+    Path("party.py").write_text("print('\\u2588'); raise SystemExit('printed')")
+
+    with pytest.raises(demofl.Error, match="failed: printed"):
+        _program.ask("run", "--trainer=party.py")
+
+
 def test_warnings_about_the_tables_reach_the_result_without_progress(capsys):
     x = np.random.default_rng(0).random(900)
     table = pd.DataFrame({"far": 1e9 + x, "fine": 1 + 1e-9 * x, "y": x})
