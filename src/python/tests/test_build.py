@@ -93,7 +93,7 @@ def test_each_platform_gets_its_tag_and_program(backend, tmp_path, monkeypatch, 
     (lambda patch, backend: patch.setenv("SDK_STATUS", "145"), "SDK is not on the PATH"),
     (lambda patch, backend: patch.setattr(backend.platform, "libc_ver", lambda: ("", "")), "no single file for linux-musl"),
     (lambda patch, backend: shutil.rmtree(backend.COMMAND_PROJECT), "source is missing")])
-def test_only_the_python_part_is_packed_if_the_program_is_unwanted_or_cannot_be_built(backend, tmp_path, monkeypatch, capfd, change, reason):
+def test_only_the_python_part_is_packed_if_the_program_is_unwanted_or_unbuildable(backend, tmp_path, monkeypatch, capfd, change, reason):
     change(monkeypatch, backend)
 
     name = backend.build_wheel(tmp_path)
