@@ -106,7 +106,7 @@ def train(folder: Path, settings: list[str], native: Program, north: Program) ->
         data = [table] if "schema=schema.json" in settings else ["generated", "--parts", "3", "--index", str(index)]
         processes[f"{site}.log"] = (north if site == "north" else native).start(
             folder, f"{site}.log", "node", "--server", f"https://localhost:{PORT}", "--name", site, "--keys", site,
-            "--roster", "roster.txt", "--tls-ca", "ca/ca.crt", "--allow", "training,trees", "--data", *data)
+            "--roster", "roster.txt", "--tls-ca", "ca/ca.crt", "--allow", "trees", "--data", *data)
     wait(folder, processes)
     return folder / "run" / ("model.json" if "model=trees" in settings else "best.safetensors")
 

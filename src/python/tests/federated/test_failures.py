@@ -76,9 +76,9 @@ def test_command_names_party_round_and_tensor():
 
 def test_a_trainer_may_print_any_character_where_pipes_have_a_windows_code_page(monkeypatch):
     monkeypatch.setenv("PYTHONIOENCODING", "cp1252")
-    Path("party.py").write_text("print('\\u2588'); raise SystemExit('printed')")
+    Path("party.py").write_text("print('\\u2588'); raise RuntimeError")
 
-    with pytest.raises(demofl.Error, match="failed: printed"):
+    with pytest.raises(demofl.Error, match=r"node-\d+: \u2588"):
         _program.ask("run", "--trainer=party.py")
 
 
