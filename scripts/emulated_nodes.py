@@ -71,7 +71,7 @@ def emulated(runtime: str, release: Path, work: Path, cleanup: contextlib.ExitSt
         return Program(["qemu-aarch64", "-L", str(work / "sysroot"), str(release / runtime / "demofl")], {})
     # Without Mono and Gecko, Wine offers no downloads. The override of mscoree would also stop it from loading .NET's assemblies.
     wine = {"WINEPREFIX": str(work / "wine"), "WINEDEBUG": os.environ.get("WINEDEBUG", "-all"), "WINEDLLOVERRIDES": "mshtml="}
-    cleanup.callback(subprocess.run, ["wineserver", "--kill"], env={**os.environ, **wine})
+    cleanup.callback(lambda: subprocess.run(["wineserver", "--kill"], env={**os.environ, **wine}))
     Program(["wine"], {**wine, "WINEDLLOVERRIDES": "mscoree,mshtml="}).run(work, "winecfg", "-v", "win10")
     return Program(["wine", str(release / runtime / "demofl.exe")], wine)
 
