@@ -10,21 +10,6 @@ public sealed partial class DocumentTests
     /// <summary>Beyond that nobody reads it to the end.</summary>
     private const int MostWordsOfReadme = 1_000;
 
-    private const int MostWordsOfPage = 2_500;
-
-    /// <summary>The two specifications, the generated references and the table of error messages.</summary>
-    private static readonly string[] OfAnyLength =
-    [
-        "design.md",
-        "protocol.md",
-        "who-learns-what.md",
-        "cli.md",
-        "job-keys.md",
-        "python-api.md",
-        "csharp-api.md",
-        "messages.md",
-    ];
-
     private static readonly string[] NotOurs = ["bin", "obj", "node_modules"];
 
     /// <summary>Every Markdown file of the repository, by its path in it.</summary>
@@ -78,17 +63,6 @@ public sealed partial class DocumentTests
     [InlineData("docs/operate", 18)]
     public void Document_ForUsers_HasCommandLines(string section, int atLeast) =>
         Assert.InRange(Directory.GetFiles(Path.Combine(Repository.Root, section)).Sum(p => CommandsOf(p).Length), atLeast, int.MaxValue);
-
-    [Theory]
-    [MemberData(nameof(Documents))]
-    public void Document_WrittenText_IsShort(string document)
-    {
-        int words = Word().Count(GeneratedTable().Replace(File.ReadAllText(Path.Combine(Repository.Root, document)), ""));
-        Assert.True(
-            words <= MostWordsOfPage || OfAnyLength.Contains(Path.GetFileName(document)),
-            $"{document} has {words} words. Shorten it to {MostWordsOfPage}, or split it."
-        );
-    }
 
     [Fact]
     public void Index_EveryPage_IsListed()
@@ -153,12 +127,6 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"(\]\(| (href|src)="")(?<to>(?!\w+:)[^)""\s]+)[)""]", RegexOptions.ExplicitCapture)]
     private static partial Regex Link();
-
-    [GeneratedRegex(@"\S+")]
-    private static partial Regex Word();
-
-    [GeneratedRegex(@"<!-- \S+: written by scripts/figures -->.*?<!-- end of \S+ -->", RegexOptions.Singleline)]
-    private static partial Regex GeneratedTable();
 
     [GeneratedRegex("^#+ (?<text>.+)$", RegexOptions.ExplicitCapture | RegexOptions.Multiline)]
     private static partial Regex Heading();

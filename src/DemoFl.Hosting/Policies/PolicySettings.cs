@@ -36,7 +36,7 @@ internal static class PolicySettings
         new(
             "level",
             "audited, strict or dp; DATASET=LEVEL for one dataset, as in [strict, trial=audited]",
-            "weakest protection level accepted. Default: strict, and rounds of release 2 with a warning",
+            "weakest protection level accepted. Default: strict, and weaker rounds with a warning",
             IsList: true,
             WithLevels
         ),
@@ -52,7 +52,7 @@ internal static class PolicySettings
             Delivery.Names,
             (p, v) => p with { Layouts = v }
         ),
-        PolicySetting.Truth("hybrid-keys", "require post-quantum hybrid key agreement (ML-KEM), which release 1 nodes lack", (p, b) =>
+        PolicySetting.Truth("hybrid-keys", "require post-quantum hybrid key agreement (ML-KEM) of each node that shares keys", (p, b) =>
             p with
             {
                 HybridKeys = b,

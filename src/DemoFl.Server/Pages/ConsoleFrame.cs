@@ -4,7 +4,7 @@ using DemoFl.Relay.Cluster;
 namespace DemoFl.Relay.Pages;
 
 /// <summary>
-/// What the console is told: everything, or what has changed behind a cursor. The JSON of /console.json and of /console/events, which docs/reference/http-api.md documents.
+/// The console's full state, or the changes since a cursor: the JSON of /console.json and /console/events. See this project's README.
 /// Times are milliseconds since 1970.
 /// </summary>
 /// <param name="Cursor">Names this state, for those who want only what comes after it.</param>

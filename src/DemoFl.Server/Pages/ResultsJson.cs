@@ -5,7 +5,7 @@ using DemoFl.Learning;
 
 namespace DemoFl.Relay.Pages;
 
-/// <summary>The JSON of <see cref="ResultPages"/>. docs/reference/http-api.md describes the fields.</summary>
+/// <summary>The JSON of <see cref="ResultPages"/>. The README of this project describes the fields.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull

@@ -1,6 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
-/// <summary>What docs/operate/kubernetes.md has an operator type makes the overlays' own command lines train, here as plain processes.</summary>
+/// <summary>What docs/operate/deployment.md has an operator type makes the overlays' own command lines train, here as plain processes.</summary>
 [Collection(nameof(ProcessCollection))]
 [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
 public sealed class LocalPodsTests : FolderTests
@@ -50,7 +50,7 @@ public sealed class LocalPodsTests : FolderTests
         }
     }
 
-    /// <summary>The claim that docs/operate/kubernetes.md describes.</summary>
+    /// <summary>The claim that docs/operate/deployment.md describes.</summary>
     private async Task ShareDataAsync(LocalPods pods)
     {
         await Demofl.RunAsync("data split generated:train=500,test=50 --parties 5 --out", Folder["parts"]).SucceededAsync();

@@ -35,7 +35,7 @@ public sealed class ReferenceTests
             $"""
             # Who learns what
 
-            Every task, [level](../operate/policies.md#levels) and layout, by observer. Nodes enforce the same declarations, and
+            Every task, [level](../operate/data-owners.md#levels) and layout, by observer. Nodes enforce the same declarations, and
             `demofl node policy explain TASK` prints them. Read this page with the [threat model](../concepts/threat-model.md).
 
             Sums are over all parties in a round. The server also sees who takes part, who refuses, and how long each takes. Without a

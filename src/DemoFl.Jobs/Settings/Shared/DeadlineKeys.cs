@@ -26,7 +26,7 @@ internal static class DeadlineKeys
             "longest wait for training and transfers, while deadlines follow progress and earlier rounds; 0s for fixed deadlines"
         );
 
-    public static readonly KeyGroup Group = new("Deadlines", "operate/deadlines.md", [Election, Keys, Upload, Close, Cap])
+    public static readonly KeyGroup Group = new("Deadlines", "operate/server.md#deadlines", [Election, Keys, Upload, Close, Cap])
     {
         Note =
             "A job that sets `upload-deadline` or `close-deadline` has fixed deadlines, unless it also sets `deadline-cap`. Under a cap, "

@@ -51,7 +51,7 @@ internal static class QueueKeys
         GatherDeadline,
     ];
 
-    public static readonly KeyGroup Group = new("Sites and queue", "operate/job-queue.md", Settings)
+    public static readonly KeyGroup Group = new("Sites and queue", "operate/server.md#the-job-queue", Settings)
     {
         Derive = v => v.Task.SitesOf(v).Length is > 0 and var count ? [("parties", $"{count}")] : [],
         Rules = [new([Sites, "parties"], "parties is at most the number of sites", Objection)],

@@ -1,0 +1,90 @@
+# The manual as a site; scripts/site builds it.
+site_name: DemoFl
+site_description: Federated learning and analytics with secure aggregation
+site_dir: artifacts/site
+
+theme:
+  name: material
+  # The reader's own fonts, so that the site loads nothing from other hosts. For the same reason, diagrams are SVG files.
+  font: false
+  features: [navigation.tabs, navigation.top, search.highlight]
+
+plugins: [search]
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # GitHub's anchors, so that one link works in both places.
+      slugify: !!python/name:pymdownx.slugs.uslugify
+
+nav:
+  - Start:
+      - Contents: README.md
+      - start/install.md
+      - start/quickstart.md
+      - start/tutorial-pytorch.md
+      - start/tutorial-hospitals.md
+      - start/tutorial-study.md
+      - start/tutorial-federation.md
+  - Concepts:
+      - concepts/how-it-works.md
+      - concepts/choosing.md
+      - concepts/threat-model.md
+      - concepts/protection-levels.md
+      - concepts/comparison.md
+      - concepts/glossary.md
+  - Training:
+      - guides/python.md
+      - guides/own-model.md
+      - guides/flower.md
+      - guides/experiments.md
+      - guides/jobs.md
+      - guides/averaging.md
+      - guides/differential-privacy.md
+      - guides/robust-aggregation.md
+      - guides/compression.md
+      - guides/trees.md
+  - Studies:
+      - guides/tables.md
+      - guides/schemas.md
+      - guides/plans.md
+      - guides/statistics.md
+      - guides/regression.md
+      - guides/survival.md
+      - guides/validation.md
+      - guides/r.md
+  - Ledger and market:
+      - guides/ledger.md
+      - guides/market.md
+      - operate/market.md
+  - Operate:
+      - operate/data-owners.md
+      - operate/server.md
+      - operate/configuration.md
+      - operate/membership.md
+      - operate/high-availability.md
+      - operate/without-a-server.md
+      - operate/deployment.md
+      - operate/monitoring.md
+      - operate/backup.md
+      - operate/upgrading.md
+      - operate/troubleshooting.md
+  - Reference:
+      - reference/cli.md
+      - reference/job-keys.md
+      - reference/policy-keys.md
+      - reference/metrics.md
+      - reference/python-api.md
+      - reference/csharp-api.md
+      - reference/who-learns-what.md
+      - reference/protocol.md
+      - reference/files.md
+      - reference/benchmarks.md
+      - reference/benchmark-tables.md
+  - Develop:
+      - develop/architecture.md
+      - develop/design.md
+      - develop/extending.md
+      - develop/testing.md
