@@ -45,7 +45,7 @@ public static class EventWords
                 + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging.",
             "preparationLimited" => $"WARNING: {line["reason"]}. See docs/concepts/protection-levels.md.",
             "warning" => $"WARNING: {line["reason"]}.",
-            "sgdFallback" => $"WARNING: {line["reason"]}. See docs/guides/linear-models.md.",
+            "sgdFallback" => $"WARNING: {line["reason"]}. See docs/guides/jobs.md.",
             "calibrated" => $"round {line["round"]}: {line["parties"]} parties calibrated the fixed-point scales in {Seconds(line)}",
             "evaluated" => line.Deserialize<EvaluationRow>()!.Describe(),
             "clipped" => $"WARNING: round {line["round"]} is not exact federated averaging: "

@@ -26,7 +26,7 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
     private const string ServiceName = "demofl.v1.Trainer";
     private const string DoesNotMeasure =
-        "the federation standardises its columns, and its trainer does not say that it can measure them; see docs/guides/scaling.md, or start this node with --data";
+        "the federation standardises its columns, and its trainer does not say that it can measure them; see docs/guides/schemas.md, or start this node with --data";
     private const string DoesNotClip =
         "the job has differential privacy per record, and its trainer does not compute per-example gradients; use PyTorchTrainer, or set "
         + "unit to owner in the job";

@@ -68,6 +68,10 @@ def rounds(
         ``examples`` and ``loss``.
     local, local_path, shared
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
+
+    With a dict, read its arrays at the start of each round, and store the trained ones in it. ``evaluate`` finds a module in ``eval()``.
+    When the loop ends, ``model`` holds the final model; under ``demofl.join`` only with ``keep_model=True``, and if the job has ended.
+    A streamed dataset restarts in each round, so shuffle it with a new seed, as in ``dataset.shuffle(seed=arguments.seed)``.
     """
     if isinstance(model, MutableMapping):
         if local or local_path or shared:

@@ -33,6 +33,11 @@ class FlowerTrainer:
         The ``Context``'s. The server cannot change them.
     train_config, evaluate_config
         A message's config has the job's ``config:`` and ``server-round``, then these entries, which take precedence.
+
+    The job's ``proximal`` is sent as ``proximal-mu`` and ``proximal_mu``. Messages use the keys ``arrays``, ``config`` and
+    ``num-examples``. The metrics ``loss``, and beside it ``accuracy`` or ``acc``, may have the prefix ``train_`` in training, and
+    ``eval_``, ``val_`` or ``test_`` in evaluation. An accuracy keeps its unit, a fraction or percent. A client that evaluates no examples
+    does not count towards that round's ``k-min``. A ``client_fn`` is also called when the trainer is made, to find its methods.
     """
 
     def __init__(

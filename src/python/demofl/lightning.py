@@ -33,6 +33,10 @@ class LightningTrainer(PyTorchTrainer):
         Other arguments of Lightning's ``Trainer``, such as ``accumulate_grad_batches``, ``precision``, ``callbacks`` or ``accelerator``,
         which is ``"cpu"`` by default.
 
+    The training loss is the one that ``training_step`` returns, or else its logged ``train_loss`` or ``loss``. ``steps`` counts the steps
+    of all optimisers, and ``max_grad_norm`` needs automatic optimisation. Lightning's logger, checkpoints and progress bar are off by
+    default.
+
     The other arguments, and the tensors that are averaged, are those of :class:`~demofl.pytorch.PyTorchTrainer`.
     """
 

@@ -50,6 +50,7 @@ def run(
     callbacks
         Functions ``callback(round, metrics)``, which get each value of :attr:`Result.history` as soon as it is known. One with a
         parameter ``model`` is called once after each training round instead, with the global model's arrays and its metrics so far.
+        The parties validate a model one round later, so those figures reach only callbacks without ``model``.
     on_event
         A function that gets each event of ``demofl run --json`` as a dict.
     parallel
@@ -62,7 +63,8 @@ def run(
         Also print the protocol's events: terms, leaders, and each round's parties, time and bytes.
     evaluate
         A function ``evaluate(model)`` that gets the global model's arrays after each training round, and returns a dict of numbers for
-        the history. It replaces the server's evaluation. True or False is the job key.
+        the history. It replaces the server's evaluation. True or False is the job key. Its names must differ from those that the
+        parties report, such as ``train_loss``.
     strategy
         A :class:`Strategy`, which computes each next model in this process; or the address of one.
     trainer
@@ -77,6 +79,7 @@ def run(
         writes the start model.
 
     With an explicit ``seed`` and no ``epsilon``, trainers that take turns get seeded global generators, so the run can be repeated.
+    The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
 
     Trainers and callbacks that are context managers are entered for the run. A trainer's ``load_result(parameters)`` gets the final model.
     """

@@ -14,5 +14,5 @@ internal static class CohortKeys
         QueryKey.Text(Complete, "COLUMN[,COLUMN...]", "columns that a row must have, whether or not the question uses them", ','),
     ];
 
-    public static readonly KeyGroup Group = new("Filters and cohorts", "guides/cohorts.md", Settings);
+    public static readonly KeyGroup Group = new("Filters and cohorts", "guides/plans.md", Settings);
 }

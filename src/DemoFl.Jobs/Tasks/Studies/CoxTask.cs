@@ -7,6 +7,8 @@ internal sealed class CoxTask : StudyTask
 {
     public override string Name => CoxAnalysis.Name;
 
+    public override string Guide => "guides/survival.md";
+
     public override IReadOnlyList<JobSetting> Settings { get; } =
     [QueryKey.Choice("ph-test", "the function of time for a test of proportional hazards", QueryKey.None, "identity", "log")];
 

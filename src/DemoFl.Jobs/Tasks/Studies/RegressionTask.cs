@@ -10,6 +10,8 @@ internal sealed class RegressionTask : StudyTask
 {
     public override string Name => "regression";
 
+    public override string Guide => "guides/regression.md";
+
     public override IReadOnlyList<JobSetting> Settings { get; } =
     [
         QueryKey.Text("columns", "COLUMN[,COLUMN...]", "the columns to use; none for all inputs of the schema", ','),

@@ -8,8 +8,6 @@ namespace DemoFl.Jobs;
 /// <summary>A question about a cohort, answered by an <see cref="Analysis"/>.</summary>
 internal abstract class StudyTask : QueryTask
 {
-    public override string Guide => "guides/studies.md";
-
     public override IReadOnlyList<string> SharedKeys =>
         [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), "propensity", "max-weight"];
 

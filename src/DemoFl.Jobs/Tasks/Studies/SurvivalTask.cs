@@ -7,6 +7,8 @@ internal sealed class SurvivalTask : StudyTask
 {
     public override string Name => SurvivalAnalysis.Name;
 
+    public override string Guide => "guides/survival.md";
+
     public override IReadOnlyList<JobSetting> Settings { get; } =
     [
         QueryKey.Text("step", "TIME", "the time grid's spacing, such as 365/12; none for a grid that fits the data"),

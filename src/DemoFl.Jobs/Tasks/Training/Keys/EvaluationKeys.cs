@@ -75,7 +75,7 @@ internal static class EvaluationKeys
 
     public static readonly KeyGroup Group = new(
         "Evaluation and stopping",
-        "guides/evaluation.md",
+        "guides/averaging.md",
         [Evaluate, Every, Metrics, BestBy, Patience, StopAccuracy, StopLoss]
     )
     {

@@ -30,7 +30,7 @@ internal static class SolverKey
         shapes: false
     );
 
-    public static readonly KeyGroup Group = new("Linear models", "guides/linear-models.md", [IsLbfgs])
+    public static readonly KeyGroup Group = new("Linear models", "guides/jobs.md", [IsLbfgs])
     {
         Variants = [JobVariant.Of(Key, Lbfgs, $"rounds={LbfgsRounds}")],
         Derive = v =>
