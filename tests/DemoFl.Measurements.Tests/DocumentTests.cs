@@ -8,19 +8,26 @@ namespace DemoFl.Measurements.Tests;
 /// <summary>No figure in the documents without a command that makes it, and none twice: as much of that as a program can see.</summary>
 public sealed partial class DocumentTests
 {
-    private static readonly string[] Results = ["benchmarks.md", "benchmark-suites.md", "benchmark-tables.md", "fault-testing.md"];
+    private static readonly string[] Results =
+    [
+        .. new[]
+        {
+            "docs/reference/benchmarks.md",
+            "docs/reference/benchmark-tables.md",
+            "docs/develop/testing.md",
+            "tests/DemoFl.Measurements/README.md",
+            "tests/DemoFl.Chaos/README.md",
+        }.Select(page => Path.GetFullPath(page, Repository.Root)),
+    ];
 
-    private static readonly string Page = string.Join(
-        '\n',
-        Results.Select(page => File.ReadAllText(Path.Combine(Repository.Root, "docs", "reference", page)))
-    );
+    private static readonly string Page = string.Join('\n', Results.Select(File.ReadAllText));
 
     private static readonly string[] Others =
     [
         .. Directory
             .EnumerateFiles(Repository.Root, "*.md")
             .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, "docs"), "*.md", SearchOption.AllDirectories))
-            .Where(path => !Results.Contains(Path.GetFileName(path)))
+            .Except(Results)
             .Concat(Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "README.md", SearchOption.AllDirectories))
             .Select(File.ReadAllText),
     ];
