@@ -10,6 +10,7 @@ theme:
   features: [navigation.tabs, navigation.top, search.highlight]
 
 plugins: [search]
+hooks: [scripts/site_hooks.py]
 
 markdown_extensions:
   - pymdownx.highlight
@@ -17,7 +18,7 @@ markdown_extensions:
   - toc:
       permalink: true
       # GitHub's anchors, so that one link works in both places.
-      slugify: !!python/name:pymdownx.slugs.uslugify
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
 
 nav:
   - Start:
