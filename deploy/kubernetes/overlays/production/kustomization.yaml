@@ -1,4 +1,4 @@
-# TLS, certificates signed by a federation key that is not here, and data of the nodes' own. docs/operate/kubernetes.md says how the Secrets and the ConfigMap are made.
+# TLS, certificates signed by a federation key that is not here, and data of the nodes' own. docs/operate/deployment.md says how the Secrets and the ConfigMap are made.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: demofl
@@ -8,7 +8,7 @@ labels:
   - pairs: { release: prometheus }
 images:
   # Where your cluster gets it from.
-  - { name: demofl, newName: demofl, newTag: 0.3.0 }
+  - { name: demofl, newName: demofl, newTag: 0.4.0 }
 patches:
   - path: immutable.yaml
   - path: server.yaml
