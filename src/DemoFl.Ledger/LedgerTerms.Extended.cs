@@ -5,10 +5,11 @@ using DemoFl.Protocol;
 
 namespace DemoFl.Ledger;
 
-// The terms of version 3. A ledger that uses none of them is written as version 2, so parties of release 2 can take part.
+// The terms of versions 3 and 4. A ledger is written in the lowest version that holds its terms, so that earlier parties can take part.
 public sealed partial record LedgerTerms
 {
-    private const int ExtendedVersion = 3;
+    private const int ExtendedVersion = 3,
+        StepVersion = 4;
 
     /// <summary>Units of each hidden layer; empty for a linear model.</summary>
     internal ImmutableArray<int> Hidden { get; init; } = [];
@@ -31,8 +32,20 @@ public sealed partial record LedgerTerms
     /// <summary>The amount that a block earns its writer.</summary>
     internal double Reward { get; init; } = 1;
 
+    /// <summary>How <see cref="LearningRate"/> changes from block to block.</summary>
+    internal LearningRateSchedule RateSchedule { get; init; } = LearningRateSchedule.Sqrt;
+
+    /// <summary>The paper's lambda: the writer adds this multiple of the weights to the aggregated gradient (equation 7).</summary>
+    internal double L2Penalty { get; init; }
+
     internal bool IsExtended =>
-        !Hidden.IsEmpty || Batch != 0 || Schedule is not null || !ComputingNodes.IsEmpty || MinGradients != 0 || Reward != 1;
+        !Hidden.IsEmpty
+        || Batch != 0
+        || Schedule is not null
+        || !ComputingNodes.IsEmpty
+        || MinGradients != 0
+        || Reward != 1
+        || NamesItsStep;
 
     internal int DataHolders => Holders.Length - ComputingNodes.Length;
 
@@ -49,6 +62,8 @@ public sealed partial record LedgerTerms
     /// <summary><see cref="Length"/> before it is known to fit.</summary>
     internal long Parameters => Widths.Zip(Widths.Skip(1), (inputs, units) => (inputs + 1L) * units).Sum();
 
+    private bool NamesItsStep => RateSchedule != LearningRateSchedule.Sqrt || L2Penalty != 0;
+
     private bool HasValidExtensions =>
         Hidden.Length <= Models.MaxHiddenLayers
         && Hidden.All(units => units is > 0 and <= Models.MaxUnits)
@@ -58,7 +73,10 @@ public sealed partial record LedgerTerms
         && DataHolders > 0
         && MinGradients >= 0
         && MinGradients <= DataHolders
-        && Reward is >= 0 and <= 1e9;
+        && Reward is >= 0 and <= 1e9
+        && (RateSchedule != LearningRateSchedule.EpsilonSquared || Schedule is { Decays: true })
+        && L2Penalty >= 0
+        && L2Penalty * LearningRate <= 1;
 
     internal bool HasData(int party) => party >= 0 && party < Holders.Length && !ComputingNodes.Contains(party);
 
@@ -89,11 +107,18 @@ public sealed partial record LedgerTerms
             json["reward"] = Reward;
         }
 
+        if (NamesItsStep)
+        {
+            json["version"] = StepVersion;
+            json["learningRateSchedule"] = RateSchedule.Name;
+            json["l2Penalty"] = L2Penalty;
+        }
+
         return json;
     }
 
     private LedgerTerms ReadExtensions(JsonNode json) =>
-        (int)json["version"]! != ExtendedVersion
+        (int)json["version"]! < ExtendedVersion
             ? this
             : this with
             {
@@ -106,5 +131,17 @@ public sealed partial record LedgerTerms
                 ComputingNodes = [.. json["computingNodes"]!.AsArray().Select(party => (int)party!)],
                 MinGradients = (int)json["minGradients"]!,
                 Reward = (double)json["reward"]!,
+            };
+
+    private LedgerTerms ReadStep(JsonNode json) =>
+        (int)json["version"]! < StepVersion
+            ? this
+            : this with
+            {
+                RateSchedule = LearningRateSchedule.Parse((string)json["learningRateSchedule"]!)
+                    ?? throw new InvalidDataException(
+                        $"its lr-schedule is '{json["learningRateSchedule"]}', which this program does not know; a later release may"
+                    ),
+                L2Penalty = (double)json["l2Penalty"]!,
             };
 }

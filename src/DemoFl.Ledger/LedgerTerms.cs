@@ -34,7 +34,7 @@ public sealed partial record LedgerTerms
     /// <summary>G: the L2 norm to which per-example gradients are clipped.</summary>
     public double Clip { get; init; } = 1;
 
-    /// <summary>Initial learning rate. Block t uses this divided by sqrt(t).</summary>
+    /// <summary>Initial learning rate. By default, block t uses this divided by sqrt(t).</summary>
     public double LearningRate { get; init; } = 0.02;
 
     /// <summary>Privacy cost per block and example; 0 without noise, or if the ledger has a total epsilon.</summary>
@@ -96,10 +96,10 @@ public sealed partial record LedgerTerms
         try
         {
             var json = JsonNode.Parse(bytes)!;
-            if ((int)json["version"]! is not (Version or ExtendedVersion))
+            if ((int)json["version"]! is < Version or > StepVersion)
             {
                 throw new InvalidDataException(
-                    $"the ledger has version {json["version"]}, and this program reads {Version} and {ExtendedVersion}; "
+                    $"the ledger has version {json["version"]}, and this program reads {Version} to {StepVersion}; "
                         + "use the program that wrote it, or a later one"
                 );
             }
@@ -129,6 +129,7 @@ public sealed partial record LedgerTerms
                 ],
             }
                 .ReadExtensions(json)
+                .ReadStep(json)
                 .Validated();
         }
         catch (Exception e)

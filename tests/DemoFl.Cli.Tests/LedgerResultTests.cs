@@ -117,6 +117,32 @@ public sealed class LedgerResultTests : FolderTests
         Assert.Throws<BookRefusalException>(() => Charge(1));
     }
 
+    [Theory]
+    [InlineData("", "epsilon-squared", 0)]
+    [InlineData(" lr-schedule=constant l2-penalty=2", "constant", 2)]
+    public async Task Run_DecayingEpsilon_RecordsItsStepInTheTerms(string settings, string schedule, double penalty)
+    {
+        await RunAsync($"rounds=2 epsilon=20 epsilon-schedule=decaying{settings}");
+        var terms = JsonNode.Parse(File.ReadAllText(Folder["run", "ledger", "terms.json"]))!;
+        Assert.Equal((schedule, penalty), ((string)terms["learningRateSchedule"]!, (double)terms["l2Penalty"]!));
+        await VerifyAsync();
+    }
+
+    [Fact]
+    public async Task Resume_DecayingLedgerOfRelease3_KeepsItsStep()
+    {
+        const string Job = "rounds=2 epsilon=20 epsilon-schedule=decaying";
+        await RunAsync($"{Job} lr-schedule=sqrt");
+        string record = Folder["run", "begun-with.yaml"];
+        File.WriteAllLines(record, File.ReadAllLines(record).Where(line => line.Split(':')[0] is not ("lr-schedule" or "l2-penalty")));
+        Array.ForEach([Folder["run", "ledger", "00000002.block"], Tip, Model], File.Delete);
+
+        await RunAsync(Job, hasHeader: true, "--resume");
+
+        Assert.Equal(3, (int)JsonNode.Parse(File.ReadAllText(Folder["run", "ledger", "terms.json"]))!["version"]!);
+        Assert.Equal(2, (int)(await VerifyAsync())["blocks"]!);
+    }
+
     private static async Task<JsonNode> JsonAsync(params string[] arguments)
     {
         var (code, output, error) = await ConsoleRun.InvokeAsync([.. arguments, "--json"]);
@@ -126,11 +152,11 @@ public sealed class LedgerResultTests : FolderTests
 
     private Task<JsonNode> VerifyAsync() => JsonAsync("ledger", "verify", Folder["run"]);
 
-    private Task<JsonNode> RunAsync(string settings, bool hasHeader = true)
+    private Task<JsonNode> RunAsync(string settings, bool hasHeader = true, params string[] options)
     {
         string table = Table("t.csv", Enumerable.Range(0, 168).Select(i => (i % 21) - 10), hasHeader);
         string[] all = ["layout=ledger", "parties=4", $"data={table}", .. settings.Split(' ')];
-        return JsonAsync(["run", "--folder", Folder["run"], .. all.SelectMany(setting => new[] { "--set", setting })]);
+        return JsonAsync(["run", "--folder", Folder["run"], .. all.SelectMany(setting => new[] { "--set", setting }), .. options]);
     }
 
     private string Table(string name, IEnumerable<int> doses, bool hasHeader) =>

@@ -62,7 +62,7 @@ public sealed class LedgerRunTests : FolderTests
         Assert.Equal(10, page.Split("<td class=\"excluded\"").Length - 1);
         Assert.Contains("<th>holder-005</th><td>5</td><td>its model does not match", page, StringComparison.Ordinal);
         Assert.Contains("2.5 in total", page, StringComparison.Ordinal);
-        Assert.Contains("Held-out error", page, StringComparison.Ordinal);
+        Assert.DoesNotContain("Held-out", page, StringComparison.OrdinalIgnoreCase);
         double error = (double)JsonNode.Parse(await File.ReadAllTextAsync(Folder["run", "report.json"]))!["error"]!;
         Assert.Contains($"{NumberText.Percent(error)} at the last block", page, StringComparison.Ordinal);
         Assert.DoesNotContain("<script", page, StringComparison.Ordinal);

@@ -120,6 +120,8 @@ public sealed class JobFileTests : FolderTests
             { "computing-nodes", ["0", "9", "north, south"], ["-1", "", "../a"] },
             { "block-reward", ["0", "2.5"], ["-1", "much"] },
             { "min-gradients", ["0", "10"], ["-1", "1001"] },
+            { "lr-schedule", ["auto", "sqrt", "constant"], ["cosine", ""] },
+            { "l2-penalty", ["0", "2.5"], ["-1", "much"] },
             { "task", ["training"], ["", "forest"] },
             { "level", ["auto"], ["", "open"] },
             { "solver", ["sgd"], ["newton", ""] },

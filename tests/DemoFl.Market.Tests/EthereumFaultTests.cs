@@ -21,6 +21,20 @@ public sealed class EthereumFaultTests
         Assert.Null(await new EthereumNode(web, Keyed).SendAsync(new byte[1], default));
     }
 
+    [Theory]
+    [InlineData("eth_sendRawTransaction", -32601, "the method does not exist")]
+    [InlineData("eth_sendRawTransaction", -32000, "tx fee (2.00 ether) exceeds the configured cap (1.00 ether)")]
+    [InlineData("eth_getTransactionReceipt", -32602, "invalid argument 0")]
+    public async Task Send_PermanentError_IsReportedAtOnce(string failing, int code, string text)
+    {
+        int calls = 0;
+        string error = $$$"""{"error":{"code":{{{code}}},"message":"{{{text}}}"}}""";
+        string Result(string method) => method == "eth_sendRawTransaction" ? """{"result":"0x1"}""" : """{"result":{"status":"0x1"}}""";
+        using var web = Answering(method => method == failing && ++calls == 1 ? error : Result(method));
+        var refusal = await Assert.ThrowsAsync<HttpRequestException>(() => new EthereumNode(web, Keyed).SendAsync(new byte[1], default));
+        Assert.StartsWith($"http://chain.test/ rejects {failing}: {text}.", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Read_DroppedConnection_IsRetried()
     {

@@ -41,10 +41,10 @@ public sealed class SaleCourseTests(MarketKey made) : IClassFixture<MarketKey>
     {
         var all = DiabetesOwners.Columns();
         PreparedRows[] rows = [.. DiabetesOwners.Deal(all, owners: 4, seed: 1).Select(r => r.Sample(40, seed: 1))];
-        using var sale = await OpenAsync(rows, _ => DiabetesOwners.Request(all, steps: 2) with { Checks = 2 });
+        using var sale = await OpenAsync(rows, _ => DiabetesOwners.Request(all, steps: 2) with { Checks = 2, RampsMomentum = false });
         var found = await sale.RunAsync();
 
-        // Momentum overshoots, so the last checkpoint is not the best.
+        // Constant momentum overshoots, so the last checkpoint is not the best.
         Assert.Equal(sale.Progress.Errors.Skip(1).Min(e => e.Error), found.Last);
         Assert.True(found.Last < sale.Progress.Errors[^1].Error, string.Join(", ", sale.Progress.Errors));
         Assert.True(sale.Buyer.IsDelivery(sale.Progress.Sold[0], sale.Progress.Means!));

@@ -27,6 +27,7 @@ public sealed class FairSaleTests
             Assert.All((await market.Buyer.PayAsync(sale, default)).Take(3), pay => Assert.Equal(1.5, pay.Earned));
             var order = (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.Single(o => o.Id == sale);
             Assert.Equal(stage == SaleStage.Paid ? 5.0 : null, order.Status.PaidSoFar);
+            Assert.False(order.Status.IsRefunded);
             var refusal = await Record.ExceptionAsync(() => market.Buyer.Links.Client.ModelAsync(sale, default));
             Assert.Equal(stage == SaleStage.Ended, refusal is InvalidDataException);
         }
@@ -67,6 +68,7 @@ public sealed class FairSaleTests
         var end = await market.EndOfAsync(sale);
         Assert.Equal(("clinic 1 was offline for too long.", "clinic 2 was offline for too long."), (end.Dropped![0].Reason, end.Reason));
         Assert.Equal(5, (await market.Buyer.PayAsync(sale, default))[^1].Earned);
+        Assert.True((await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.Single(o => o.Id == sale).Status.IsRefunded);
 
         // An owner reveals its secret for one draw only.
         var redraw = new DrawQuestion([.. end.Consents.Skip(1)]);

@@ -109,8 +109,8 @@ internal static class LedgerCommand
             {
                 string path = parsed.GetRequiredValue(target);
                 var audit = At(parsed);
-                var heldOut = parsed.GetValue(data) is { } spec ? Load(spec, audit, parsed.InvocationConfiguration.Error) : null;
-                var history = LedgerHistory.Read(audit, heldOut, cancellation);
+                var examples = parsed.GetValue(data) is { } spec ? Load(spec, audit, parsed.InvocationConfiguration.Error) : null;
+                var history = LedgerHistory.Read(audit, examples, cancellation);
                 WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(new LedgerPage(history).Render())));
                 var facts = new JsonObject
                 {

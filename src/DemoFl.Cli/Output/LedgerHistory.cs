@@ -19,10 +19,10 @@ internal sealed record LedgerHistory(
     public LedgerTerms Terms => Audit.Last!.Terms;
 
     /// <param name="audit">The run to verify.</param>
-    /// <param name="heldOut">Examples for evaluating each model, or null.</param>
+    /// <param name="examples">Examples for evaluating each model, or null.</param>
     /// <param name="cancellation">Cancels the verification.</param>
     /// <exception cref="InvalidDataException">Verification fails.</exception>
-    public static LedgerHistory Read(LedgerAudit audit, Dataset? heldOut, CancellationToken cancellation)
+    public static LedgerHistory Read(LedgerAudit audit, Dataset? examples, CancellationToken cancellation)
     {
         var steps = new List<Step>();
         return audit.Verify(expected: null, Add) is { } problem
@@ -32,7 +32,7 @@ internal sealed record LedgerHistory(
         void Add(LedgerState state)
         {
             cancellation.ThrowIfCancellationRequested();
-            double? error = heldOut is null ? null : state.Network.ErrorOn(heldOut);
+            double? error = examples is null ? null : state.Network.ErrorOn(examples);
             steps.Add(new Step(state.Height, state.Writer, state.Vectors, state.LeftOut, state.Omitted, error));
         }
     }

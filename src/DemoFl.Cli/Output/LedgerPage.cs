@@ -125,9 +125,10 @@ internal sealed class LedgerPage(LedgerHistory history)
 
     private string Curves()
     {
+        const string Rows = "at the last block. Any training rows in --data make this error look too low.";
         double[] errors = [.. history.Blocks.Select(b => b.Error).OfType<double>()],
             spent = [.. history.Blocks.Select(b => history.Terms.SpentAfter(b.Height)).OfType<double>()];
-        return Curve("Held-out error", "at the last block, on the rows of --data.", errors, error => NumberText.Percent(error))
+        return Curve("Error on --data", Rows, errors, error => NumberText.Percent(error))
             + Curve("Epsilon spent", "in total per example, summed over the blocks.", spent, epsilon => NumberText.Trimmed(epsilon));
     }
 

@@ -56,6 +56,7 @@ internal sealed record LedgerInstitution
             Peers = Peers,
             Key = Key,
             Terms = Terms,
+            EarlierTerms = Release3Step.TermsOf(Job, Terms),
             Stop = Stop,
             Holder = new Holder(holders.Index().First(h => h.Item.Name == Name).Index, Key, Data.Train),
             Blocks = Job.Rounds,
@@ -66,23 +67,25 @@ internal sealed record LedgerInstitution
             Proxy = Proxy,
             Heartbeat = Job.Heartbeat,
             Farewell = Farewell,
-            Charge = Gate is null ? null : new LedgerBudget(Gate, Terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
             Release = (block, own) => Gate?.ReleaseBlock(block, MemoryMarshal.AsBytes(own.Vector.AsSpan())),
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
+        const string Waiting = "Waiting for every peer, to agree on lr-schedule. To begin without one, set that key at all institutions.";
+        if (await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, Waiting), ConsoleLog.At(level), stop) is not { } terms)
+        {
+            return ExitCode.Interrupted;
+        }
+
+        Release3Step.Warn(Terms, terms);
+        settings = settings with
+        {
+            Terms = terms,
+            Charge = Gate is null ? null : new LedgerBudget(Gate, terms, Job.Rounds, Path.Combine(Folder, "holder", "charged")).Charge,
+        };
         var lines = new LedgerLines(output, json, Data.Test);
-        var recorder = new LedgerRecorder(Folder, Terms, LedgerModel.For(Terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
+        var recorder = new LedgerRecorder(Folder, terms, LedgerModel.For(Terms, LedgerJob.TaskOf(Job), Data.Train), Key, lines);
         await using var member = await LedgerMember.StartAsync(settings, recorder, ConsoleLog.At(level));
-        output.WriteLine(
-            json
-                ? new JsonObject
-                {
-                    ["event"] = "listening",
-                    ["address"] = member.Address.ToString(),
-                    ["pages"] = member.Pages?.ToString(),
-                }.ToJsonString()
-                : $"Listening on {member.Address}. {Job.Task.DeclarationOf(Job).Sentence(Layout.Plain)}"
-        );
+        Announce(member.Address, member.Pages, Job.Task.DeclarationOf(Job).Sentence(Layout.Plain));
         var interrupted = Task.Delay(Timeout.Infinite, stop);
         if (await Task.WhenAny(member.Completion, interrupted) == interrupted)
         {
@@ -106,5 +109,17 @@ internal sealed record LedgerInstitution
             : $"All {member.State.Height} blocks are committed. Model: {model}"
         );
         return ExitCode.Success;
+
+        void Announce(Uri address, Uri? pages, string sentence) =>
+            output.WriteLine(
+                json
+                    ? new JsonObject
+                    {
+                        ["event"] = "listening",
+                        ["address"] = address.ToString(),
+                        ["pages"] = pages?.ToString(),
+                    }.ToJsonString()
+                    : $"Listening on {address}. {sentence}"
+            );
     }
 }

@@ -37,6 +37,7 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
             var parts = Partitioner.Split(data.Train, job.Partition, terms.DataHolders, job.Seed);
             Holder[] holders = [.. keys.Select((key, i) => HolderOf(i, key, data.Train.Subset(terms.HasData(i) ? parts[i] : [])))];
             var start = options.Resume ? Resumed(terms) : Begun(terms);
+            terms = start.State.Terms;
             var lines = new LedgerLines(output, json, data.Test);
             var model = LedgerModel.For(terms, LedgerJob.TaskOf(job), data.Train);
             var recorder = new LedgerRecorder(options.Folder, terms, model, keys[job.Garbage % keys.Length], lines);
@@ -74,7 +75,14 @@ internal sealed class LedgerRun(JobValues job, RunOptions options, TextWriter ou
     private LedgerStart Resumed(LedgerTerms terms)
     {
         var start = _ledger.Open();
-        return start.State.Terms.Hash == terms.Hash ? start : throw LedgerRecorder.Changed(options.Folder);
+        var stored = start.State.Terms;
+        if (stored.Hash != terms.Hash && stored.Hash != Release3Step.TermsOf(job, terms)?.Hash)
+        {
+            throw LedgerRecorder.Changed(options.Folder);
+        }
+
+        Release3Step.Warn(terms, stored);
+        return start;
     }
 
     private Holder HolderOf(int index, IdentityKey key, Dataset examples) =>

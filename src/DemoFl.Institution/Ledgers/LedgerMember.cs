@@ -33,7 +33,8 @@ public sealed class LedgerMember : IAsyncDisposable
     )
     {
         _settings = settings;
-        _host = new PeerHost(settings, Greeting(), settings.Reaches, loggers);
+        _host = new PeerHost(settings, GreetingOf(settings), settings.Reaches, loggers);
+        _host.Others.LedgerStep = StepAgreement.AnnouncementOf(settings);
         var (judge, memory) = (new BlockJudge(settings.Terms), new FolderMemory(ledger, settings.Folder, start));
         _transport = new PeerLedgerTransport(
             _host.Others,
@@ -126,6 +127,20 @@ public sealed class LedgerMember : IAsyncDisposable
         _stop.Dispose();
     }
 
+    /// <summary>The peer handshake. The terms and the stop criterion must match.</summary>
+    internal static Greeting GreetingOf(LedgerMemberSettings settings)
+    {
+        var terms = settings.EarlierTerms ?? settings.Terms;
+        return new()
+        {
+            Run = Google.Protobuf.ByteString.CopyFrom(terms.Hash.ToArray().AsSpan(0, 16)),
+            Peers = Field.Of(settings.Peers.Digest),
+            Job =
+                $"ledger of {terms.Columns} columns, {terms.Classes} classes, "
+                + $"terms {terms.Hash.ToString()[..16]}{(settings.Stop is { } stop ? $", {stop.Describe()}" : "")}",
+        };
+    }
+
     private async Task RunAsync()
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
@@ -147,15 +162,4 @@ public sealed class LedgerMember : IAsyncDisposable
             await Task.WhenAny(running);
         }
     }
-
-    /// <summary>The peer handshake. The terms and the stop criterion must match.</summary>
-    private Greeting Greeting() =>
-        new()
-        {
-            Run = Google.Protobuf.ByteString.CopyFrom(_settings.Terms.Hash.ToArray().AsSpan(0, 16)),
-            Peers = Field.Of(_settings.Peers.Digest),
-            Job =
-                $"ledger of {_settings.Terms.Columns} columns, {_settings.Terms.Classes} classes, "
-                + $"terms {_settings.Terms.Hash.ToString()[..16]}{(_settings.Stop is { } stop ? $", {stop.Describe()}" : "")}",
-        };
 }

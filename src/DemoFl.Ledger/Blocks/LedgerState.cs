@@ -111,8 +111,13 @@ public sealed class LedgerState
     private (int[] LeftOut, long[] Parameters) Step(IReadOnlyList<Contribution> contributions)
     {
         var aggregate = Terms.Rule.Of([.. contributions.Select(c => c.Vector)]);
-        double step = Terms.LearningRate / Math.Sqrt(Height + 1) / aggregate.Count * (VectorUnits.OfParameter / VectorUnits.OfGradient);
-        return (aggregate.LeftOut, [.. _parameters.Select((parameter, i) => parameter - (long)Math.Round(step * aggregate.Sum[i]))]);
+        double rate = Terms.RateSchedule.At(Height + 1, Terms.LearningRate),
+            step = rate / aggregate.Count * (VectorUnits.OfParameter / VectorUnits.OfGradient),
+            decay = rate * Terms.L2Penalty;
+        return (
+            aggregate.LeftOut,
+            [.. _parameters.Select((weight, i) => weight - (long)Math.Round(step * aggregate.Sum[i]) - (long)Math.Round(decay * weight))]
+        );
     }
 
     private BlockHead HeadOf(IReadOnlyList<Contribution> contributions, int writer, long[] parameters) =>

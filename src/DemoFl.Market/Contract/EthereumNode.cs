@@ -121,7 +121,7 @@ public sealed class EthereumNode(HttpClient web, Uri address) : IChain
                     (clock, height) = (Stopwatch.StartNew(), confirmed);
                 }
             }
-            catch (HttpRequestException e)
+            catch (HttpRequestException e) when (!RpcTransport.IsPermanent(e))
             {
                 problem = e;
             }
@@ -151,7 +151,7 @@ public sealed class EthereumNode(HttpClient web, Uri address) : IChain
             await new EthSendRawTransaction(Rpc(stop)).SendRequestAsync($"0x{Convert.ToHexStringLower(signed)}");
             return null;
         }
-        catch (HttpRequestException e)
+        catch (HttpRequestException e) when (!RpcTransport.IsPermanent(e))
         {
             return e;
         }

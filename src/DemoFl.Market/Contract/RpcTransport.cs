@@ -11,16 +11,40 @@ namespace DemoFl.Market;
 /// <summary>
 /// HTTP transport for Nethereum's RPC requests, which adds cancellation and retries. Only a revert or a lack of funds is a
 /// <see cref="ContractRefusalException"/>; every other error is an <see cref="HttpRequestException"/> and says nothing about the contract.
+/// An error that repeating cannot cure (<see cref="IsPermanent"/>) is never retried here.
 /// </summary>
 internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToken stop) : ClientBase
 {
     private const int Attempts = 3;
+
+    /// <summary>Parse error, invalid request, unknown method and invalid parameters (JSON-RPC 2.0); unsupported method and version.</summary>
+    private static readonly string[] PermanentCodes = ["-32700", "-32600", "-32601", "-32602", "-32004", "-32006"];
+
+    /// <summary>Permanent errors that clients report under a general code.</summary>
+    private static readonly string[] PermanentTexts =
+    [
+        "not supported",
+        "invalid sender",
+        "invalid chain id",
+        "intrinsic gas too low",
+        "exceeds block gas limit",
+        "exceeds the configured cap",
+        "oversized data",
+        "unauthorized",
+        "invalid api key",
+    ];
+
+    private static readonly string[] BusyTexts = ["busy", "overloaded", "rate limit", "limit exceeded", "too many requests"];
 
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
     private static readonly JsonSerializerSettings Settings = new() { NullValueHandling = NullValueHandling.Ignore };
 
     /// <summary>The URL without user, path and query, any of which may hold an API key.</summary>
     public static string Redacted(Uri address) => $"{address.Scheme}://{address.Authority}/";
+
+    /// <summary>Whether the node rejects this request, or this client, however often it is asked.</summary>
+    public static bool IsPermanent(HttpRequestException e) =>
+        e.StatusCode is HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden;
 
     public override async Task<RpcResponseMessage> SendAsync(RpcRequestMessage request, string? route = null)
     {
@@ -30,7 +54,7 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
             {
                 var response = await PostAsync(JsonConvert.SerializeObject(request, Settings));
                 return response["error"] is { } error
-                    ? throw ExceptionOf(error)
+                    ? throw ExceptionOf(request.Method, error)
                     : new RpcResponseMessage(request.Id, JToken.Parse(response["result"]?.ToJsonString() ?? "null"));
             }
             catch (HttpRequestException e) when (attempt < Attempts && IsPassing(e))
@@ -79,7 +103,7 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
     private HttpRequestException NoNode() => new($"The service at {Redacted(address)} is not an Ethereum node.");
 
     /// <summary>Classifies by text, because clients use the code -32000 for reverts and transient errors alike.</summary>
-    private Exception ExceptionOf(JsonNode error)
+    private Exception ExceptionOf(string method, JsonNode error)
     {
         string message = $"{(error as JsonObject)?["message"] ?? error}";
         string data = $"{(error as JsonObject)?["data"]}";
@@ -87,10 +111,19 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
         string hex = data.Split("0x")[^1];
         string? reason =
             hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? ContractRefusalException.ReasonIn(Convert.FromHexString(hex)) : null;
-        return Says("nonce") ? new HttpRequestException($"The nonce was rejected: {message}", inner: null, HttpStatusCode.Conflict)
+        bool isPermanent = PermanentCodes.Contains($"{(error as JsonObject)?["code"]}") || PermanentTexts.Any(Says);
+        return Says("nonce") ? Failure(HttpStatusCode.Conflict, $"The nonce was rejected: {message}")
             : reason is not null || Says("revert") ? new ContractRefusalException(reason ?? message)
             : Says("insufficient funds") || Says("OutOfFunds") || Says("exceeds allowance")
                 ? new ContractRefusalException("The account has too little Ether for the transaction and its fee.")
-            : new HttpRequestException($"{Redacted(address)} is busy: {message}", inner: null, HttpStatusCode.ServiceUnavailable);
+            : BusyTexts.Any(Says) ? Failure(HttpStatusCode.ServiceUnavailable, $"{Redacted(address)} is busy: {message}")
+            : isPermanent
+                ? Failure(
+                    HttpStatusCode.BadRequest,
+                    $"{Redacted(address)} rejects {method}: {message}. Check the node's settings, or use another node."
+                )
+            : Failure(HttpStatusCode.ServiceUnavailable, $"{Redacted(address)} failed at {method}: {message}");
+
+        static HttpRequestException Failure(HttpStatusCode status, string text) => new(text, inner: null, status);
     }
 }

@@ -34,7 +34,7 @@ internal sealed class ModelLineage(Sale sale)
 
     /// <summary>Sums a step's updates and applies the momentum.</summary>
     public SealedModel NextOf(AttestQuestion step) =>
-        SealedModel.Add(sale.Key, step.Updates).GoOn(sale.Key, step.Last, step.Before, sale.Order.Momentum);
+        SealedModel.Add(sale.Key, step.Updates).GoOn(sale.Key, step.Last, step.Before, sale.Order.MomentumAfter(step.Last.Steps));
 
     /// <summary>Verifies a step as its witness. The previous attestation carries the induction, so the witness keeps no state.</summary>
     public SaleAnswer Attest(AccountKey witness, AttestQuestion step)

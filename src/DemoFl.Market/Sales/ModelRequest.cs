@@ -67,6 +67,12 @@ public sealed record ModelRequest
     /// <summary>Number of gradient descent steps.</summary>
     public int Steps { get; init; } = 100;
 
+    /// <summary>
+    /// Whether the momentum grows from 0, so that training does not oscillate. A member sets it when it orders, unless the server or an
+    /// owner knows only constant momentum.
+    /// </summary>
+    public bool RampsMomentum { get; init; }
+
     /// <summary>Number of validations during training.</summary>
     public int Checks { get; init; } = 5;
 
@@ -154,7 +160,7 @@ public sealed record ModelRequest
         if (!Key.IsZero)
         {
             // Check the key length before any owner consents or the buyer pays.
-            Sale.OrderOf(columns, Steps, rowSize: 1).Check(new PaillierPublicKey(Key), largestFirst: 1);
+            Sale.OrderOf(columns, this, rowSize: 1).Check(new PaillierPublicKey(Key), largestFirst: 1);
         }
     }
 }

@@ -21,7 +21,7 @@ public sealed class Sale
         (Text, Terms, Request, Consents) = (text, terms, request, consents);
         (Hash, Columns, Key) = (SHA256.HashData(Encoding.UTF8.GetBytes(text)), request.Columns(), new PaillierPublicKey(request.Key));
         _rows = [.. terms.Trainers.Select(t => (double)consents[t].Rows)];
-        Order = OrderOf(Columns, request.Steps, consents.Values.Max(c => c.RowSize));
+        Order = OrderOf(Columns, request, consents.Values.Max(c => c.RowSize));
         Order.Check(Key, largestFirst: 1);
     }
 
@@ -53,8 +53,10 @@ public sealed class Sale
     public int Models => Terms.Trainers.Count + 1;
 
     /// <summary>Training parameters for these columns.</summary>
-    internal static RegressionOrder OrderOf(ModelColumns columns, int steps, double rowSize) =>
-        RegressionOrder.Of(columns.Names.Count, steps, rowSize, LabelSize);
+    internal static RegressionOrder OrderOf(ModelColumns columns, ModelRequest request, double rowSize) =>
+        request.RampsMomentum
+            ? RegressionOrder.WithRamp(columns.Names.Count, request.Steps, rowSize, LabelSize)
+            : RegressionOrder.Of(columns.Names.Count, request.Steps, rowSize, LabelSize);
 
     /// <summary>Parses and verifies terms.</summary>
     /// <exception cref="InvalidDataException">The terms are malformed, lack a valid signature, or are infeasible.</exception>

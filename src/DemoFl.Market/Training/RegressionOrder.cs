@@ -34,15 +34,35 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
 
     private const double DefaultMomentum = 205.0 / (1 << MomentumBits);
 
+    /// <summary>With a ramp, oscillations shrink like steps^(-Friction / 2). Nesterov's method has 3, which heavy ball does not damp.</summary>
+    private const int Friction = 14;
+
+    /// <summary>A ramp's learning rate times the eigenvalue bound. It makes up for the friction, and is stable below 2.</summary>
+    private const double RampRate = 1.75;
+
     /// <summary>Heavy-ball momentum (Polyak 1964), in [0, 1).</summary>
     public double Momentum { get; init; }
+
+    /// <summary>Whether the momentum grows from 0 with each step, in place of a constant <see cref="Momentum"/>.</summary>
+    internal bool RampsMomentum { get; init; }
 
     /// <summary>Integer bits of the largest residual that a mask hides: about 1,000 times the label bound.</summary>
     internal int ErrorBits => (int)Math.Ceiling(Math.Log2(LabelSize)) + 10;
 
-    /// <summary>Default learning rate and momentum, which converge on correlated features without large early oscillation.</summary>
+    /// <summary>A learning rate and constant momentum that suit about 100 steps. Shorter training oscillates around the optimum.</summary>
     public static RegressionOrder Of(int columns, int steps, double rowSize, double labelSize) =>
         new(columns, steps, 1 / rowSize, rowSize, labelSize) { Momentum = DefaultMomentum };
+
+    /// <summary>
+    /// Training whose momentum is k / (k + 14) after k steps. The first steps settle the directions of high curvature without overshooting,
+    /// and the later momentum accelerates the flat directions of correlated features.
+    /// </summary>
+    internal static RegressionOrder WithRamp(int columns, int steps, double rowSize, double labelSize) =>
+        new(columns, steps, RampRate / rowSize, rowSize, labelSize) { RampsMomentum = true };
+
+    /// <summary>The momentum of the step that follows a number of steps.</summary>
+    internal double MomentumAfter(int steps) =>
+        RampsMomentum ? Math.ScaleB((steps << MomentumBits) / (steps + Friction), -MomentumBits) : Momentum;
 
     /// <summary>Fractional bits of the weights after a number of steps.</summary>
     internal static int BitsAfter(int steps) => FirstBits + (FactorBits * steps);
@@ -77,7 +97,7 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
 
         // With a stable learning rate, only the label term grows the weight norm. Momentum multiplies the bound by at most Steps.
         double longest =
-            ((largestFirst * Math.Sqrt(Columns)) + (Steps * StepLength * Math.Sqrt(RowSize) * LabelSize)) * (Momentum > 0 ? Steps : 1);
+            ((largestFirst * Math.Sqrt(Columns)) + (Steps * StepLength * Math.Sqrt(RowSize) * LabelSize)) * (MomentumAfter(Steps) > 0 ? Steps : 1);
         long bits = BitsAfter(Steps) + Math.Max((long)Math.Ceiling(Math.Log2(longest + 1)), RowBits + ErrorBits + MaskBits) + 2;
         if (bits > key.N.GetBitLength())
         {

@@ -9,8 +9,11 @@ namespace DemoFl.Marketplace;
 /// <param name="Ethereum">URL of a public Ethereum node; null if members reach the chain through the market's server.</param>
 public sealed record MarketFacts(string Name, Account Contract, Account Aggregator, Uri? Ethereum)
 {
-    /// <summary>The version of the sale protocol that uses <see cref="Escrow"/>. Release 2 names no version.</summary>
-    internal const int Protocol = 2;
+    /// <summary>This program's version of the sale protocol. Version 3 ramps the momentum and reports owners that are priced out.</summary>
+    internal const int Protocol = 3;
+
+    /// <summary>The server's version of the sale protocol; 0 if it is below 3.</summary>
+    public int ServerProtocol { get; init; }
 
     /// <summary>Address of the second contract, which new sales use; null on a server of release 2.</summary>
     public Account? Escrow { get; init; }

@@ -72,6 +72,9 @@ public sealed record SaleFacts
 
     /// <summary>Owners whose consent was dropped before payment; null if there are none.</summary>
     public IReadOnlyList<DroppedOwner>? Dropped { get; init; }
+
+    /// <summary>Number of owners that decline only because of their least pay. Their names and amounts are not published.</summary>
+    public int PricedOut { get; init; }
 }
 
 /// <summary>An owner that was not ready when a sale was about to start.</summary>

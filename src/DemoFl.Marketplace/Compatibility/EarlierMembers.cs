@@ -4,9 +4,15 @@ using DemoFl.Marketplace.Members;
 
 namespace DemoFl.Marketplace;
 
-/// <summary>Members of release 2 name no version of the sale protocol, and know only the first contract and its rules.</summary>
+/// <summary>
+/// Members of release 2 name no version of the sale protocol, and know only the first contract and its rules. Those of release 3 name
+/// version 2, and attest only steps with constant momentum.
+/// </summary>
 internal static class EarlierMembers
 {
+    private const int EscrowProtocol = 2,
+        RampProtocol = 3;
+
     public const string Warning =
         "This sale runs by release 2's rules. No pay is guaranteed, a model that misses the quality threshold is still handed over, "
         + "and a refund waits for the deadline. The buyer assigns the roles, and a dishonest buyer or server could read validators' rows.";
@@ -16,11 +22,23 @@ internal static class EarlierMembers
 
     /// <summary>Whether so many owners can only be found with a member of release 2.</summary>
     public static bool NeedsOldOwners(this OfferedColumns offered, ModelColumns columns, int owners) =>
-        offered.OwnersFor(columns).ToLookup(t => t.Protocol >= MarketFacts.Protocol) is var current
+        offered.OwnersFor(columns).ToLookup(t => t.Protocol >= EscrowProtocol) is var current
         && current[true].Count() < owners
         && current[false].Any();
 
+    /// <summary>Whether an order can ramp its momentum without excluding an owner that could otherwise take part.</summary>
+    public static bool AllowsRamp(this OfferedColumns offered, ModelColumns columns, MarketFacts? server) =>
+        server?.ServerProtocol >= RampProtocol && offered.OwnersFor(columns).All(t => t.Protocol != EscrowProtocol);
+
+    public static bool CountsPricedOut(this MarketFacts? server) => server?.ServerProtocol >= RampProtocol;
+
     /// <summary>The sales that a member with this version of the protocol can take part in.</summary>
     public static SalesNews SeenWith(this SalesNews news, int protocol) =>
-        protocol >= MarketFacts.Protocol ? news : news with { Sales = [.. news.Sales.Where(s => !s.ReadRequest().HasGuarantees)] };
+        protocol >= MarketFacts.Protocol ? news : news with { Sales = [.. news.Sales.Where(s => ProtocolOf(s.ReadRequest()) <= protocol)] };
+
+    /// <summary>Without guarantees, no owner recomputes the momentum, so any member can take part.</summary>
+    private static int ProtocolOf(ModelRequest request) =>
+        !request.HasGuarantees ? 0
+        : request.RampsMomentum ? RampProtocol
+        : EscrowProtocol;
 }

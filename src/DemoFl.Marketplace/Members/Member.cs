@@ -154,7 +154,9 @@ public sealed class Member : IAsyncDisposable
     public async Task<string> OrderAsync(ModelRequest draft, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(draft);
-        string sale = await _buyer.OrderAsync(draft, (await OfferedAsync(stop)).NeedsOldOwners(draft.Columns(), draft.Owners), stop);
+        var (offered, columns) = (await OfferedAsync(stop), draft.Columns());
+        draft = draft with { RampsMomentum = offered.AllowsRamp(columns, _links.Client.Facts) };
+        string sale = await _buyer.OrderAsync(draft, offered.NeedsOldOwners(columns, draft.Owners), stop);
         _worker.Ring();
         return sale;
     }

@@ -145,8 +145,8 @@ internal sealed partial class OwnerSide
     }
 
     /// <summary>
-    /// Handles a sale update without the user: consents where the policy allows, resends a lost consent, and accepts the terms in the
-    /// first contract. A request that carries a warning always needs a person.
+    /// Handles a sale update without the user: consents where the policy allows, reports a price that is too low, resends a lost
+    /// consent, and accepts the terms in the first contract. A request that carries a warning always needs a person.
     /// </summary>
     public async Task ReactAsync(KnownSale sale, CancellationToken stop)
     {
@@ -172,6 +172,10 @@ internal sealed partial class OwnerSide
         )
         {
             await AgreeAsync(sale, stop);
+        }
+        else if (_links.Client.Facts.CountsPricedOut() && IsPricedOut(sale))
+        {
+            await _links.Client.ReportPricedOutAsync(sale.Id, stop);
         }
     }
 
@@ -205,6 +209,14 @@ internal sealed partial class OwnerSide
             return new DrawAnswer(RoleDraw.SecretOf(TableOf(agreed).Salt.Span, sale.Facts.Request));
         }
     }
+
+    /// <summary>Whether the least pay is the only reason why the policy declines a request.</summary>
+    private bool IsPricedOut(KnownSale sale) =>
+        sale.Request.Buyer != _links.Account
+        && !_declined.ContainsKey(sale.Id)
+        && StateOf(sale) is { State: RequestState.Declined, Table: { } table }
+        && table.Rows >= 2 * sale.Columns.Names.Count
+        && (table.Rules with { LeastPay = 0 }).ObjectionTo(sale.Request) is null;
 
     private OwnTable TableOf(AgreedSale agreed) =>
         _tables.GetValueOrDefault(agreed.Table) ?? throw new InvalidDataException("The dataset was removed.");

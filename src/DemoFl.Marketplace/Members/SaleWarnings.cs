@@ -2,11 +2,58 @@ using DemoFl.Market;
 
 namespace DemoFl.Marketplace.Members;
 
-/// <summary>Warnings about sales that lack a protection, shown before anybody orders or consents.</summary>
+/// <summary>Warnings about a sale, shown before anybody orders, consents or pays.</summary>
 internal static class SaleWarnings
 {
+    /// <summary>The default number of steps, and about the most that a key of the usual length allows.</summary>
+    public const int UsualSteps = 100;
+
+    /// <summary>Constant momentum oscillates for this many steps, even with one feature.</summary>
+    private const int OscillatingSteps = 70;
+
+    /// <summary>The protection that a sale lacks, or null.</summary>
     public static string? Of(ModelRequest request) =>
         !request.HasGuarantees ? EarlierMembers.Warning
         : request.BuyerAssignsRoles ? "The buyer chooses the trainers and validators of this sale. There is no draw."
         : null;
+
+    /// <summary>
+    /// The steps that bring the RMSE within a few percent of least squares if the features' correlations are about 0.5. The true number
+    /// depends on the smallest eigenvalue of X'X, which owners do not disclose.
+    /// </summary>
+    public static int StepsFor(int features, bool rampsMomentum) =>
+        Math.Max((int)Math.Ceiling(8 + (8 * Math.Sqrt(features))), rampsMomentum ? 0 : OscillatingSteps);
+
+    /// <summary>The warning for a buyer who orders too few steps, or null.</summary>
+    public static string? OfSteps(int steps, ModelColumns columns, bool rampsMomentum)
+    {
+        int needed = StepsFor(columns.Names.Count - 1, rampsMomentum);
+        string advice = needed > UsualSteps ? "Choose fewer features" : "Order more steps";
+        return steps >= needed
+            ? null
+            : $"Too few steps: this order has {steps}, and its features usually need {needed} or more. The model may be much worse than "
+                + $"least squares. {advice}, or set a quality threshold.";
+    }
+
+    /// <summary>The warnings for the buyer of an order that is not paid yet.</summary>
+    public static IEnumerable<string> ForBuyer(KnownSale sale)
+    {
+        var (facts, request) = (sale.Facts, sale.Request);
+        if (facts is not { Stage: SaleStage.Asking, IsClosed: false })
+        {
+            yield break;
+        }
+
+        if (OfSteps(request.Steps, sale.Columns, request.RampsMomentum) is { } tooFew)
+        {
+            yield return tooFew;
+        }
+
+        if (facts.PricedOut > 0 && facts.Consents.Count < request.Owners)
+        {
+            string owners = facts.PricedOut == 1 ? "1 owner declines because its" : $"{facts.PricedOut} owners decline because their";
+            string remedy = request.LargestError is null ? "at a higher price" : "with a higher minimum reward, or no quality threshold";
+            yield return $"{owners} least pay is above what this order guarantees. If too few others agree, cancel it and order {remedy}.";
+        }
+    }
 }

@@ -66,17 +66,22 @@ internal sealed class MemberRoutes(Member member)
         var columns = offered.Choose(request.Target, request.Columns);
         SharedTable[] able = [.. offered.OwnersFor(columns)];
         bool isOld = member.Links.Escrow is null || offered.NeedsOldOwners(columns, request.Owners ?? able.Length);
+        string?[] warnings =
+        [
+            isOld ? $"An owner or the server has not upgraded. {EarlierMembers.Warning}" : null,
+            SaleWarnings.OfSteps(request.Steps ?? SaleWarnings.UsualSteps, columns, offered.AllowsRamp(columns, member.Links.Client.Facts)),
+        ];
         return new OrderCheckView(
             [.. able.Select(Of)],
             [.. offered.TablesFor(columns).Except(able).Select(Of)],
             2 * columns.Names.Count,
-            isOld ? $"An owner or the server has not upgraded. {EarlierMembers.Warning}" : null
+            warnings.Any(w => w is not null) ? string.Join(' ', warnings.OfType<string>()) : null
         );
     }
 
     private async Task<IdView> OrderAsync(OrderRequest wish, CancellationToken stop)
     {
-        int steps = wish.Steps ?? 100;
+        int steps = wish.Steps ?? SaleWarnings.UsualSteps;
         var draft = await member.DraftAsync(wish.Title.Trim(), wish.Purpose.Trim(), wish.Target, wish.Columns, stop);
         string id = await member.OrderAsync(
             draft with

@@ -34,7 +34,7 @@ internal sealed record PreviewRequest(
 );
 
 /// <summary>Request to check an <see cref="OrderRequest"/>. Without a number of owners, it takes all.</summary>
-internal sealed record OrderCheckRequest(string Target, IReadOnlyList<string> Columns, int? Owners = null);
+internal sealed record OrderCheckRequest(string Target, IReadOnlyList<string> Columns, int? Owners = null, int? Steps = null);
 
 /// <summary>Request to change the signed-in user's password.</summary>
 internal sealed record PasswordRequest(string Current, string Password);

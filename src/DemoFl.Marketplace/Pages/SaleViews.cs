@@ -27,13 +27,14 @@ internal static class SaleViews
         );
     }
 
-    public static StatusView StatusOf(KnownSale sale)
+    public static StatusView StatusOf(KnownSale sale, bool isBuyer)
     {
         var facts = sale.Facts;
         string[] notices =
         [
             .. facts.Away?.Select(name => $"{name} is offline.") ?? [],
             .. facts.Dropped?.Select(owner => $"Left out: {owner.Reason}") ?? [],
+            .. isBuyer ? SaleWarnings.ForBuyer(sale) : [],
         ];
         if (sale.Agreed is not { } terms || facts.Errors is not [{ Error: var baseline }, _, ..])
         {

@@ -145,7 +145,7 @@ internal sealed class ViewOfMember(Member member)
                 : null,
             isIn ? await EarnedAsync(sale, member.Account, stop) : null,
             TermsOf(sale, member.Owner.AgreedTo(sale.Id)?.Consent.ReadConsent().LeastPay ?? table?.Rules.LeastPay ?? 0),
-            StatusOf(sale)
+            await StatusAsync(sale, stop)
         );
     }
 
@@ -173,9 +173,15 @@ internal sealed class ViewOfMember(Member member)
             await OwnersAsync(sale, stop),
             member.Buyer.Find(sale.Id)?.Weights is not null,
             TermsOf(sale, leastPay: 0),
-            StatusOf(sale)
+            await StatusAsync(sale, stop)
         );
     }
+
+    private async Task<StatusView> StatusAsync(KnownSale sale, CancellationToken stop) =>
+        StatusOf(sale, isBuyer: sale.Request.Buyer == member.Account) with
+        {
+            IsRefunded = sale.Facts.Stage == SaleStage.Ended && await EarnedAsync(sale, sale.Request.Buyer, stop) == Units(sale.Request.Money),
+        };
 
     private async Task<IReadOnlyList<OwnerView>> OwnersAsync(KnownSale sale, CancellationToken stop)
     {

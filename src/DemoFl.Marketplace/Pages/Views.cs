@@ -129,8 +129,12 @@ internal sealed record TermsView(
 /// <param name="Best">The checkpoint that would be sold now; null before the first.</param>
 /// <param name="Improvement">Its reduction of the baseline's mean squared error, in percent; null under release 2's rules.</param>
 /// <param name="PaidSoFar">The buyer's cost if training ended now; null under release 2's rules.</param>
-/// <param name="Notices">Sentences about absent and dropped participants.</param>
-internal sealed record StatusView(ErrorView? Best, double? Improvement, double? PaidSoFar, IReadOnlyList<string> Notices);
+/// <param name="Notices">Sentences about absent and dropped participants, and warnings for the buyer of an unpaid order.</param>
+internal sealed record StatusView(ErrorView? Best, double? Improvement, double? PaidSoFar, IReadOnlyList<string> Notices)
+{
+    /// <summary>Whether the buyer paid and got the whole price back.</summary>
+    public bool IsRefunded { get; init; }
+}
 
 /// <summary>An order as its buyer sees it.</summary>
 internal sealed record OrderView(

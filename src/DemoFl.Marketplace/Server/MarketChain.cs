@@ -96,6 +96,10 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
             );
             return await new RpcTransport(web, settings.Ethereum!, stop).PostAsync(relayed.ToJsonString());
         }
+        catch (HttpRequestException e) when (RpcTransport.IsPermanent(e))
+        {
+            throw new InvalidDataException("The market's Ethereum node rejects its calls. Tell the market's operator.", e);
+        }
         catch (HttpRequestException e)
         {
             throw new MarketAwayException("The market's Ethereum node is unavailable.", e);

@@ -57,6 +57,9 @@ internal static class MarketRoutes
             )
             .WithSummary("Agrees to take part.");
         market
+            .MapPost("/sales/{sale}/priced-out", (Caller caller, string sale) => desk.PriceOut(caller.Account, Known(desk, sale)))
+            .WithSummary("Reports that the caller declines only because of its least pay.");
+        market
             .MapPost("/sales/{sale}/order", (HttpContext http, Caller caller, string sale, OrderedSale ordered) =>
                 desk.OrderAsync(caller.Account, Known(desk, sale), ordered, http.RequestAborted)
             )

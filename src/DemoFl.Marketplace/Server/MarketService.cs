@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Market;
 using Microsoft.Extensions.Logging;
 
@@ -14,9 +15,12 @@ internal sealed class MarketService : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly SaleRunner _runner;
 
+    /// <summary>The owners behind <see cref="SaleFacts.PricedOut"/>, guarded by each sale's lock. They report again after a restart.</summary>
+    private readonly ConcurrentDictionary<string, HashSet<Account>> _pricedOut = [];
+
     private MarketService(MarketSettings settings, TimeProvider clock, MarketChain chain, MarketRoster? roster, ILogger<MarketService> log)
     {
-        (_clock, Chain, Facts) = (clock, chain, chain.Facts);
+        (_clock, Chain, Facts) = (clock, chain, chain.Facts with { ServerProtocol = MarketFacts.Protocol });
         Members = new MemberDirectory(settings, chain.Aggregator.Chain as IOwnChain, roster, clock);
         Sales = new SaleStore(Path.Combine(settings.Folder, "sales"), clock);
         _runner = new SaleRunner(Sales, Questions, Members.Presence, chain, clock, log);
@@ -100,9 +104,28 @@ internal sealed class MarketService : IAsyncDisposable
                     ? throw new InvalidDataException("The consent does not fit the request. A member of release 2 must upgrade for it.")
                 : facts.Dropped?.FirstOrDefault(d => d.Owner == owner && !d.MayReturn) is { } dropped
                     ? throw new InvalidDataException(dropped.Reason)
-                : facts with { Consents = [.. facts.Consents, consent], Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray() };
+                : facts with
+                {
+                    Consents = [.. facts.Consents, consent],
+                    Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray(),
+                    PricedOut = _pricedOut.GetValueOrDefault(sale, []).Except([.. others, owner]).Count(),
+                };
         });
     }
+
+    /// <summary>Counts an owner that declines an open request because of its least pay.</summary>
+    public void PriceOut(Account owner, string sale) =>
+        Sales.Change(sale, facts =>
+        {
+            if (facts.Stage != SaleStage.Asking || facts.IsClosed || Members.Tables.All(t => t.Owner != owner))
+            {
+                return facts;
+            }
+
+            var owners = _pricedOut.GetOrAdd(sale, _ => []);
+            owners.Add(owner);
+            return facts with { PricedOut = owners.Except(facts.Consents.Select(c => c.ReadConsent().Owner)).Count() };
+        });
 
     /// <summary>Lets a sale start with fewer owners than ordered.</summary>
     public SaleFacts StartEarly(Account buyer, string sale) =>

@@ -18,6 +18,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, (long Agreed, long Lacked, bool Counts)> _agreements = new();
     private readonly ConcurrentDictionary<NodeId, bool> _finishedOthers = new();
     private readonly ConcurrentDictionary<NodeId, bool> _resumeJobs = new();
+    private readonly ConcurrentDictionary<NodeId, uint> _ledgerSteps = new();
     private readonly Dictionary<NodeId, PeerLink> _links;
     private readonly EnvelopeQueue _queue;
     private readonly NodeMailbox _mailbox;
@@ -55,6 +56,12 @@ public sealed class PeerNetwork : IAsyncDisposable
 
     /// <summary>Whether this member announces only what release 3 did; for tests of a rolling upgrade.</summary>
     internal bool PosesAsRelease3 { get; set; }
+
+    /// <summary>This member's <see cref="V1.Standing.LedgerStep"/>; set before <see cref="Start"/>.</summary>
+    internal uint LedgerStep { get; set; }
+
+    /// <summary>The latest <see cref="V1.Standing.LedgerStep"/> of each peer that has been heard.</summary>
+    internal uint[] LedgerSteps => [.. _ledgerSteps.Values];
 
     /// <summary>Begins to call them.</summary>
     public void Start()
@@ -146,6 +153,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         _agreements[peer] = (agreed, Math.Max(0, (Agreement?.Invoke().Agreed ?? 0) - agreed), standing.Counts);
         _lastHeard[peer] = _clock.GetTimestamp();
         _resumeJobs[peer] = standing.ResumesJobs;
+        _ledgerSteps[peer] = standing.LedgerStep;
         _reaches[peer] = [.. Field.List(standing.Reaches, "standing.reaches", ConsensusRules.MaxMembers, id => Field.Node(id, "standing.reaches"))];
         if (standing.Finished)
         {
@@ -197,7 +205,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         return new Standing
         {
             Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts,
-            ResumesJobs = !PosesAsRelease3,
+            ResumesJobs = !PosesAsRelease3, LedgerStep = LedgerStep,
         };
     }
 

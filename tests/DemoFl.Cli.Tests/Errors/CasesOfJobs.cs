@@ -126,6 +126,12 @@ internal static class CasesOfJobs
             f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "epsilon=1", "--set", "epsilon-round=1"],
         ["batch is set, but does not apply to a ledger. Set mini-batch instead."] =
             f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "batch=8"],
+        ["lr-schedule is epsilon-squared, which needs epsilon-schedule decaying. Set that, or leave lr-schedule out."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "lr-schedule=epsilon-squared"],
+        ["l2-penalty times lr is above 1, so each block would flip the weights' signs. Lower either."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "l2-penalty=100"],
+        ["weight-decay is set, but does not apply to a ledger. Set l2-penalty instead."] =
+            f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "weight-decay=0.1"],
         ["{key} needs {n} or more data holders, and {n} of the {n} parties have data. Lower it, or raise parties."] =
             f => ["run", "--dry-run", "--set", "layout=ledger", "--set", "computing-nodes=10"],
         ["The model has {n} parameters, and a ledger takes {n} at most. Choose a smaller one."] =

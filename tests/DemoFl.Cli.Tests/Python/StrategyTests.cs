@@ -27,6 +27,7 @@ public sealed class StrategyTests : FolderTests
 
         Assert.True(exitCode == ExitCode.Success, output + error);
         Assert.Equal([3, 3, 3, 3], server.Events("round").Select(r => r.Number("intersection")));
+        Assert.InRange((double)server.Events("round").Last()["accuracy"]!, 0.6, 1);
         Array.ForEach(nodes, n => n.Dispose());
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Node.Tests.Examples;
@@ -35,7 +36,8 @@ public sealed class StudyTests : FolderTests
         );
         Assert.Equal(["2 rounds committed", "2 rounds committed", "2 rounds committed"], await hospitals!);
         Assert.True(File.Exists(model));
-        Assert.Contains("2: accuracy ", written.ToString(), StringComparison.Ordinal);
+        string percent = string.Concat(written.ToString().Split("2: accuracy ")[1].TakeWhile(char.IsAsciiDigit));
+        Assert.InRange(int.Parse(percent, CultureInfo.InvariantCulture), 60, 100);
     }
 
     [Fact]

@@ -16,6 +16,7 @@ public sealed class HospitalTests : FolderTests
             federation.Address, name, Folder.Path, Data, federation.LoggerOf<Node>(), CancellationToken.None)));
         Assert.Equal(["2 rounds committed", "2 rounds committed", "2 rounds committed"], reasons);
         Assert.Contains("RoundEnded", written.ToString(), StringComparison.Ordinal);
+        Assert.InRange((await federation.Reports.WhenAsync<Relay.RoundReport>(r => r.Round == new Protocol.Round(2))).Accuracy, 0.6, 1);
     }
 
     [Fact]

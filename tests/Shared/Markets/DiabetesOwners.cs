@@ -21,6 +21,7 @@ internal static class DiabetesOwners
             Key = default,
             Steps = steps,
             Checks = 1,
+            RampsMomentum = true,
         };
 
     /// <summary>The model's columns, from the schema and the whole dataset's centres and scales.</summary>

@@ -82,6 +82,8 @@ public static class LedgerJob
             ComputingNodes = [.. holders.Index().Where(h => computing.Contains(h.Item.Name)).Select(h => h.Index)],
             MinGradients = keys.MinGradients,
             Reward = keys.Reward,
+            RateSchedule = keys.RateSchedule,
+            L2Penalty = keys.L2Penalty,
         };
         if (terms.Parameters > LedgerTerms.MaxLength)
         {
@@ -90,7 +92,7 @@ public static class LedgerJob
             );
         }
 
-        // Version 3 also binds the columns and scales of a table without a schema.
+        // From version 3, the terms also bind the columns and scales of a table without a schema.
         return terms is { IsExtended: true, Table: null } ? terms with { Table = TableTask.Of(examples)?.Hash } : terms;
     }
 

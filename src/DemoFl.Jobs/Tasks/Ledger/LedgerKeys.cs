@@ -8,13 +8,15 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Jobs;
 
-/// <summary>A ledger job's keys for its epsilon schedule, mini-batches, model and computing nodes.</summary>
+/// <summary>A ledger job's keys for its schedules, regulariser, mini-batches, model and computing nodes.</summary>
 internal sealed partial class LedgerKeys(JobValues job)
 {
     private const string ScheduleKey = "epsilon-schedule",
+        RateKey = "lr-schedule",
         BatchKey = "mini-batch",
         NodesKey = "computing-nodes",
         GradientsKey = "min-gradients",
+        Automatic = "auto",
         Decaying = "decaying";
 
     private const string NodesPattern = "^[A-Za-z0-9][A-Za-z0-9._-]*(, ?[A-Za-z0-9][A-Za-z0-9._-]*)*$";
@@ -42,6 +44,13 @@ internal sealed partial class LedgerKeys(JobValues job)
         0,
         1e9,
         "ledger: amount that data holders owe a block's writer, in any unit"
+    );
+    private static readonly JobSetting<double> Penalty = JobSetting.Number(
+        "l2-penalty",
+        0,
+        0,
+        1e6,
+        "ledger: the regulariser; this multiple of the weights is added to the aggregate of the parties' gradient sums"
     );
     private static readonly JobSetting<string> Computing = new(
         NodesKey,
@@ -73,7 +82,21 @@ internal sealed partial class LedgerKeys(JobValues job)
             Computing,
             BlockReward,
             Gradients,
+            QueryKey.Choice(
+                RateKey,
+                "ledger: the learning rate of block t; sqrt: lr / sqrt(t); constant: lr; epsilon-squared: lr (2 / (t (t + 1)))^2; auto: "
+                    + "epsilon-squared with the decaying epsilon-schedule, otherwise sqrt",
+                [Automatic, .. LearningRateSchedule.All.Select(schedule => schedule.Name)]
+            ),
+            Penalty,
         ];
+
+    public LearningRateSchedule RateSchedule => NamedRateSchedule ?? (Decays ? LearningRateSchedule.EpsilonSquared : LearningRateSchedule.Sqrt);
+
+    /// <summary>Null if the job leaves the choice to the ledger.</summary>
+    public LearningRateSchedule? NamedRateSchedule => LearningRateSchedule.Parse(job.TextOf(RateKey) ?? Automatic);
+
+    public double L2Penalty => job.Get(Penalty);
 
     public EpsilonSchedule? Schedule => job.IsPrivate ? new EpsilonSchedule(job.Epsilon, job.Rounds, Decays) : null;
 
@@ -116,6 +139,9 @@ internal sealed partial class LedgerKeys(JobValues job)
     public string? Objection =>
         job is { IsPrivate: true, RoundEpsilon: > 0 } ? "epsilon and epsilon-round are both set. Keep the total, or the epsilon per block."
         : Decays && !job.IsPrivate ? $"{ScheduleKey} is set, and epsilon is not. Leave it out, or set epsilon."
+        : RateSchedule == LearningRateSchedule.EpsilonSquared && !Decays
+            ? $"{RateKey} is epsilon-squared, which needs {ScheduleKey} decaying. Set that, or leave {RateKey} out."
+        : L2Penalty * job.LearningRate > 1 ? "l2-penalty times lr is above 1, so each block would flip the weights' signs. Lower either."
         : Demands.FirstOrDefault(d => job.Parties > 0 && d.Holders > DataHolders) is { Key: { } key } demand
             ? $"{key} needs {demand.Holders} or more data holders, and {Math.Max(0, DataHolders)} of the {job.Parties} parties have data. "
                 + "Lower it, or raise parties."
@@ -135,10 +161,10 @@ internal sealed partial class LedgerKeys(JobValues job)
     /// <summary>Valid settings that are unlikely to do what the user expects.</summary>
     public IEnumerable<string> Warnings()
     {
-        if (Decays && job.Rounds > UsefulDecayingBlocks)
+        if (Decays && RateSchedule != LearningRateSchedule.EpsilonSquared && job.Rounds > UsefulDecayingBlocks)
         {
             yield return $"The decaying schedule gives the last block {job.Rounds * (job.Rounds + 1L) / 2} times the noise of the first, "
-                + $"which usually ruins the model. Set rounds to {UsefulDecayingBlocks} or fewer, or use the uniform schedule.";
+                + $"which usually ruins the model. Leave {RateKey} out, or use the uniform schedule.";
         }
 
         if (job.IsPrivate && !job.HasSchema && Datasets.IsTable(job.Data) && !job.Data.Contains("scale=none", StringComparison.Ordinal))

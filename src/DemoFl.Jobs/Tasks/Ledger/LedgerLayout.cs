@@ -71,12 +71,20 @@ internal static class LedgerLayout
         !values.IsLedger ? null
         : new LedgerKeys(values).Hidden is null ? $"model is {values.Model}, and a ledger trains softmax or mlp:UNITS. Set one of them."
         : values.FirstChanged(JobSettings.All.Select(s => s.Key).Except([.. Keys, "layout", "model", .. Allowed.Split(", ")])) is { } odd
-            ? $"{odd} is set, but does not apply to a ledger. {(odd == "batch" ? "Set mini-batch instead" : "Leave it out")}."
+            ? $"{odd} is set, but does not apply to a ledger. {AdviceFor(odd)}."
         : values.Parties > MaxParties ? $"parties is {values.Parties}, and a ledger has {MaxParties} parties at most. Lower parties."
         : values.Garbage > values.Parties ? $"garbage is {values.Garbage}, more than the {values.Parties} parties. Lower it."
         : 3 * values.Liars >= values.Parties && values.Liars > 0
             ? $"liars is {values.Liars} of {values.Parties} parties, and more than two thirds must be honest for any block. Lower liars."
         : new LedgerKeys(values).Objection;
+
+    private static string AdviceFor(string key) =>
+        key switch
+        {
+            "batch" => "Set mini-batch instead",
+            "weight-decay" => "Set l2-penalty instead",
+            _ => "Leave it out",
+        };
 
     /// <summary>The error for ledger keys in a non-ledger job, or null.</summary>
     private static string? ObjectionOfOthers(JobValues values) =>

@@ -11,10 +11,10 @@ const $ = id => document.getElementById(id)
 
 export function drawOrders({ orders }) {
   keyed($('model-list'), orders, o => o.id, o => html('li', { class: 'card' }, html('div', { class: 'head' }, html('h2', {}, html('a', { href: `#/models/${o.id}` })), html('span', { class: 'chip' })), html('p', { class: 'facts' })), (card, o) => {
-    const [state, kind] = orderState[o.stage]
+    const [state, kind] = orderState(o)
     set(card.querySelector('a'), { text: o.title })
     set(card.querySelector('.chip'), { text: state, 'data-kind': kind })
-    set(card.querySelector('.facts'), { text: detailOf(o) })
+    set(card.querySelector('.facts'), { text: [detailOf(o), ...o.stage === 'Asking' ? o.status.notices : []].join(' · ') })
   })
   set($('no-models'), { hidden: orders.length > 0 })
 }
@@ -44,7 +44,7 @@ export async function drawModel({ orders }, id) {
     return
   }
   set($('model-title'), { text: o.sample < 1 ? `${o.title} (trial)` : o.title })
-  set($('model-detail'), { text: `${orderState[o.stage][0]}. ${detailOf(o)}` })
+  set($('model-detail'), { text: `${orderState(o)[0]}. ${detailOf(o)}` })
   set($('model-progress'), { hidden: !['Ordered', 'Training'].includes(o.stage), 'aria-valuemax': o.ofSteps, 'aria-valuenow': o.steps })
   $('model-progress').firstElementChild.style.width = `${100 * o.steps / o.ofSteps}%`
   drawButtons(o)
@@ -56,7 +56,7 @@ export async function drawModel({ orders }, id) {
     set(name, { text: w.name })
     set(part, { text: o.stage === 'Asking' || (o.stage === 'Ended' && o.back === null) ? 'Agreed' : w.trains ? 'Trainer' : 'Validator' })
     set(worth, { text: w.worth === null ? '–' : `${Math.round(100 * w.worth)} %` })
-    set(earned, { text: w.earned === null ? '–' : number(w.earned) })
+    set(earned, { text: w.earned === null || o.status.isRefunded ? '–' : number(w.earned) })
   })
   set($('no-contribution'), { hidden: !o.owners.some(w => w.worth === 0) })
   set($('result'), { hidden: !o.hasModel })
@@ -83,7 +83,8 @@ function drawMoney(o) {
   const soFar = o.status.paidSoFar
   const missed = o.status.best?.off > (o.terms.largestError ?? Infinity) ? ', without a model: it still misses your threshold' : ''
   const [paid, about] =
-    o.back !== null ? [`${units(o.money - o.back)} paid`, `This includes the market’s fee. ${units(o.back)} came back to you.`]
+    o.status.isRefunded ? [`${units(o.money)} refunded`, 'The whole price came back to you. No owner was paid, and the market took no fee.']
+    : o.back !== null ? [`${units(o.money - o.back)} paid`, `This includes the market’s fee. ${units(o.back)} came back to you.`]
     : o.stage === 'Ended' ? ['', 'Nothing was paid.']
     : o.stage === 'Asking' ? ['', `Nothing is paid yet; it may cost ${units(o.money)}.`]
     : soFar === null ? ['', `The contract holds ${units(o.money)}.`]

@@ -67,7 +67,8 @@ async function check() {
 
   const isTyped = $('owners').dataset.typed
   const wanted = isTyped ? parseInt($('owners').value) : OWNERS_PROPOSED
-  const found = await call('POST', 'api/offers/check', { target, columns, owners: wanted }).catch(refusal => ({ refusal }))
+  const steps = parseInt($('train-steps').value)
+  const found = await call('POST', 'api/offers/check', { target, columns, owners: wanted, steps }).catch(refusal => ({ refusal }))
   if (own !== turn) return
   if (found.refusal) return say(found.refusal.message)
   if (!isTyped) $('owners').value = Math.min(found.owners.length, wanted)
@@ -80,7 +81,7 @@ async function check() {
 export function listen() {
   $('catalogue').addEventListener('change', drawColumns)
   $('owners').addEventListener('input', () => { $('owners').dataset.typed = 'yes' })
-  for (const id of ['buy-columns', 'target', 'owners']) $(id).addEventListener('input', check)
+  for (const id of ['buy-columns', 'target', 'owners', 'train-steps']) $(id).addEventListener('input', check)
   for (const id of ['all-features', 'no-features']) {
     $(id).addEventListener('click', () => {
       for (const box of $('buy-columns').querySelectorAll('input')) box.checked = id === 'all-features'

@@ -51,14 +51,14 @@ function termsOf({ terms: t, ...r }) {
 }
 
 function drawRequest(card, r) {
-  const [state, kind] = requestState[r.state]
+  const [state, kind] = r.status.isRefunded ? ['Refunded to the buyer', ''] : requestState[r.state]
   set(card.querySelector('h2'), { text: r.title })
   set(card.querySelector('.chip'), { text: state, 'data-kind': r.state === 'Finished' && r.why ? '' : kind })
   set(card.querySelector('.what'), { text: `${r.buyer} wants to predict “${r.target}” from ${r.columns.join(', ')}.` })
   drawFacts(card.querySelector('.terms'), termsOf(r))
   drawNotes(card.querySelector('.warning'), r.state === 'Finished' ? [] : [r.terms.warning, ...r.status.notices])
   const facts = [
-    r.earned !== null && `You earned ${units(r.earned)}`,
+    r.status.isRefunded ? 'Nobody was paid' : r.earned !== null && `You earned ${units(r.earned)}`,
     r.role && `Your role: ${r.role === 'trains' ? 'trainer' : 'validator'}`,
     r.table && `Your dataset: ${r.table}`,
     r.state === 'InProgress' && `${r.steps} of ${r.ofSteps} steps`,

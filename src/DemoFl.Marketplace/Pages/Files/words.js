@@ -37,7 +37,7 @@ export const requestState = {
 }
 
 /** A buyer's orders. */
-export const orderState = {
+const orderStates = {
   Asking: ['Waiting for owners', 'go'],
   Ordered: ['Owners confirm', 'go'],
   Training: ['In training', 'go'],
@@ -45,3 +45,5 @@ export const orderState = {
   Stopped: ['Stopped', 'bad'],
   Ended: ['Not sold', 'bad'],
 }
+
+export const orderState = order => order.status.isRefunded ? ['Refunded', 'bad'] : orderStates[order.stage]

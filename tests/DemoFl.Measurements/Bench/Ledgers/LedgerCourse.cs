@@ -20,6 +20,9 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
     /// <summary>The learning rate of the first block.</summary>
     public double LearningRate { get; init; } = 0.02;
 
+    /// <summary>How the learning rate changes from block to block.</summary>
+    public LearningRateSchedule RateSchedule { get; init; } = LearningRateSchedule.Sqrt;
+
     /// <summary>L2 clipping norm of an example's gradient.</summary>
     public double Clip { get; init; } = 1;
 
@@ -47,6 +50,7 @@ internal sealed record LedgerCourse(TrainTest Data, int Holders, AggregationRule
             Classes = Data.Train.Classes,
             Clip = Clip,
             LearningRate = LearningRate,
+            RateSchedule = RateSchedule,
             Epsilon = Epsilon,
             Schedule = Schedule,
             Rule = Rule,

@@ -8,20 +8,20 @@ internal sealed class LedgerScheduleSuite : ISuite
 {
     private const int Seeds = 9;
 
-    private static readonly (string Name, int Blocks, bool? Decays)[] Variants =
+    private static readonly (string Name, bool? Decays, LearningRateSchedule Rate)[] Variants =
     [
-        ("per-block", 200, null),
-        ("uniform", 200, false),
-        ("decaying", 200, true),
-        ("decaying-5-blocks", 5, true),
+        ("per-block", null, LearningRateSchedule.Sqrt),
+        ("uniform", false, LearningRateSchedule.Sqrt),
+        ("decaying", true, LearningRateSchedule.EpsilonSquared),
+        ("decaying-sqrt", true, LearningRateSchedule.Sqrt),
     ];
 
-    /// <summary>For each variant, the recorded median of 15 seeds in NumPy.</summary>
+    /// <summary>For each variant, the recorded median error in NumPy.</summary>
     private static readonly (int Epsilon, double[] Errors)[] References =
     [
-        (1, [0.28, 16, 48, 25]),
-        (20, [0.35, 0.99, 38, 2.7]),
-        (60, [0.34, 0.45, 28, 2.4]),
+        (1, [0.28, 16, 2.0, 48]),
+        (20, [0.35, 0.99, 0.8, 38]),
+        (60, [0.34, 0.45, 0.8, 28]),
     ];
 
     public string Name => "ledger-ex";
@@ -32,9 +32,9 @@ internal sealed class LedgerScheduleSuite : ISuite
         List<Row> rows = [];
         foreach (var (epsilon, references) in isQuick ? References[..1] : References)
         {
-            foreach (var ((name, blocks, decays), reference) in Variants.Zip(references))
+            foreach (var ((name, decays, rate), reference) in Variants.Zip(references))
             {
-                double[] errors = Array.ConvertAll(spheres, data => ErrorOf(data, epsilon, isQuick ? 2 : blocks, decays));
+                double[] errors = Array.ConvertAll(spheres, data => ErrorOf(data, epsilon, isQuick ? 2 : 200, decays, rate));
                 rows.Add(Row.Compare($"ledger-ex-{name}-{epsilon}", "%", errors, [.. errors.Select(_ => reference)]));
             }
         }
@@ -42,11 +42,12 @@ internal sealed class LedgerScheduleSuite : ISuite
         return Task.FromResult<IReadOnlyList<Row>>(rows);
     }
 
-    private static double ErrorOf(TrainTest data, double epsilon, int blocks, bool? decays) =>
+    private static double ErrorOf(TrainTest data, double epsilon, int blocks, bool? decays, LearningRateSchedule rate) =>
         new LedgerCourse(data, Holders: 30, new AggregationRule(RuleKind.Nearest, 15), blocks)
         {
             Epsilon = decays is null ? epsilon : 0,
             Schedule = decays is null ? null : new EpsilonSchedule(epsilon, blocks, decays.Value),
+            RateSchedule = rate,
             HasVotes = false,
         }.Error();
 }

@@ -10,7 +10,7 @@ internal static class EncryptedSteps
     public static double Run(PaillierKey key, int owners, int columns, int steps)
     {
         var random = new Random(1);
-        var order = RegressionOrder.Of(columns, steps, columns, labelSize: 10);
+        var order = RegressionOrder.WithRamp(columns, steps, columns, labelSize: 10);
         RegressionOwner[] parties =
         [
             .. Enumerable
@@ -35,7 +35,7 @@ internal static class EncryptedSteps
         {
             var last = model;
             Parallel.For(0, owners, i => answers[i] = parties[i].Answer(last));
-            model = SealedModel.Add(key.Public, answers).GoOn(key.Public, last, before, order.Momentum);
+            model = SealedModel.Add(key.Public, answers).GoOn(key.Public, last, before, order.MomentumAfter(last.Steps));
             before = last;
         }
 

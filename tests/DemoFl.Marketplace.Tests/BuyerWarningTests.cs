@@ -1,0 +1,80 @@
+using System.Net;
+using DemoFl.Market;
+using DemoFl.Marketplace.Members;
+using DemoFl.Marketplace.Pages;
+
+namespace DemoFl.Marketplace.Tests;
+
+/// <summary>A buyer learns before payment that an order will stall or give a poor model.</summary>
+public sealed class BuyerWarningTests
+{
+    [Fact]
+    public async Task Order_BelowAnOwnersLeastPay_TellsOnlyItsBuyerUntilTheOwnerAgrees()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        Member[] owners = [.. market.Owners];
+        var dear = new OwnerRules { LeastPay = 50 * MarketSettings.Unit };
+        await SetRulesAsync(owners[0], dear);
+        await SetRulesAsync(owners[1], dear with { Purposes = ["teaching"] });
+        string sale = await market.OrderAsync(steps: 40, owners: 3);
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.PricedOut > 0));
+        await market.Until(owners[1], m => m.Requests.ContainsKey(sale));
+
+        // A higher price would not win the owner that also excludes the purpose.
+        await owners[1].Owner.ReactAsync(owners[1].Known(sale), default);
+        Assert.Equal(1, (await market.Buyer.Links.Client.SalesAsync(0, default)).Sales.Single().PricedOut);
+        Assert.StartsWith("1 owner declines because its least pay", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
+        Assert.Empty(SaleViews.StatusOf(market.Buyer.Known(sale) with { Facts = market.Buyer.Known(sale).Facts with { Away = null } }, false).Notices);
+
+        await SetRulesAsync(owners[0], new OwnerRules());
+        await owners[0].AgreeAsync(sale, default);
+        await market.Until(market.Buyer, m => m.Known(sale).Facts.Consents.Count == 1);
+        Assert.Empty(await WarningsAsync(market));
+    }
+
+    [Fact]
+    public async Task Order_TooFewSteps_IsWarnedOfInTheFormAndUntilPayment()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        await using var pages = await MemberPages.StartAsync(market.Buyer, IPAddress.Loopback, 0, null, _ => { });
+        using var ana = new PageClient(pages);
+        await ana.SignUpAsync("Ana");
+        Assert.Null(await CheckAsync(20));
+        Assert.StartsWith("Too few steps: this order has 5, and its features usually need 16", await CheckAsync(5), StringComparison.Ordinal);
+
+        string sale = await market.OrderAsync(steps: 20, owners: 3);
+        await market.Until(market.Buyer, m => m.Sales.Any(s => s.Id == sale));
+        Assert.Contains("usually need 34", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
+
+        async Task<string?> CheckAsync(int steps)
+        {
+            var order = new OrderCheckRequest(DiabetesTable.Target, ["bmi"], Steps: steps);
+            return (string?)(await ana.CallAsync("POST", "offers/check", order))["warning"];
+        }
+    }
+
+    [Fact]
+    public async Task Order_WithAnOwnerOfRelease3_KeepsConstantMomentumAndNeedsMoreSteps()
+    {
+        await using var market = await TriedMarket.OpenAsync(clinics: 3);
+        string ramped = await market.OrderAsync(steps: 40, owners: 3);
+        var old = market.Owners.First();
+        await old.Links.Client.ShareAsync(old.Tables.Single().Shown() with { Protocol = 2 }, default);
+        string constant = await market.OrderAsync(steps: 40, owners: 3);
+        await market.Until(market.Buyer, m => m.Sales.Count() == 2);
+
+        Assert.Equal([true, false], new[] { ramped, constant }.Select(sale => market.Buyer.Known(sale).Request.RampsMomentum));
+        Assert.Equal(constant, Assert.Single((await old.Links.Client.SalesAsync(0, default)).SeenWith(protocol: 2).Sales).Id);
+        Assert.Contains("usually need 70", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
+
+        var columns = market.Buyer.Known(ramped).Columns;
+        var current = new OfferedColumns((await market.Buyer.OthersAsync(default)).Select(table => table with { Protocol = 3 }));
+        Assert.False(current.AllowsRamp(columns, market.Buyer.Links.Client.Facts! with { ServerProtocol = 0 }));
+    }
+
+    private static Task SetRulesAsync(Member owner, OwnerRules rules) =>
+        owner.Owner.ShareAsync(owner.Tables.Single() with { Rules = rules }, rows: null, default);
+
+    private static async Task<string[]> WarningsAsync(TriedMarket market) =>
+        [.. (await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.SelectMany(order => order.Status.Notices)];
+}
