@@ -29,7 +29,7 @@ public sealed class ConvergenceTests(MarketKey made) : IClassFixture<MarketKey>
         var owners = Owners(features: 1, correlation: 0, noise: 0.003);
         using var sale = await TriedSale.OpenAsync(made.Key, DiabetesOwners.Request(DiabetesOwners.Columns("bmi"), steps: 20), owners);
         await sale.RunAsync();
-        double[] sold = sale.Buyer.Open(sale.Progress.Sold[0]);
+        double[] sold = [.. sale.Buyer.Open(sale.Progress.Sold[0])];
         var trainers = owners[..2];
 
         Assert.InRange(Rmse(trainers, sold) / Rmse(trainers, LeastSquares(trainers)), 1 - 1e-9, 1.01);

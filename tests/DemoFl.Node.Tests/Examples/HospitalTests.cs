@@ -2,7 +2,7 @@ namespace DemoFl.Node.Tests.Examples;
 
 public sealed class HospitalTests : FolderTests
 {
-    private const string Data = "generated:train=60,test=30";
+    private const string Data = "generated:train=600,test=200";
 
     [Fact]
     public async Task TakePart_ThreeOfThem_TrainTogether()
