@@ -15,6 +15,18 @@ public sealed class PagesTests(Chromium chromium)
 {
     private const string Password = "a long password";
 
+    /// <summary>Returns the text of the first order's page as it would be after a refund, and restores the page.</summary>
+    private const string DrawAsRefunded = """
+        async () => {
+          const { drawModel } = await import(new URL('buyer.js', document.querySelector('script[type=module]').src))
+          const [order] = (await (await fetch('api/state')).json()).orders
+          drawModel({ orders: [{ ...order, stage: 'Ended', back: order.money, status: { ...order.status, isRefunded: true } }] }, order.id)
+          const text = document.getElementById('model').innerText
+          drawModel({ orders: [order] }, order.id)
+          return text
+        }
+        """;
+
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("DEMOFL_SCREENSHOTS");
 
     [BrowserFact]
@@ -56,6 +68,7 @@ public sealed class PagesTests(Chromium chromium)
         await buyer.Page.GetByLabel("What is it for?").FillAsync("Research on early treatment");
         await buyer.Page.Locator("#buy-form").GetByText("More", new() { Exact = true }).ClickAsync();
         await buyer.Page.GetByLabel("Steps to train").FillAsync("3");
+        await SaysAsync(buyer.Page.Locator("#buy-warning"), "Too few steps: this order has 3");
         await buyer.Page.GetByLabel("Minimum reward").FillAsync("30");
         await buyer.Page.GetByLabel("Only a trial").CheckAsync();
         await ShootAsync(buyer, "buy");
@@ -63,6 +76,7 @@ public sealed class PagesTests(Chromium chromium)
         await SaysAsync(buyer.Heading, "How it goes on <b>quickly</b>");
         await SaysAsync(buyer.Page.Locator("#model-detail"), "0 of 3 owners agreed");
         await ShootAsync(buyer, "asked");
+        Assert.Matches(@"(?s)Refunded\..*5 units refunded", await buyer.Page.EvaluateAsync<string>(DrawAsRefunded));
 
         // The owner reviews the request and agrees.
         await owner.Page.GetByRole(AriaRole.Link, new() { Name = "Requests" }).ClickAsync();

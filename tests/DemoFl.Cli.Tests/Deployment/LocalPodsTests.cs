@@ -33,6 +33,11 @@ public sealed class LocalPodsTests : FolderTests
         {
             string round = await log.LineAsync(l => l.StartsWith("{\"event\":\"round\"", StringComparison.Ordinal));
             Assert.Equal(5, JsonNode.Parse(round)!["intersection"]!.GetValue<int>());
+            if (name == "local")
+            {
+                // Only this overlay trains for more than one round here.
+                await log.LineAsync(l => l.StartsWith("{\"event\":\"round\"", StringComparison.Ordinal) && (double?)JsonNode.Parse(l)!["accuracy"] > 0.6);
+            }
         }
 
         var pages = new UriBuilder(listening.Text("pages")) { Host = "127.0.0.1" }.Uri;

@@ -40,7 +40,7 @@ function rulesFields(rules) {
   const words = input => input.value.split(',').map(word => word.trim()).filter(Boolean)
   return {
     parts: [
-      field(`Least pay for a completed training, in ${currency}`, pay),
+      field(`Least pay for a completed training, in ${currency}; a buyer is told if its price is too low`, pay),
       field('Purposes: keywords, one of which must appear; empty for any', purposes),
       field('Buyers, by their accounts; empty for any', buyers), html('label', { class: 'check' }, asks, 'Ask me each time, and not only at a buyer’s first order'),
     ],
