@@ -38,7 +38,10 @@ public sealed class ConvergenceTests(MarketKey made) : IClassFixture<MarketKey>
         double rate = 1.75 / sale.Sale.Consents.Values.Max(c => c.RowSize);
         double[] expected = Descend(trainers, 20, rate, k => Math.Floor(256.0 * k / (k + 14)) / 256).Last();
         Assert.All(expected.Zip(sold), pair => Assert.Equal(pair.First, pair.Second, 1e-7));
-        Assert.Equal((rate, 0, 17 / 256.0), (sale.Sale.Order.StepLength, sale.Sale.Order.MomentumAfter(0), sale.Sale.Order.MomentumAfter(1)));
+        Assert.Equal(
+            (rate, 0, 17 / 256.0),
+            (sale.Sale.Order.StepLength, sale.Sale.Order.MomentumAfter(0), sale.Sale.Order.MomentumAfter(1))
+        );
     }
 
     private static PreparedRows[] Owners(int features, double correlation, double noise)
@@ -68,7 +71,10 @@ public sealed class ConvergenceTests(MarketKey made) : IClassFixture<MarketKey>
             before = weights;
         for (int k = 0; k < steps; k++)
         {
-            double[] next = [.. weights.Select((w, i) => w - (rate * (Dot(weights, system[i]) - system[i][^1])) + (momentum(k) * (w - before[i])))];
+            double[] next =
+            [
+                .. weights.Select((w, i) => w - (rate * (Dot(weights, system[i]) - system[i][^1])) + (momentum(k) * (w - before[i]))),
+            ];
             (weights, before) = (next, weights);
             yield return weights;
         }

@@ -24,7 +24,9 @@ public sealed class BuyerWarningTests
         await owners[1].Owner.ReactAsync(owners[1].Known(sale), default);
         Assert.Equal(1, (await market.Buyer.Links.Client.SalesAsync(0, default)).Sales.Single().PricedOut);
         Assert.StartsWith("1 owner declines because its least pay", Assert.Single(await WarningsAsync(market)), StringComparison.Ordinal);
-        Assert.Empty(SaleViews.StatusOf(market.Buyer.Known(sale) with { Facts = market.Buyer.Known(sale).Facts with { Away = null } }, false).Notices);
+        Assert.Empty(
+            SaleViews.StatusOf(market.Buyer.Known(sale) with { Facts = market.Buyer.Known(sale).Facts with { Away = null } }, false).Notices
+        );
 
         await SetRulesAsync(owners[0], new OwnerRules());
         await owners[0].AgreeAsync(sale, default);
@@ -40,7 +42,11 @@ public sealed class BuyerWarningTests
         using var ana = new PageClient(pages);
         await ana.SignUpAsync("Ana");
         Assert.Null(await CheckAsync(20));
-        Assert.StartsWith("Too few steps: this order has 5, and its features usually need 16", await CheckAsync(5), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Too few steps: this order has 5, and its features usually need 16",
+            await CheckAsync(5),
+            StringComparison.Ordinal
+        );
 
         string sale = await market.OrderAsync(steps: 20, owners: 3);
         await market.Until(market.Buyer, m => m.Sales.Any(s => s.Id == sale));

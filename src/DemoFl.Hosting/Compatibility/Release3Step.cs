@@ -4,7 +4,7 @@ using DemoFl.Ledger;
 namespace DemoFl.Hosting.Ledgers;
 
 /// <summary>
-/// Release 3 used the schedule <c>sqrt</c> for a decaying epsilon too. Its stored ledgers, and those with one of its peers, keep that step.
+/// Release 3 used the schedule <c>sqrt</c> for a decaying epsilon too. Its stored ledgers, and those with its peers, keep that step.
 /// </summary>
 internal static class Release3Step
 {

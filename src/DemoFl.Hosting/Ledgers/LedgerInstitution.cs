@@ -71,7 +71,10 @@ internal sealed record LedgerInstitution
             Reaches = json ? null : reached => output.WriteLine($"{reached.Count} of {holders.Length - 1} others are reachable"),
         };
         const string Waiting = "Waiting for every peer, to agree on lr-schedule. To begin without one, set that key at all institutions.";
-        if (await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, Waiting), ConsoleLog.At(level), stop) is not { } terms)
+        if (
+            await StepAgreement.ChooseAsync(settings, (at, pages) => Announce(at, pages, Waiting), ConsoleLog.At(level), stop)
+            is not { } terms
+        )
         {
             return ExitCode.Interrupted;
         }

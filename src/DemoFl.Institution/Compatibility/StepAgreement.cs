@@ -11,9 +11,9 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Institution.Ledgers;
 
 /// <summary>
-/// Chooses between a job's terms and the <see cref="LedgerMemberSettings.EarlierTerms"/> that release 3 derives from it. All peers greet
-/// with the earlier terms and announce their choice in their heartbeats. The choice precedes the first gradient, because starting again
-/// under other terms would spend that gradient's epsilon twice.
+/// Chooses between a job's terms and the <see cref="LedgerMemberSettings.EarlierTerms"/> that release 3 derives from it. All peers
+/// greet with the earlier terms and announce their choice in their heartbeats. The choice precedes the first gradient, because starting
+/// again under other terms would spend that gradient's epsilon twice.
 /// </summary>
 internal static class StepAgreement
 {
@@ -90,6 +90,7 @@ internal static class StepAgreement
     {
         protected override ValueTask TakeAsync(NodeId caller, Word word) => ValueTask.CompletedTask;
 
-        protected override Task<ModelSnapshot?> FindAsync(NodeId caller, ParametersRequest request) => Task.FromResult<ModelSnapshot?>(null);
+        protected override Task<ModelSnapshot?> FindAsync(NodeId caller, ParametersRequest request) =>
+            Task.FromResult<ModelSnapshot?>(null);
     }
 }

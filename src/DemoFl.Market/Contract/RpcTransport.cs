@@ -17,7 +17,7 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
 {
     private const int Attempts = 3;
 
-    /// <summary>Parse error, invalid request, unknown method and invalid parameters (JSON-RPC 2.0); unsupported method and version.</summary>
+    /// <summary>JSON-RPC's codes for a malformed call or an unknown method, and Ethereum's for an unsupported one.</summary>
     private static readonly string[] PermanentCodes = ["-32700", "-32600", "-32601", "-32602", "-32004", "-32006"];
 
     /// <summary>Permanent errors that clients report under a general code.</summary>

@@ -34,7 +34,7 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
 
     private const double DefaultMomentum = 205.0 / (1 << MomentumBits);
 
-    /// <summary>With a ramp, oscillations shrink like steps^(-Friction / 2). Nesterov's method has 3, which heavy ball does not damp.</summary>
+    /// <summary>With a ramp, oscillations shrink like steps^(-Friction / 2). More friction slows correlated features.</summary>
     private const int Friction = 14;
 
     /// <summary>A ramp's learning rate times the eigenvalue bound. It makes up for the friction, and is stable below 2.</summary>
@@ -97,7 +97,8 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
 
         // With a stable learning rate, only the label term grows the weight norm. Momentum multiplies the bound by at most Steps.
         double longest =
-            ((largestFirst * Math.Sqrt(Columns)) + (Steps * StepLength * Math.Sqrt(RowSize) * LabelSize)) * (MomentumAfter(Steps) > 0 ? Steps : 1);
+            ((largestFirst * Math.Sqrt(Columns)) + (Steps * StepLength * Math.Sqrt(RowSize) * LabelSize))
+            * (MomentumAfter(Steps) > 0 ? Steps : 1);
         long bits = BitsAfter(Steps) + Math.Max((long)Math.Ceiling(Math.Log2(longest + 1)), RowBits + ErrorBits + MaskBits) + 2;
         if (bits > key.N.GetBitLength())
         {

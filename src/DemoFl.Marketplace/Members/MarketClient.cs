@@ -76,7 +76,8 @@ internal sealed class MarketClient(HttpClient web, Uri market, AccountKey key, T
     public Task AgreeAsync(string sale, SignedText consent, CancellationToken stop) =>
         CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/consents", consent, MarketplaceJson.Default.SignedText, stop);
 
-    public Task ReportPricedOutAsync(string sale, CancellationToken stop) => CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/priced-out", stop);
+    public Task ReportPricedOutAsync(string sale, CancellationToken stop) =>
+        CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/priced-out", stop);
 
     public Task OrderAsync(string sale, OrderedSale ordered, CancellationToken stop) =>
         CallAsync(HttpMethod.Post, $"/v1/sales/{sale}/order", ordered, MarketplaceJson.Default.OrderedSale, stop);

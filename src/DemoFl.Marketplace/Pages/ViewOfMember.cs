@@ -180,7 +180,8 @@ internal sealed class ViewOfMember(Member member)
     private async Task<StatusView> StatusAsync(KnownSale sale, CancellationToken stop) =>
         StatusOf(sale, isBuyer: sale.Request.Buyer == member.Account) with
         {
-            IsRefunded = sale.Facts.Stage == SaleStage.Ended && await EarnedAsync(sale, sale.Request.Buyer, stop) == Units(sale.Request.Money),
+            IsRefunded =
+                sale.Facts.Stage == SaleStage.Ended && await EarnedAsync(sale, sale.Request.Buyer, stop) == Units(sale.Request.Money),
         };
 
     private async Task<IReadOnlyList<OwnerView>> OwnersAsync(KnownSale sale, CancellationToken stop)

@@ -15,7 +15,7 @@ internal sealed class MarketService : IAsyncDisposable
     private readonly TimeProvider _clock;
     private readonly SaleRunner _runner;
 
-    /// <summary>The owners behind <see cref="SaleFacts.PricedOut"/>, guarded by each sale's lock. They report again after a restart.</summary>
+    /// <summary>The owners behind <see cref="SaleFacts.PricedOut"/>, guarded by each sale's lock. Not persisted.</summary>
     private readonly ConcurrentDictionary<string, HashSet<Account>> _pricedOut = [];
 
     private MarketService(MarketSettings settings, TimeProvider clock, MarketChain chain, MarketRoster? roster, ILogger<MarketService> log)
@@ -114,8 +114,7 @@ internal sealed class MarketService : IAsyncDisposable
     }
 
     /// <summary>Counts an owner that declines an open request because of its least pay.</summary>
-    public void PriceOut(Account owner, string sale) =>
-        Sales.Change(sale, facts =>
+    public void PriceOut(Account owner, string sale) => Sales.Change(sale, facts =>
         {
             if (facts.Stage != SaleStage.Asking || facts.IsClosed || Members.Tables.All(t => t.Owner != owner))
             {

@@ -36,7 +36,8 @@ public sealed class LocalPodsTests : FolderTests
             if (name == "local")
             {
                 // Only this overlay trains for more than one round here.
-                await log.LineAsync(l => l.StartsWith("{\"event\":\"round\"", StringComparison.Ordinal) && (double?)JsonNode.Parse(l)!["accuracy"] > 0.6);
+                await log.LineAsync(l =>
+                    l.StartsWith("{\"event\":\"round\"", StringComparison.Ordinal) && (double?)JsonNode.Parse(l)!["accuracy"] > 0.6);
             }
         }
 

@@ -70,7 +70,12 @@ internal sealed class LedgerCircle : IAsyncDisposable
             var wanted = settings.Terms with { RateSchedule = LearningRateSchedule.EpsilonSquared };
             settings = settings with { Terms = wanted, EarlierTerms = settings.Terms };
             using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-            var chosen = await StepAgreement.ChooseAsync(settings, (at, _) => Streets.Lead(member, at.Port), _log.Configure, patience.Token);
+            var chosen = await StepAgreement.ChooseAsync(
+                settings,
+                (at, _) => Streets.Lead(member, at.Port),
+                _log.Configure,
+                patience.Token
+            );
             settings = settings with { Terms = chosen ?? throw new TimeoutException("The peers did not agree on a step.") };
         }
 

@@ -91,7 +91,8 @@ internal sealed partial class LedgerKeys(JobValues job)
             Penalty,
         ];
 
-    public LearningRateSchedule RateSchedule => NamedRateSchedule ?? (Decays ? LearningRateSchedule.EpsilonSquared : LearningRateSchedule.Sqrt);
+    public LearningRateSchedule RateSchedule =>
+        NamedRateSchedule ?? (Decays ? LearningRateSchedule.EpsilonSquared : LearningRateSchedule.Sqrt);
 
     /// <summary>Null if the job leaves the choice to the ledger.</summary>
     public LearningRateSchedule? NamedRateSchedule => LearningRateSchedule.Parse(job.TextOf(RateKey) ?? Automatic);
