@@ -4,6 +4,7 @@ using System.CommandLine.Parsing;
 using DemoFl.Cli.Commands;
 using DemoFl.Cli.Commands.Job;
 using DemoFl.Cli.Commands.Market;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Help;
 using DemoFl.Node;
 using DemoFl.Node.Connections;
@@ -25,7 +26,7 @@ internal static class CommandLine
     {
         try
         {
-            var parsed = Parse(args);
+            var parsed = ConfigFile.Apply(args, Parse);
             if (parsed.Errors.Count > 0)
             {
                 return Fail($"{string.Join(Environment.NewLine, parsed.Errors.Select(e => e.Message))}{Environment.NewLine}See {Path(parsed.CommandResult)} --help.", ExitCode.Usage);
@@ -92,7 +93,7 @@ internal static class CommandLine
     private static Command[] AllCommands() =>
     [
         DemoCommand.Create(), RunCommand.Create(), ServerCommand.Create(), NodeCommand.Create(), ApproveCommand.Create(), InstitutionCommand.Create(),
-        StatusCommand.Create(),
+        StatusCommand.Create(), ProfileCommand.Create(), ConfigCommand.Create(),
         HealthCommand.Create(), JobCommand.Create(), PlotCommand.Create(), PlanCommand.Create(), DataCommand.Create(), StatsCommand.Create(), PrivacyCommand.Create(), ModelCommand.Create(), BackupCommand.Create(), KeysCommand.Create(),
         TokenCommand.Create(), AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
     ];

@@ -70,8 +70,11 @@ public sealed partial class DocumentTests
     [MemberData(nameof(Documents))]
     public void Document_EveryCommandLine_IsOneOfTheProgram(string document) =>
         Assert.All(CommandsOf(document), line =>
-            Assert.Empty(CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"'))]).Errors.Select(e => e.Message))
-        );
+        {
+            var errors = CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"'))]).Errors.Select(e => e.Message);
+            bool hasFile = line.Contains("--config", StringComparison.Ordinal);
+            Assert.Empty(errors.Where(error => !(hasFile && error.EndsWith("is required.", StringComparison.Ordinal))));
+        });
 
     [Theory]
     [InlineData("docs/start", 6)]

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Node.Connections;
 
@@ -8,7 +9,7 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl health</c>: a server's health in one exit code, for probes that run a program.</summary>
 internal static class HealthCommand
 {
-    private static readonly Option<Uri> Server = SharedOptions.Server(required: false);
+    private static readonly Option<Uri[]> Servers = SharedOptions.Servers(required: false);
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
     private static readonly Option<string> Service = new("--service")
     {
@@ -26,11 +27,12 @@ internal static class HealthCommand
     {
         var command = new Command("health", """
             Probe a server's liveness or readiness. Exit code 0: healthy; 1: unhealthy, or no answer within 5 s.
+            Of several servers, one healthy server suffices.
 
             Examples:
               demofl health --server http://127.0.0.1:7070
               demofl health --server https://fl.example:7070 --tls-ca ca.crt --service ready
-            """) { Server, Proxy, Service, TlsAuthority, Json };
+            """) { new ProfileOption(), Servers, Proxy, Service, TlsAuthority, Json };
         Tls.AddTo(command);
         command.SetAction((parsed, cancellation) => RunAsync(parsed, cancellation));
         return command;
@@ -39,12 +41,16 @@ internal static class HealthCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
         var authority = parsed.GetValue(TlsAuthority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
-        var server = parsed.GetValue(Server)!;
         using var own = Tls.Files(parsed)?.LoadChain();
-        using var connection = new ServerConnection(server, tlsAuthority: null) { Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)! };
+        var probes = Array.ConvertAll(parsed.GetValue(Servers)!, async server =>
+        {
+            using var connection = new ServerConnection(server, null) { Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)! };
+            return await ServerContact.IsServingAsync(connection, server, parsed.GetValue(Service)!, cancellation);
+        });
         try
         {
-            bool serving = await ServerContact.IsServingAsync(connection, server, parsed.GetValue(Service)!, cancellation);
+            await ((Task)Task.WhenAll(probes)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            bool serving = probes.Any(probe => probe is { IsCompletedSuccessfully: true, Result: true }) || await probes[0];
             Facts.Write(parsed, Json, new JsonObject { ["healthy"] = serving }, output => output.WriteLine(serving ? "yes" : "no"));
             return serving ? ExitCode.Success : ExitCode.Failed;
         }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Hosting.Nodes;
@@ -48,6 +49,7 @@ internal static class InstitutionCommand
         DefaultValueFactory = _ => SmallestCount.Usual,
     };
 
+    private static readonly ConfigOption Config = new();
     private static readonly OwnData Data = new();
 
     public static Command Create()
@@ -65,6 +67,7 @@ internal static class InstitutionCommand
             JobPath, Set, Peers, Proxy, Name, Keys, Listen, Port, HttpPort, Folder, MinLeaders, MinKMin, BeginWithMajority, Stay, KeepCheckpoints, Metrics, Json, Level, ExitWithInput, AllowLedger,
             Allow, MinRows,
         };
+        command.Options.Insert(0, Config);
         Data.AddTo(command);
         NodeOwner.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -82,7 +85,7 @@ internal static class InstitutionCommand
             return await RunAsync(ledger, peers, name, (address, port), stay, parsed);
         }
 
-        string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", name));
+        string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
         var values = JobAmong(peers, parsed);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, Data.Read(parsed));
         var handlers = HandlersFor(values, owner, parsed);
@@ -174,7 +177,7 @@ internal static class InstitutionCommand
             throw new CliException(objection);
         }
 
-        string folder = parsed.GetValue(Folder)?.FullName ?? Path.GetFullPath(Path.Combine("runs", name));
+        string folder = parsed.GetValue(Folder)?.FullName ?? Config.Resolve(parsed, Path.Combine("runs", name));
         job = StoredJob.ForLedger(folder, job);
         var source = Data.Read(parsed).SourceFor(owner)
             ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");

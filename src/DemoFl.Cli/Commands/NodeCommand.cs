@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
@@ -66,7 +67,7 @@ internal static class NodeCommand
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
 
-    private static readonly Option<string[]> Dataset = new("--dataset")
+    private static readonly Option<string[]> Dataset = new PathOption<string[]>("--dataset", ValuePaths.NamedData)
     {
         HelpName = "NAME=DATA",
         Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS.",
@@ -96,6 +97,7 @@ internal static class NodeCommand
             Join a federation as a party and train on local data. The node may also be elected as a leader.
 
             Examples:
+              demofl node --config node.yaml
               demofl node --server https://fl.example:7070 --name alice --data patients.csv --roster roster.txt --tls-ca ca.crt
               demofl node --server http://127.0.0.1:7070 --name lab --count 10 --data mnist:data/mnist --parts 10
               demofl node --server https://fl.example:7070 --name bob --trainer unix:/run/user/1000/bob.sock
@@ -109,6 +111,7 @@ internal static class NodeCommand
             Insecure, Metrics, Json, Level, ExitWithInput,
             Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable, Dither, Beside,
         };
+        command.Options.Insert(0, new ConfigOption());
         Data.AddTo(command);
         Trust.AddTo(command);
         NodeOwner.AddTo(command);

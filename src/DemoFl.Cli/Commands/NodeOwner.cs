@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 
@@ -22,7 +23,7 @@ internal static class NodeOwner
         Description = "Folder for the node log, approvals, models, and the disclosure logs of read-only data. Default: that of --keys.",
     };
 
-    private static readonly Option<string?> OnRequest = new("--on-request")
+    private static readonly Option<string?> OnRequest = new PathOption<string?>("--on-request", ValuePaths.Program)
     {
         HelpName = "PROGRAM",
         Description =

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Processes;
 using DemoFl.Jobs;
 using DemoFl.Relay.Cluster;
@@ -36,6 +37,7 @@ internal static class ServerCommand
             Run the server of a federation: the relay, the coordinator and its journal.
 
             Examples:
+              demofl server --config server.yaml
               demofl server job.yaml --port 7070 --roster roster.txt --tls-cert server-tls.crt --tls-key server-tls.key
               demofl server job.yaml --tls-cert server-tls.crt --tls-key server-tls.key --federation-key ca.crt --tls-client-ca ca.crt
               demofl server job.yaml --folder runs/today --resume
@@ -44,7 +46,7 @@ internal static class ServerCommand
               demofl server --service --cluster servers.yaml --key server-1.key --admin-token-file operators.token --roster roster.txt
             """)
         {
-            JobPath, Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll, LocalRun,
+            JobPath, new ConfigOption(), Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll, LocalRun,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));

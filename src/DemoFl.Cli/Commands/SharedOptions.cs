@@ -33,22 +33,6 @@ internal static class SharedOptions
         DefaultValueFactory = _ => [],
     };
 
-    /// <summary>A server's address; this machine's default port where it is not required.</summary>
-    public static Option<Uri> Server(bool required)
-    {
-        var option = new Option<Uri>("--server")
-        {
-            Description = "Server URL: https://, or http:// on this machine.", Required = required,
-            CustomParser = result => AddressIn(result.Tokens[0].Value, result.Tokens[0].Value, result),
-        };
-        if (!required)
-        {
-            option.DefaultValueFactory = _ => Default;
-        }
-
-        return option;
-    }
-
     /// <summary>One server, or all that hold a run together; this machine's default port where none is required.</summary>
     public static Option<Uri[]> Servers(bool required)
     {

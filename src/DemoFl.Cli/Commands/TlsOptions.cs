@@ -10,6 +10,8 @@ internal sealed class TlsOptions(string description)
     private readonly Option<FileInfo?> _certificate = new("--tls-cert") { Description = description };
     private readonly Option<FileInfo?> _key = new("--tls-key") { Description = "Private key (PEM) for --tls-cert. Default: read from the certificate file." };
 
+    public IEnumerable<Option> Options => [_certificate, _key];
+
     public void AddTo(Command command)
     {
         command.Options.Add(_certificate);

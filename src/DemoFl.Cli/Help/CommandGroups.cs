@@ -9,8 +9,8 @@ internal static class CommandGroups
     [
         ("Try it on one machine", ["demo", "run", "doctor"]),
         ("Data and results", ["data", "stats", "model", "plot"]),
-        ("Run a federation", ["keys", "server", "node", "institution", "job", "approve"]),
-        ("Operate", ["status", "health", "token", "backup", "audit"]),
+        ("Run a federation", ["kit", "keys", "config", "server", "node", "institution", "job", "approve"]),
+        ("Operate", ["status", "health", "profile", "token", "backup", "audit"]),
         ("Plan and assess", ["plan", "privacy", "attack"]),
         ("Ledger and market", ["ledger", "market"]),
     ];

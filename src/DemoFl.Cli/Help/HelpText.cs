@@ -55,7 +55,7 @@ internal static class HelpText
             : option.Name.Split('-')[^1].ToUpperInvariant();
     }
 
-    private static string Explain(Option option)
+    public static string Explain(Option option)
     {
         string text = option.Description ?? "";
         string[] choices = ChoicesOf(option);
@@ -73,7 +73,7 @@ internal static class HelpText
             );
     }
 
-    private static string[] ChoicesOf(Option option) =>
+    public static string[] ChoicesOf(Option option) =>
         option.ValueType == typeof(bool) ? []
         : option.ValueType.IsEnum ? [.. Enum.GetValues(option.ValueType).Cast<object>().Select(Show)]
         : [.. option.GetCompletions(CompletionContext.Empty).Select(item => item.Label.ToLowerInvariant())];

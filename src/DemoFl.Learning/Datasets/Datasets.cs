@@ -185,12 +185,29 @@ public static class Datasets
         return new CsvSet(path, options);
     }
 
-    // A path may have commas; options are the last pieces that have an equals sign.
+    /// <summary>The specification with its path, and that of its mapping, resolved against a folder.</summary>
+    internal static string Resolve(string spec, string folder)
+    {
+        if (Canonical(spec).Split(':', 2) is not [("csv" or "mnist" or "cifar10") and var kind, not "" and var rest]) return spec;
+        var (path, options) = Pieces(rest);
+        var resolved = options.Select(o => o.Split('=', 2) is ["mapping", not "" and var file] ? $"mapping={Full(file)}" : o);
+        return string.Join(',', resolved.Prepend($"{kind}:{Full(path)}"));
+
+        string Full(string relative) => Path.GetFullPath(HomePath.Expand(relative), folder);
+    }
+
     private static (string Path, SpecOptions Options) PathAndOptions(string spec, string rest)
+    {
+        var (path, options) = Pieces(rest);
+        return (HomePath.Expand(path), new SpecOptions(spec, options));
+    }
+
+    // A path may have commas; options are the last pieces that have an equals sign.
+    private static (string Path, string[] Options) Pieces(string rest)
     {
         var pieces = rest.Split(',');
         var first = pieces.Length;
         while (first > 1 && pieces[first - 1].Contains('=')) first--;
-        return (HomePath.Expand(string.Join(',', pieces[..first])), new SpecOptions(spec, pieces[first..]));
+        return (string.Join(',', pieces[..first]), pieces[first..]);
     }
 }

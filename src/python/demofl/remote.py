@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import datetime
 import math
+import os
 import time
 from typing import Any, Dict, Generator, Iterator, List, Optional, Sequence, Union
 
@@ -18,18 +19,25 @@ from .results import Result, Table, _table
 
 
 def connect(
-    server: Union[str, Sequence[str]] = "http://127.0.0.1:7070", *, token: Optional[str] = None, token_file: Optional[PathLike] = None,
+    server: Union[str, Sequence[str], None] = None, *, token: Optional[str] = None, token_file: Optional[PathLike] = None,
     tls_ca: Optional[PathLike] = None, tls_cert: Optional[PathLike] = None, tls_key: Optional[PathLike] = None, proxy: Optional[str] = None,
+    profile: Optional[str] = None,
 ) -> Service:
     """Connects to a service, or to all servers of a cluster. Raises :class:`Error` if it is unreachable or rejects the token.
 
     The arguments are the options of ``demofl job``. ``token`` is the token itself; it never appears on a command line.
+    Without ``server`` or ``profile``, it uses ``DEMOFL_PROFILE``, or else the default profile, or else ``http://127.0.0.1:7070``.
     """
     if token is not None and token_file is not None:
         raise ValueError("give token= or token_file=, not both")
     files = {"token_file": token_file, "tls_ca": tls_ca, "tls_cert": tls_cert, "tls_key": tls_key}
     paths = {name: _settings.path_of(path) for name, path in files.items() if path is not None}
-    service = Service(_Client({"server": server, "proxy": proxy, **paths}, token))
+    if server is None and profile is None:
+        # Chosen once, so that a later change of the default cannot send this service's calls to another federation.
+        profile = os.environ.get("DEMOFL_PROFILE") or next((p["name"] for p in ask("profile", "list")[0]["profiles"] if p["default"]), None)
+    if server is None and profile is None:
+        server = "http://127.0.0.1:7070"
+    service = Service(_Client({"server": server, "profile": profile, "proxy": proxy, **paths}, token))
     service._client.ask("job", "list")
     return service
 
@@ -107,7 +115,7 @@ class Service:
         return submitted.wait(folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout)
 
     def __repr__(self) -> str:
-        return f"<demofl.Service {self._client.options['server']}>"
+        return f"<demofl.Service {self._client.options['server'] or self._client.options['profile']}>"
 
 
 class RemoteJob:

@@ -31,7 +31,7 @@ internal sealed class QueryOptions(string task)
     };
     private readonly ServerOptions _server = new();
 
-    private OperatorOptions Service => field ??= new(_server.Tls);
+    private OperatorOptions Service => field ??= new(_server);
 
     public void AddTo(Command command)
     {

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Node.Connections;
 using DemoFl.V1;
@@ -21,6 +22,7 @@ internal sealed class OperatorOptions
     private const string OwnToken = "runs/server/admin.token";
 
     private readonly bool _sharesTls;
+    private readonly ProfileOption _profile = new();
     private readonly Option<Uri[]> _servers = SharedOptions.Servers(required: false);
     private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
     private readonly Option<FileInfo?> _authority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
@@ -30,18 +32,21 @@ internal sealed class OperatorOptions
         Description = $"File with your access token or the admin token. Default for a local server: {OwnToken}.",
     };
 
-    /// <param name="tls">The certificate options of a command that also runs a server; null to add a client's.</param>
-    public OperatorOptions(TlsOptions? tls = null)
+    /// <param name="own">The options of a command that can also run a server, whose certificate options are shared.</param>
+    public OperatorOptions(ServerOptions? own = null)
     {
-        if (tls is not null)
+        if (own is not null)
         {
-            (_tls, _sharesTls, _servers.DefaultValueFactory) = (tls, true, null);
+            (_tls, _sharesTls, _servers.DefaultValueFactory, _profile.Serving) = (own.Tls, true, null, own.ServingOptions);
             _servers.Description = "Submit to this service and wait for the result, instead of starting a server. For a cluster: URL,URL,URL.";
         }
     }
 
     /// <summary>The options that apply only with <c>--server</c>.</summary>
     public IEnumerable<Option> ClientOptions => [_proxy, _authority, _token];
+
+    /// <summary>The options that a profile may hold.</summary>
+    public IEnumerable<Option> Connection => [_servers, .. ClientOptions, .. _tls.Options];
 
     public bool HasServer(ParseResult parsed) => parsed.GetValue(_servers) is { Length: > 0 };
 
@@ -55,6 +60,7 @@ internal sealed class OperatorOptions
 
     public void AddTo(Command command)
     {
+        command.Add(_profile);
         command.Add(_servers);
         command.Add(_proxy);
         command.Add(_authority);

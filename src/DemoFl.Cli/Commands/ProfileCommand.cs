@@ -1,0 +1,89 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl profile</c>: creates, selects and lists the user's client profiles.</summary>
+internal static class ProfileCommand
+{
+    private static readonly Argument<string> Name = new("NAME") { Description = "The profile's name." };
+    private static readonly Option<bool> Json = Facts.JsonOption();
+
+    public static Command Create()
+    {
+        var set = With(new("set", "Create or replace a profile. The first one becomes the default.") { Name }, Set);
+        foreach (var option in new OperatorOptions().Connection)
+        {
+            set.Add(option);
+        }
+
+        return new Command(
+            "profile",
+            """
+            Manage named sets of connection options, so that client commands need no flags. `demofl kit install` creates one too.
+
+            Examples:
+              demofl profile set study --server https://fl.example:7070 --tls-ca ca.crt --token-file ada.token
+              demofl profile use study
+              demofl profile list
+            """
+        )
+        {
+            set,
+            With(new("use", "Make a profile the default, or with the name none have no default.") { Name }, Use),
+            With(new("list", "List the profiles and their files. To remove a profile, delete its file."), _ => { }),
+        };
+    }
+
+    private static Command With(Command command, Action<ParseResult> change)
+    {
+        command.Add(Json);
+        command.SetRefusingAction((parsed, _) =>
+        {
+            change(parsed);
+            List(parsed);
+        });
+        return command;
+    }
+
+    private static void Set(ParseResult parsed)
+    {
+        string name = parsed.GetRequiredValue(Name);
+        string[] servers = [.. parsed.GetValue<Uri[]>("--server")!.Select(server => Profiles.Quote(server.OriginalString))];
+        var others =
+            from option in parsed.CommandResult.Command.Options
+            where option.Name != "--server" && option != Json
+            from token in parsed.GetResult(option)?.Tokens ?? []
+            let value = option.ValueType == typeof(FileInfo) ? Path.GetFullPath(token.Value) : token.Value
+            select $"{option.Name[2..]}: {Profiles.Quote(value)}\n";
+        Profiles.Write(Profiles.PathOf(name), $"server: [{string.Join(", ", servers)}]\n{string.Concat(others)}");
+        if (Profiles.Default is null)
+        {
+            Profiles.MakeDefault(name);
+        }
+    }
+
+    private static void Use(ParseResult parsed)
+    {
+        string name = parsed.GetRequiredValue(Name);
+        if (name != Profiles.None)
+        {
+            Profiles.Read(name);
+        }
+
+        Profiles.MakeDefault(name);
+    }
+
+    private static void List(ParseResult parsed)
+    {
+        (string Name, string File, bool IsDefault)[] all = [.. Profiles.Names.Select(n => (n, Profiles.PathOf(n), n == Profiles.Default))];
+        var facts = all.Select(p => new JsonObject { ["name"] = p.Name, ["file"] = p.File, ["default"] = p.IsDefault });
+        Facts.Write(parsed, Json, new JsonObject { ["profiles"] = new JsonArray([.. facts]) }, output =>
+        {
+            var table = new TextTable("profile", "default", "file");
+            Array.ForEach(all, p => table.Add(p.Name, p.IsDefault ? "yes" : "", p.File));
+            table.Write(output);
+        });
+    }
+}

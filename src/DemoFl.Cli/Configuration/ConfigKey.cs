@@ -1,0 +1,105 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Cli.Help;
+using DemoFl.Jobs;
+using YamlDotNet.RepresentationModel;
+
+namespace DemoFl.Cli.Configuration;
+
+/// <summary>An option or argument of a command, as a key of a configuration file. Its name, type and meaning are the symbol's.</summary>
+internal sealed class ConfigKey(Symbol symbol)
+{
+    public Symbol Symbol => symbol;
+
+    public string Name => symbol.Name.TrimStart('-');
+
+    private Type Declared => symbol is Option option ? option.ValueType : ((Argument)symbol).ValueType;
+
+    private Type ItemType => Nullable.GetUnderlyingType(Declared) ?? Declared.GetElementType() ?? Declared;
+
+    /// <summary>Whether the values are NAME=VALUE pairs, which a file may write as a map.</summary>
+    private bool IsMap => symbol is Option { HelpName: { } form } && form.Contains('=', StringComparison.Ordinal);
+
+    public static ConfigKey[] Of(IEnumerable<Symbol> symbols) => [.. symbols.Where(s => !s.Hidden).Select(s => new ConfigKey(s))];
+
+    /// <summary>The entry's values, with paths resolved; none if it has the wrong form.</summary>
+    public string[] Read(SettingEntry entry, string folder, List<SettingError> errors)
+    {
+        string?[] texts =
+            IsMap && entry.Map is { } map ? [.. map.Children.Select(PairOf)]
+            : entry.Texts is { } given && (Declared.IsArray || !entry.IsList) ? [.. given]
+            : [null];
+        if (texts.Any(text => string.IsNullOrEmpty(text) || (ItemType == typeof(bool) && !bool.TryParse(text, out _))))
+        {
+            errors.Add(new SettingError(entry.Place, $"{Name} needs {Form()}."));
+            return [];
+        }
+
+        return [.. texts.Select(text => Resolve(text!, folder))];
+    }
+
+    /// <summary>The file's values that no flag overrides. A flag replaces the whole key, or one name of a map.</summary>
+    public IEnumerable<string> NotOverridden(string[] values, ParseResult flags)
+    {
+        string[] given = [.. flags.GetResult(symbol)?.Tokens.Select(token => token.Value.Split('=')[0]) ?? []];
+        bool isGiven = symbol is Option option ? flags.GetResult(option) is { Implicit: false } : given.Length > 0;
+        return values.Where(value => IsMap ? !given.Contains(value.Split('=')[0]) : !isGiven);
+    }
+
+    /// <summary>The default, resolved against a folder, if it is a path.</summary>
+    public string[] DefaultPath(string folder) =>
+        ItemType == typeof(DirectoryInfo) && symbol is Option { HasDefaultValue: true } option
+            ? [Resolve($"{option.GetDefaultValue()}", folder)]
+            : [];
+
+    /// <summary>One value as a word of a command line.</summary>
+    public string Word(string value) => symbol is Option ? $"{symbol.Name}={value}" : value;
+
+    public JsonObject Schema()
+    {
+        var item = new JsonObject { ["type"] = JsonType() };
+        if (symbol is Option choosing && HelpText.ChoicesOf(choosing) is { Length: > 0 } choices)
+        {
+            item["enum"] = JsonOutput.ArrayOf(choices);
+        }
+
+        if (Declared.IsArray)
+        {
+            item["type"] = JsonOutput.ArrayOf<string>(IsMap ? ["string", "array", "object"] : ["string", "array"]);
+            item["items"] = new JsonObject { ["type"] = "string" };
+        }
+
+        item.Insert(0, "description", symbol is Option option ? HelpText.Explain(option) : symbol.Description);
+        return item;
+    }
+
+    private static string? PairOf(KeyValuePair<YamlNode, YamlNode> pair) =>
+        pair is { Key: YamlScalarNode name, Value: YamlScalarNode value } ? $"{name.Value}={value.Value}" : null;
+
+    private JsonNode JsonType() =>
+        ItemType switch
+        {
+            var type when type == typeof(bool) => "boolean",
+            var type when type == typeof(double) => "number",
+            { IsPrimitive: true } => "integer",
+
+            // Such as N|all and [ADDRESS:]PORT.
+            _ when symbol is Option { HelpName: { } form } && (form.StartsWith("N|", StringComparison.Ordinal) || form.EndsWith(
+                "PORT", StringComparison.Ordinal)) => JsonOutput.ArrayOf(["string", "integer"]),
+            _ => "string",
+        };
+
+    private string Form() =>
+        Declared switch
+        {
+            _ when ItemType == typeof(bool) => "true or false",
+            _ when IsMap => "a map of names to single values",
+            { IsArray: true } => "a value or a list of values",
+            _ => "one value",
+        };
+
+    private string Resolve(string value, string folder) =>
+        ItemType.IsAssignableTo(typeof(FileSystemInfo)) ? ValuePaths.File(value, folder)
+        : symbol is IPathOption paths ? paths.Resolve(value, folder)
+        : value;
+}

@@ -1,0 +1,39 @@
+using System.CommandLine;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Learning;
+using DemoFl.Tables;
+
+namespace DemoFl.Cli.Configuration;
+
+/// <summary>An option whose text contains paths. Options of files and folders need no such mark.</summary>
+internal interface IPathOption
+{
+    /// <summary>The value with its relative paths resolved against a folder.</summary>
+    string Resolve(string value, string folder);
+}
+
+/// <inheritdoc cref="IPathOption"/>
+internal sealed class PathOption<T>(string name, Func<string, string, string> resolve) : Option<T>(name), IPathOption
+{
+    public string Resolve(string value, string folder) => resolve(value, folder);
+}
+
+/// <summary>Resolves the paths in each kind of value against a folder.</summary>
+internal static class ValuePaths
+{
+    public static string File(string path, string folder) => Path.GetFullPath(HomePath.Expand(path), folder);
+
+    /// <summary>A program without a folder is looked up on the PATH.</summary>
+    public static string Program(string path, string folder) => Path.GetFileName(path) == path ? path : File(path, folder);
+
+    public static string Trainer(string address, string folder) =>
+        address.Split(':', 2) is ["unix", not "" and var path] ? $"unix:{File(path, folder)}" : address;
+
+    public static string Data(string spec, string folder) =>
+        DataSettings.IsTrainer(spec)
+            ? DataSettings.TrainerPrefix + Trainer(spec[DataSettings.TrainerPrefix.Length..], folder)
+            : Datasets.Resolve(spec, folder);
+
+    public static string NamedData(string text, string folder) =>
+        text.Split('=', 2) is [var name, not "" and var spec] ? $"{name}={Data(spec, folder)}" : text;
+}
