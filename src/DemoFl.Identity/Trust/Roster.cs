@@ -38,21 +38,12 @@ public sealed class Roster
 
     /// <summary>Loads a roster file: UTF-8, or UTF-16 with its mark.</summary>
     /// <exception cref="IdentityFileException">The file is missing, too large or malformed; the message names the lines.</exception>
-    public static Roster Load(string path)
-    {
-        try
-        {
-            return Parse(IdentityFile.ReadText(path, MaxFileSize));
-        }
-        catch (FormatException cause)
-        {
-            throw new IdentityFileException(path, $"is not a valid roster. {cause.Message}", cause);
-        }
-    }
+    public static Roster Load(string path) => Load(path, Parse);
 
-    /// <summary>Reads a roster from text.</summary>
+    /// <summary>Reads a roster from text. The text of a <see cref="SignedRoster"/> must be intact.</summary>
     /// <exception cref="FormatException">Lists what is wrong by line number, up to 20 lines.</exception>
-    public static Roster Parse(string text) => new(RosterText.Parse(text));
+    public static Roster Parse(string text) =>
+        SignedRoster.IsSigned(text) ? SignedRoster.Parse(text).Content.Members : new(RosterText.Parse(text));
 
     /// <summary>Saves the roster atomically, for everybody to read, replacing an older one. Comments of that one are lost.</summary>
     /// <exception cref="IdentityFileException">The file cannot be written.</exception>
@@ -81,6 +72,19 @@ public sealed class Roster
         return complaint is null
             ? new Roster([.. _entries, entry])
             : throw new ArgumentException($"Cannot add to the roster: {complaint}.", nameof(entry));
+    }
+
+    /// <summary>Parses a roster file, and names the file in the error.</summary>
+    internal static T Load<T>(string path, Func<string, T> parse)
+    {
+        try
+        {
+            return parse(IdentityFile.ReadText(path, MaxFileSize));
+        }
+        catch (FormatException cause)
+        {
+            throw new IdentityFileException(path, $"is not a valid roster. {cause.Message}", cause);
+        }
     }
 
     /// <summary>A roster of entries that are well-formed and of which no two share a name or a key.</summary>

@@ -8,7 +8,13 @@ public sealed class RosterTrust : ITrustPolicy
     /// <param name="roster">Who belongs.</param>
     public RosterTrust(Roster roster) => _roster = () => roster;
 
+    /// <param name="store">Supplies the newest signed roster.</param>
+    public RosterTrust(RosterStore store) => (Store, _roster) = (store, () => store.Current.Content.Members);
+
     private RosterTrust(FollowedFile<Roster> file) => _roster = () => file.Current;
+
+    /// <summary>The signed roster; null for a plain one.</summary>
+    public RosterStore? Store { get; }
 
     /// <summary>Who belongs now.</summary>
     public Roster Roster => _roster();

@@ -1,0 +1,139 @@
+using System.Text;
+
+namespace DemoFl.Identity;
+
+/// <summary>
+/// One version of a federation's membership, signed by its organiser. An instance always has a valid signature by its own
+/// <see cref="Organiser"/>; <see cref="RefusalOf"/> decides whether that organiser counts. Immutable, hence thread-safe.
+/// <code>
+/// #: demofl-roster 1
+/// #: federation cardio
+/// #: version 3
+/// #: organiser MFkwEwYHKoZIzj0C...
+/// node alice MFkwEwYHKoZIzj0C...
+/// server s1 MFkwEwYHKoZIzj0C...
+/// #: address s1 https://s1.example.org:5000 https://s1.example.org:5001
+/// #: person anna analyst 9f86d081...
+/// #: revoked MFkwEwYHKoZIzj0C...
+/// #: signature 3q2+7w...
+/// </code>
+/// </summary>
+public sealed class SignedRoster
+{
+    /// <summary>The longest text, in characters, all of them ASCII. It holds about 7,000 keys.</summary>
+    public const int MaxSize = 1024 * 1024;
+
+    private const string Domain = "roster";
+
+    private readonly string _statement;
+    private readonly HashSet<string> _revoked;
+
+    private SignedRoster(RosterContent content, long version, byte[] organiser, string statement, byte[] signature)
+    {
+        (Content, Version, Organiser, _statement) = (content, version, organiser, statement);
+        Text = $"{statement}{SignedRosterText.SignatureMark}{Convert.ToBase64String(signature)}\n";
+        _revoked = [.. content.Revoked.Select(key => Roster.KeyOf(key.Span))];
+    }
+
+    /// <summary>The federation's name, members, addresses, people and revoked keys.</summary>
+    public RosterContent Content { get; }
+
+    /// <summary>Counts from 1.</summary>
+    public long Version { get; }
+
+    /// <summary>The encoded public key that signed this roster.</summary>
+    public ReadOnlyMemory<byte> Organiser { get; }
+
+    /// <summary>The text of the file and on the wire.</summary>
+    public string Text { get; }
+
+    /// <summary>Signs the first version of a roster, or the version after <paramref name="previous"/>.</summary>
+    /// <param name="content">The membership. The revoked keys of <paramref name="previous"/> are added, and the keys that only it lists.</param>
+    /// <param name="organiser">The organiser's key.</param>
+    /// <param name="previous">The latest version, if there is one.</param>
+    /// <exception cref="ArgumentException">The content is invalid or too large, or the result could not succeed <paramref name="previous"/>.</exception>
+    public static SignedRoster Sign(RosterContent content, IdentityKey organiser, SignedRoster? previous = null)
+    {
+        var earlier = previous?.Content.Revoked.Concat(previous.Content.Members.Entries.Select(e => e.PublicKey)) ?? [];
+        var revoked = earlier.Where(key => content.Members.Find(key.Span) is null).Concat(content.Revoked);
+        content = content with { Revoked = [.. revoked.DistinctBy(key => Roster.KeyOf(key.Span))] };
+        string? error = content.Members.Find(organiser.PublicKey.Span) is { } member
+            ? $"The organiser's key is also the key of '{member.Name}'. Sign with a key that no server or node holds."
+            : content.Error();
+        if (error is not null)
+        {
+            throw new ArgumentException(error);
+        }
+
+        long version = (previous?.Version ?? 0) + 1;
+        string statement = SignedRosterText.Format(content, version, organiser.PublicKey.Span);
+        byte[] signature = organiser.Sign(Domain, Encoding.UTF8.GetBytes(statement));
+        var signed = new SignedRoster(content, version, organiser.PublicKey.ToArray(), statement, signature);
+        error = signed.Text.Length > MaxSize ? $"A signed roster has at most {MaxSize} bytes." : previous?.RefusalOf(signed);
+        return error is null ? signed : throw new ArgumentException(error);
+    }
+
+    /// <summary>Whether a text is a signed roster or the remains of one, rather than a plain roster.</summary>
+    public static bool IsSigned(string text) => SignedRosterText.IsSigned(text);
+
+    /// <summary>Reads and verifies a text from an untrusted source. Windows line ends are accepted.</summary>
+    /// <exception cref="FormatException">The text is truncated, changed or malformed.</exception>
+    public static SignedRoster Parse(string text)
+    {
+        text = text.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\n');
+        if (text.Length >= MaxSize || !IsSigned(text))
+        {
+            throw new FormatException(text.Length >= MaxSize ? $"It has more than {MaxSize} bytes." : "It is not signed.");
+        }
+
+        int end = text.LastIndexOf('\n') + 1;
+        byte[] signature = new byte[Signature.Size];
+        if (
+            !text.AsSpan(end).StartsWith(SignedRosterText.SignatureMark, StringComparison.Ordinal)
+            || !Convert.TryFromBase64Chars(text.AsSpan(end + SignedRosterText.SignatureMark.Length), signature, out int size)
+            || size != signature.Length
+        )
+        {
+            throw new FormatException("It does not end with a signature: it was truncated or edited after it was signed.");
+        }
+
+        string statement = text[..end];
+        var (federation, version, organiser) = SignedRosterText.ParseHead(statement);
+        return Signature.Verify(organiser, Domain, Encoding.UTF8.GetBytes(statement), signature)
+            ? new SignedRoster(SignedRosterText.ParseContent(statement, federation), version, organiser, statement, signature)
+            : throw new FormatException("Its signature does not match: it was changed after it was signed.");
+    }
+
+    /// <summary>Loads and verifies a file.</summary>
+    /// <exception cref="IdentityFileException">The file is missing, or is not an intact signed roster.</exception>
+    public static SignedRoster Load(string path) => Roster.Load(path, Parse);
+
+    /// <summary>Loads and verifies a file, or returns null if it is a plain roster.</summary>
+    /// <exception cref="IdentityFileException">The file is missing, or is a damaged signed roster.</exception>
+    public static SignedRoster? LoadIfSigned(string path) => Roster.Load(path, text => IsSigned(text) ? Parse(text) : null);
+
+    /// <summary>Saves the roster atomically and durably, for everybody to read.</summary>
+    /// <exception cref="IdentityFileException">The file cannot be written.</exception>
+    public void Save(string path) => IdentityFile.Write(path, Encoding.UTF8.GetBytes(Text), IdentityFile.Everyone, overwrite: true);
+
+    /// <summary>Whether an encoded public key is revoked.</summary>
+    public bool Revokes(ReadOnlySpan<byte> publicKey) => _revoked.Contains(Roster.KeyOf(publicKey));
+
+    /// <summary>Whether both are the same version with the same content. Their signatures may differ.</summary>
+    public bool IsSameAs(SignedRoster other) => _statement == other._statement;
+
+    /// <summary>The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, and a higher version.</summary>
+    public string? RefusalOf(SignedRoster next) =>
+        next switch
+        {
+            _ when !next.Organiser.Span.SequenceEqual(Organiser.Span) =>
+                $"The roster is not signed by the organiser of the federation '{Content.Federation}'.",
+            _ when next.Content.Federation != Content.Federation =>
+                $"The roster is for the federation '{next.Content.Federation}', not for '{Content.Federation}'.",
+            _ when next.Version <= Version => $"The roster has version {next.Version}, which is not newer than version {Version}.",
+            _ => null,
+        };
+
+    /// <summary>The federation and the version.</summary>
+    public override string ToString() => $"roster version {Version} of '{Content.Federation}'";
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace DemoFl.Identity;
+
+/// <summary>The grammar of a <see cref="SignedRoster"/>. Everything but the entries is a comment to a reader of plain rosters.</summary>
+internal static partial class SignedRosterText
+{
+    public const string Header = "#: demofl-roster 1\n";
+    public const string SignatureMark = "#: signature ";
+
+    /// <summary>Whether a text has any line of a signed roster, so that the remains of one are not taken for a plain roster.</summary>
+    public static bool IsSigned(string text) => Mark().IsMatch(text);
+
+    /// <summary>The canonical text that is signed.</summary>
+    public static string Format(RosterContent content, long version, ReadOnlySpan<byte> organiser)
+    {
+        var text = new StringBuilder(Header);
+        text.Append(CultureInfo.InvariantCulture, $"#: federation {content.Federation}\n#: version {version}\n");
+        text.Append("#: organiser ").Append(Convert.ToBase64String(organiser)).Append('\n').Append(content.Members.Format());
+        string[] lines =
+        [
+            .. content.Servers.Select(s => $"address {s.Name} {s.Url.OriginalString} {s.PeerUrl?.OriginalString}".TrimEnd()),
+            .. content.People.Select(p => $"person {p.Name} {p.Role.ToString().ToLowerInvariant()} {p.TokenHash}"),
+            .. content.Revoked.Select(key => $"revoked {Convert.ToBase64String(key.Span)}"),
+        ];
+        return text.AppendJoin("", lines.Select(line => $"#: {line}\n")).ToString();
+    }
+
+    /// <summary>Reads the lines before the entries.</summary>
+    public static (string Federation, long Version, byte[] Organiser) ParseHead(string text) =>
+        Head().Match(text) is { Success: true, Groups: var parts }
+            ? (parts[1].Value, long.Parse(parts[2].Value, CultureInfo.InvariantCulture), Convert.FromBase64String(parts[3].Value))
+            : throw new FormatException("Its first four lines are damaged, or are those of a later release.");
+
+    /// <summary>Reads the rest. Unknown lines are skipped, so that a later release can add some.</summary>
+    public static RosterContent ParseContent(string text, string federation)
+    {
+        string[][] lines = [.. text.Split('\n').Where(l => l.StartsWith("#: ", StringComparison.Ordinal)).Select(l => l[3..].Split(' '))];
+        var content = new RosterContent(federation, Roster.Of(RosterText.Parse(text)))
+        {
+            Servers = [.. Of("address", 3).Select(w => new RosterServer(w[1], new Uri(w[2]), w.Length > 3 ? new Uri(w[3]) : null))],
+            People = [.. Of("person", 4).Select(w => new RosterPerson(w[1], RoleOf(w[2]), w[3]))],
+            Revoked = [.. Of("revoked", 2).Select(w => (ReadOnlyMemory<byte>)Convert.FromBase64String(w[1]))],
+        };
+        return content.Error() is { } error ? throw new FormatException(error) : content;
+
+        IEnumerable<string[]> Of(string kind, int words) =>
+            lines.Where(w => w[0] == kind).Select(w => w.Length >= words ? w : throw new FormatException($"A line '{kind}' is too short."));
+    }
+
+    private static PersonRole RoleOf(string word) =>
+        Enum.TryParse(word, ignoreCase: true, out PersonRole role) ? role : throw new FormatException("A person has an unknown role.");
+
+    [GeneratedRegex(@"^#: (demofl-roster\b|(organiser|revoked) MFkw|signature [A-Za-z0-9+/]{40})", RegexOptions.Multiline)]
+    private static partial Regex Mark();
+
+    [GeneratedRegex(
+        @"\A#: demofl-roster 1\n#: federation ([a-z0-9._-]{1,63})\n#: version ([1-9][0-9]{0,17})\n#: organiser ([A-Za-z0-9+/]{122}==)\n"
+    )]
+    private static partial Regex Head();
+}
