@@ -93,7 +93,7 @@ internal static class CommandLine
     private static Command[] AllCommands() =>
     [
         DemoCommand.Create(), RunCommand.Create(), ServerCommand.Create(), NodeCommand.Create(), ApproveCommand.Create(), InstitutionCommand.Create(),
-        StatusCommand.Create(), ProfileCommand.Create(), ConfigCommand.Create(),
+        StatusCommand.Create(), ProfileCommand.Create(), ConfigCommand.Create(), KitCommand.Create(),
         HealthCommand.Create(), JobCommand.Create(), PlotCommand.Create(), PlanCommand.Create(), DataCommand.Create(), StatsCommand.Create(), PrivacyCommand.Create(), ModelCommand.Create(), BackupCommand.Create(), KeysCommand.Create(),
         TokenCommand.Create(), AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
     ];

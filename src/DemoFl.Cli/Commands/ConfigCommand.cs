@@ -3,18 +3,20 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Configuration;
+using DemoFl.Hosting.Kits;
 
 namespace DemoFl.Cli.Commands;
 
 /// <summary><c>demofl config</c>: the JSON schemas of configuration files.</summary>
 internal static class ConfigCommand
 {
-    public static readonly IReadOnlyDictionary<string, Func<JsonObject>> Schemas = new Dictionary<string, Func<JsonObject>>
+    private static readonly Dictionary<string, Func<JsonObject>> Schemas = new()
     {
-        ["server"] = () => SchemaOf(ServerCommand.Create()),
-        ["node"] = () => SchemaOf(NodeCommand.Create()),
-        ["institution"] = () => SchemaOf(InstitutionCommand.Create()),
-        ["profile"] = () => ConfigFile.Schema("profile", Profiles.Keys()),
+        ["server"] = () => SchemaOf(ConfigOption.KeysOf(ServerCommand.Create())),
+        ["node"] = () => SchemaOf(ConfigOption.KeysOf(NodeCommand.Create())),
+        ["institution"] = () => SchemaOf(ConfigOption.KeysOf(InstitutionCommand.Create())),
+        ["profile"] = () => SchemaOf(Profiles.Keys()),
+        ["federation"] = FederationFile.Schema,
     };
 
     private static readonly JsonSerializerOptions Readable = new()
@@ -33,6 +35,10 @@ internal static class ConfigCommand
         schema.SetAction(parsed =>
         {
             var facts = Schemas[parsed.GetRequiredValue(kind)]();
+            facts.Insert(0, "$schema", "https://json-schema.org/draft/2020-12/schema");
+            facts.Insert(1, "title", $"DemoFl {parsed.GetValue(kind)}");
+            facts.Insert(2, "type", "object");
+            facts["additionalProperties"] = false;
             Facts.Write(parsed, json, facts, output => output.WriteLine(facts.ToJsonString(Readable)));
         });
         return new Command(
@@ -49,5 +55,7 @@ internal static class ConfigCommand
         };
     }
 
-    private static JsonObject SchemaOf(Command command) => ConfigFile.Schema(command.Name, ConfigOption.KeysOf(command));
+    /// <summary>No key is required, because flags may supply the rest.</summary>
+    private static JsonObject SchemaOf(ConfigKey[] keys) =>
+        new() { ["properties"] = new JsonObject(keys.Select(key => KeyValuePair.Create(key.Name, (JsonNode?)key.Schema()))) };
 }

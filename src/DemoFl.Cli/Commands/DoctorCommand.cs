@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Runs;
 using DemoFl.Lab.Doctor;
 
@@ -13,6 +14,17 @@ internal static class DoctorCommand
         Description = "Folder whose disk is checked for storing runs. Default: the working directory.", DefaultValueFactory = _ => new DirectoryInfo("."),
     };
 
+    private static readonly Option<string?> Config = new("--config")
+    {
+        HelpName = "FILE",
+        Description = "Check this configuration of a server, node or institution instead: roster, policy, data, proxy, TLS and clock.",
+    };
+
+    private static readonly Option<string?> Profile = new("--profile")
+    {
+        HelpName = "NAME", Description = "Check this client profile instead: proxy, TLS, clock and token.",
+    };
+
     private static readonly Option<bool> Json = Facts.JsonOption();
 
     public static Command Create()
@@ -23,30 +35,22 @@ internal static class DoctorCommand
             Examples:
               demofl doctor
               demofl doctor --folder /var/lib/demofl
+              demofl doctor --config node.yaml
 
             Exit codes: 0 no check failed, 1 a check failed.
-            """) { Folder, Json };
+            """) { Folder, Config, Profile, Json };
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellation)
     {
-        string folder = parsed.GetValue(Folder)!.FullName;
-        if (!Directory.Exists(folder))
-        {
-            throw new CliException($"There is no folder {folder}. Make it, or name another by --folder.");
-        }
-
-        string path = Environment.GetEnvironmentVariable("PATH") ?? "";
-        Finding[] findings =
-        [
-            MachineChecks.Runtime(), MachineChecks.ByteOrder(BitConverter.IsLittleEndian), MachineChecks.Cores(Environment.ProcessorCount),
-            MachineChecks.Memory(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), MachineChecks.Simd(), MachineChecks.Aes(), MachineChecks.Cryptography(),
-            await LoopbackCheck.RunAsync(cancellation), DiskChecks.Space(folder, RunPlace.FreeBytes(folder)), DiskChecks.Sync(folder),
-            MachineChecks.Time(DateTime.UtcNow, File.GetLastWriteTimeUtc(Path.Combine(AppContext.BaseDirectory, "demofl.dll"))),
-            ToolChecks.Sdk(path), .. ToolChecks.All(path),
-        ];
+        IReadOnlyList<Finding> findings = (parsed.GetValue(Config), parsed.GetValue(Profile)) is (null, null)
+            ? await CheckMachineAsync(parsed.GetValue(Folder)!.FullName, cancellation)
+            : [
+                .. parsed.GetValue(Config) is { } file ? await new ConfigDoctor(cancellation).CheckFileAsync(file) : [],
+                .. parsed.GetValue(Profile) is { } name ? await new ConfigDoctor(cancellation).CheckProfileAsync(name) : [],
+            ];
         Facts.Write(parsed, Json, new JsonObject { ["findings"] = new JsonArray([.. findings.Select(f => f.ToJson())]) }, output =>
         {
             foreach (var finding in findings)
@@ -54,6 +58,24 @@ internal static class DoctorCommand
                 output.WriteLine(finding);
             }
         });
-        return Array.Exists(findings, f => f.Verdict == Verdict.Fail) ? ExitCode.Failed : ExitCode.Success;
+        return findings.Any(f => f.Verdict == Verdict.Fail) ? ExitCode.Failed : ExitCode.Success;
+    }
+
+    private static async Task<Finding[]> CheckMachineAsync(string folder, CancellationToken cancellation)
+    {
+        if (!Directory.Exists(folder))
+        {
+            throw new CliException($"There is no folder {folder}. Make it, or name another by --folder.");
+        }
+
+        string path = Environment.GetEnvironmentVariable("PATH") ?? "";
+        return
+        [
+            MachineChecks.Runtime(), MachineChecks.ByteOrder(BitConverter.IsLittleEndian), MachineChecks.Cores(Environment.ProcessorCount),
+            MachineChecks.Memory(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes), MachineChecks.Simd(), MachineChecks.Aes(), MachineChecks.Cryptography(),
+            await LoopbackCheck.RunAsync(cancellation), DiskChecks.Space(folder, RunPlace.FreeBytes(folder)), DiskChecks.Sync(folder),
+            MachineChecks.Time(DateTime.UtcNow, File.GetLastWriteTimeUtc(Path.Combine(AppContext.BaseDirectory, "demofl.dll"))),
+            ToolChecks.Sdk(path), .. ToolChecks.All(path),
+        ];
     }
 }

@@ -74,6 +74,8 @@ internal static class InstitutionCommand
         return command;
     }
 
+    public static DataSettings DataOf(ParseResult parsed) => Data.Read(parsed);
+
     private static async Task<int> RunAsync(ParseResult parsed)
     {
         var peers = PeersFile.Read(parsed.GetValue(Peers)!.FullName);

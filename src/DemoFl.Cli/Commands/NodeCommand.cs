@@ -122,6 +122,9 @@ internal static class NodeCommand
         return command;
     }
 
+    public static DataSettings DataOf(ParseResult parsed) =>
+        Data.Read(parsed, parsed.GetValue(Dataset)!.Length > 0).WithNamed(parsed.GetValue(Dataset)!, parsed.GetValue(ListDataset)!);
+
     private static async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
     {
         LocalParty[] beside = [.. parsed.GetValue(Beside)!.Select(LocalParty.Parse)];
@@ -132,7 +135,7 @@ internal static class NodeCommand
         var (trust, named) = (Trust.Read(parsed), parsed.GetValue(Dataset)!);
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
-        var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
+        var data = DataOf(parsed);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
         var outcomes = await new NodeHost(parsed.GetValue(Servers)!, parsed.GetValue(Name)!, owner, data, trust, observer)
         {

@@ -50,14 +50,14 @@ internal static class ProfileCommand
     private static void Set(ParseResult parsed)
     {
         string name = parsed.GetRequiredValue(Name);
-        string[] servers = [.. parsed.GetValue<Uri[]>("--server")!.Select(server => Profiles.Quote(server.OriginalString))];
+        string servers = OptionLine.Of("server", parsed.GetValue<Uri[]>("--server")!.Select(server => server.OriginalString));
         var others =
             from option in parsed.CommandResult.Command.Options
             where option.Name != "--server" && option != Json
             from token in parsed.GetResult(option)?.Tokens ?? []
             let value = option.ValueType == typeof(FileInfo) ? Path.GetFullPath(token.Value) : token.Value
-            select $"{option.Name[2..]}: {Profiles.Quote(value)}\n";
-        Profiles.Write(Profiles.PathOf(name), $"server: [{string.Join(", ", servers)}]\n{string.Concat(others)}");
+            select OptionLine.Of(option.Name[2..], value);
+        Profiles.Write(Profiles.PathOf(name), servers + string.Concat(others));
         if (Profiles.Default is null)
         {
             Profiles.MakeDefault(name);

@@ -10,7 +10,8 @@ internal static class StatusCommand
 {
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
     private static readonly Option<bool> Json = SharedOptions.Json();
-    private static readonly OperatorOptions Server = new();
+
+    public static OperatorOptions Server { get; } = new();
 
     public static Command Create()
     {

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Text.Json.Nodes;
 using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Configuration;
@@ -63,21 +62,6 @@ internal sealed class ConfigFile
         ];
         return errors.Length == 0 ? parsed : throw new SettingsException(errors);
     }
-
-    /// <summary>The JSON schema of a file with these keys. None is required, because flags may supply the rest.</summary>
-    public static JsonObject Schema(string title, IEnumerable<KeyValuePair<string, JsonNode?>> properties) =>
-        new()
-        {
-            ["$schema"] = "https://json-schema.org/draft/2020-12/schema",
-            ["title"] = $"DemoFl {title}",
-            ["type"] = "object",
-            ["properties"] = new JsonObject(properties),
-            ["additionalProperties"] = false,
-        };
-
-    /// <inheritdoc cref="Schema(string, IEnumerable{KeyValuePair{string, JsonNode}})"/>
-    public static JsonObject Schema(string title, IEnumerable<ConfigKey> keys) =>
-        Schema(title, keys.Select(key => KeyValuePair.Create(key.Name, (JsonNode?)key.Schema())));
 
     /// <summary>The resolved values of a key; empty if the file lacks it.</summary>
     public string[] this[string name] => _entries.Find(e => e.Key.Name == name).Values;

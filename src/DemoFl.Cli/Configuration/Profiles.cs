@@ -1,7 +1,5 @@
 using System.CommandLine;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using DemoFl.Cli.Commands;
 using DemoFl.Storage;
 
@@ -13,8 +11,6 @@ internal static class Profiles
     public const string None = "none";
 
     private const int MaxNameLength = 128;
-
-    private static readonly JsonSerializerOptions Unescaped = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The profile of a command line that names neither a profile nor a server; null for none.</summary>
     public static string? Selected => Environment.GetEnvironmentVariable(ProfileOption.Variable) is { Length: > 0 } name ? name : Default;
@@ -79,9 +75,6 @@ internal static class Profiles
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         DurableFile.Write(path, file => file.Write(Encoding.UTF8.GetBytes(text)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
-
-    /// <summary>A text as a YAML scalar.</summary>
-    public static string Quote(string text) => JsonSerializer.Serialize(text, Unescaped);
 
     private static string DefaultFile(string folder) => Path.Combine(folder, "default-profile");
 }

@@ -34,16 +34,14 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
+    /// <summary>The words that start this program. Under `dotnet demofl.dll` the process is dotnet, and the program its first argument.</summary>
+    public static string[] Program => Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet"
+        ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "demofl.dll")]
+        : [Environment.ProcessPath!];
+
     public static ChildProcess Start(string name, IEnumerable<string> arguments, Action<string> onLine, Action<string>? onError = null)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!);
-
-        // Under `dotnet demofl.dll` the process is dotnet, and the program its first argument.
-        if (Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet")
-        {
-            start.ArgumentList.Add(Path.Combine(AppContext.BaseDirectory, "demofl.dll"));
-        }
-
+        var start = new ProcessStartInfo(Program[0], Program[1..]);
         foreach (string argument in arguments)
         {
             start.ArgumentList.Add(argument);

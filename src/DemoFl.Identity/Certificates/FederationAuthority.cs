@@ -63,12 +63,7 @@ public static class FederationAuthority
             throw new ArgumentException($"A node's name has {NodeName.Rule}.", nameof(name));
         }
 
-        if (!IdentityPublicKey.IsValid(nodePublicKey.Span))
-        {
-            throw new ArgumentException("Not a P-256 public key in the accepted encoding.", nameof(nodePublicKey));
-        }
-
-        var publicKey = PublicKey.CreateFromSubjectPublicKeyInfo(nodePublicKey.Span, out _);
+        var publicKey = Decode(nodePublicKey.Span, nameof(nodePublicKey));
         var request = new CertificateRequest(CertificateProfile.CommonName(name), publicKey, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(CertificateProfile.NodeAlternativeName(name));
         return Issue(authority, request, CertificateProfile.ClientAuthentication, lifetime, now);
@@ -85,11 +80,28 @@ public static class FederationAuthority
         X509Certificate2 authority, IReadOnlyList<string> hosts, TimeSpan lifetime, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(ServerSubject(hosts), key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(AlternativeNames(hosts));
-        using X509Certificate2 certificate = Issue(authority, request, CertificateProfile.ServerAuthentication, lifetime, now);
+        using X509Certificate2 certificate = IssueServer(authority, hosts, key.ExportSubjectPublicKeyInfo(), lifetime, now);
         return certificate.CopyWithPrivateKey(key);
     }
+
+    /// <summary>Certifies a TLS key that the server has made itself.</summary>
+    /// <param name="authority">The authority with its private key.</param>
+    /// <param name="hosts">1 to 64 DNS names or IP addresses under which clients reach the server; the first is the subject.</param>
+    /// <param name="publicKey">The encoded P-256 key; the authority never sees the private one.</param>
+    /// <param name="lifetime">Positive, and not past the authority's end.</param>
+    /// <param name="now">The time of issue.</param>
+    /// <exception cref="ArgumentException">An argument is out of range, or the authority cannot issue.</exception>
+    public static X509Certificate2 IssueServer(
+        X509Certificate2 authority, IReadOnlyList<string> hosts, ReadOnlyMemory<byte> publicKey, TimeSpan lifetime, DateTimeOffset now)
+    {
+        var request = new CertificateRequest(ServerSubject(hosts), Decode(publicKey.Span, nameof(publicKey)), HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(AlternativeNames(hosts));
+        return Issue(authority, request, CertificateProfile.ServerAuthentication, lifetime, now);
+    }
+
+    private static PublicKey Decode(ReadOnlySpan<byte> key, string parameter) => IdentityPublicKey.IsValid(key)
+        ? PublicKey.CreateFromSubjectPublicKeyInfo(key, out _)
+        : throw new ArgumentException("Not a P-256 public key in the accepted encoding.", parameter);
 
     private static X509Certificate2 Issue(
         X509Certificate2 authority, CertificateRequest request, Oid purpose, TimeSpan lifetime, DateTimeOffset now)

@@ -14,6 +14,15 @@ internal readonly record struct AuthorityFolder(string Path)
     public static Option<string?> Option(bool required) =>
         new("--ca") { Description = "Folder of the signing certificate authority (see `demofl keys ca`).", HelpName = "DIR", Required = required };
 
+    /// <summary>Creates an authority and saves it. The caller disposes it.</summary>
+    public X509Certificate2 Create(string name, TimeSpan lifetime)
+    {
+        var certificate = FederationAuthority.CreateAuthority(name, lifetime, DateTimeOffset.UtcNow);
+        PemFiles.SavePrivateKey(KeyPath, certificate);
+        PemFiles.SaveCertificate(CertificatePath, certificate);
+        return certificate;
+    }
+
     /// <summary>The authority with its private key. The caller disposes it.</summary>
     /// <exception cref="CliException">There is no authority in the folder.</exception>
     public X509Certificate2 Load()

@@ -35,9 +35,7 @@ internal static class KeysAuthority
                 "Use this CA with --ca, or choose another folder with --out to create a new one.", authority.KeyPath,
                 authority.CertificatePath);
 
-            using var certificate = FederationAuthority.CreateAuthority(title, lifetime, DateTimeOffset.UtcNow);
-            PemFiles.SavePrivateKey(authority.KeyPath, certificate);
-            PemFiles.SaveCertificate(authority.CertificatePath, certificate);
+            using var certificate = authority.Create(title, lifetime);
             var facts = new JsonObject
             {
                 ["certificate"] = authority.CertificatePath, ["key"] = authority.KeyPath,

@@ -1,0 +1,117 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
+using DemoFl.Hosting.Kits;
+using DemoFl.Hosting.Runs;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl kit</c>, and its two commands for participants.</summary>
+internal static class KitCommand
+{
+    private static readonly Argument<ParticipantKind> Kind = new("KIND") { Description = "Your part: server, site or person." };
+    private static readonly Argument<string> Name = new("NAME") { Description = "Your name in the federation file." };
+    private static readonly Argument<string> KitFile = new("FILE") { Description = "The kit from the organiser." };
+    private static readonly Option<bool> Json = Facts.JsonOption();
+    private static readonly Option<DirectoryInfo> Folder = new("--folder")
+    {
+        Description = "Your folder, for the keys, the request and the installed files. Default: the working directory.",
+        DefaultValueFactory = _ => new DirectoryInfo("."),
+    };
+
+    public static Command Create()
+    {
+        var request = new Command("request", "Create your private keys, or keep existing ones, and write NAME.request for the organiser.")
+        {
+            Kind,
+            Name,
+            Folder,
+            Json,
+        };
+        var install = new Command(
+            "install",
+            """
+            Install the organiser's reply: trust anchors, a configuration, a policy and a systemd unit, or for a person a profile.
+            A later kit must be from the same organiser. Files that you have edited are kept.
+            """
+        )
+        {
+            KitFile,
+            Folder,
+            Json,
+        };
+        request.SetRefusingAction((parsed, _) => Request(parsed));
+        install.SetRefusingAction((parsed, _) => Install(parsed));
+        return new Command(
+            "kit",
+            """
+            Set up a federation from one file, and change its members. Each participant sends a request and installs the reply.
+
+            Examples:
+              demofl kit request site north
+              demofl kit issue federation.yaml
+              demofl kit install north.kit
+            """
+        )
+        {
+            request,
+            KitIssue.Create(),
+            install,
+        };
+    }
+
+    private static void Request(ParseResult parsed)
+    {
+        var folder = new KitFolder(parsed.GetValue(Folder)!.FullName, parsed.GetRequiredValue(Name));
+        RunPlace.Make(parsed.GetValue(Folder)!.FullName, "--folder");
+        string fingerprint = folder.Request(parsed.GetValue(Kind)).Fingerprint();
+        Facts.Write(parsed, Json, new JsonObject { ["request"] = folder.RequestPath, ["fingerprint"] = fingerprint }, output =>
+        {
+            output.WriteLine($"Send {folder.RequestPath} to the organiser. It holds no secret; the folder keys stays here.");
+            output.WriteLine($"Confirm its fingerprint by phone: {fingerprint}");
+        });
+    }
+
+    private static void Install(ParseResult parsed)
+    {
+        var kit = Kit.Load(parsed.GetRequiredValue(KitFile));
+        string folder = parsed.GetValue(Folder)!.FullName;
+        var done = new KitFolder(folder, kit.Name).Install(kit, federation => Profiles.PathOf($"{kit.Name}@{federation}"));
+        string? profile = done.Kind == ParticipantKind.Person ? $"{kit.Name}@{done.Roster.Content.Federation}" : null;
+        if (profile is not null && Profiles.Default is null)
+        {
+            Profiles.MakeDefault(profile);
+        }
+
+        string fingerprint = KitFormat.Fingerprint(done.Roster.Organiser.Span);
+        var facts = new JsonObject
+        {
+            ["name"] = kit.Name,
+            ["kind"] = done.Kind.Word(),
+            ["federation"] = done.Roster.Content.Federation,
+            ["version"] = done.Roster.Version,
+            ["organiser"] = fingerprint,
+            ["profile"] = profile,
+            ["written"] = JsonOutput.ArrayOf(done.Written),
+            ["kept"] = JsonOutput.ArrayOf(done.Kept),
+        };
+        Facts.Write(parsed, Json, facts, output =>
+        {
+            output.WriteLine($"Installed {done.Roster} for the {done.Kind.Word()} {kit.Name} in {folder}.");
+            foreach (string path in done.Kept)
+            {
+                output.WriteLine($"Kept your {path}. Compare it with the kit's version, {path}.new.");
+            }
+
+            output.WriteLine($"Confirm the organiser's fingerprint by phone before first use: {fingerprint}");
+            output.WriteLine(
+                done.Kind switch
+                {
+                    ParticipantKind.Server => "Start with: demofl server --config server.yaml",
+                    ParticipantKind.Site => "Name your data in node.yaml, review policy.yaml, and start with: demofl node --config node.yaml",
+                    _ => $"Try: demofl job list{(Profiles.Default == profile ? "" : $" --profile {profile}")}",
+                }
+            );
+        });
+    }
+}

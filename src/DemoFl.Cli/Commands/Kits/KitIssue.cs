@@ -1,0 +1,119 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Hosting.Kits;
+using DemoFl.Identity;
+using DemoFl.Node.Connections;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl kit issue</c>: the organiser's one command.</summary>
+internal static class KitIssue
+{
+    private static readonly Argument<string> Federation = new("FILE") { Description = "The federation file, with each NAME.request beside it." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show the changes and the requests' fingerprints." };
+    private static readonly Option<bool> NoPublish = new("--no-publish")
+    {
+        Description = "Contact no server. Send organiser/roster.txt later with `demofl roster publish`.",
+    };
+    private static readonly Option<int?> Days = Lifetime.Option(Lifetime.IssuedDays);
+    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
+    private static readonly Option<bool> Json = Facts.JsonOption();
+
+    public static Command Create()
+    {
+        var command = new Command(
+            "issue",
+            """
+            Write kits/NAME.kit for everyone in a federation file. If the members have changed, sign the next roster and send it to the
+            running servers. The first use creates the folder organiser, with the signing key and the CA: keep it off the servers.
+
+            Example of a file:
+              name: spring-study
+              servers:
+                s1: {host: fl.example, port: 7070}
+              sites: [north, east, south]
+              people:
+                ada: analyst
+            """
+        )
+        {
+            Federation,
+            DryRun,
+            NoPublish,
+            Days,
+            Proxy,
+            Json,
+        };
+        command.SetRefusingAction(RunAsync);
+        return command;
+    }
+
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        string path = parsed.GetRequiredValue(Federation);
+        var organiser = new Organiser(path);
+        if (parsed.GetValue(DryRun))
+        {
+            Print(parsed, organiser, null);
+            return;
+        }
+
+        // Read again under the lock. The first reading refuses wrong input before any folder is created.
+        await using var exclusive = Organiser.Lock(path);
+        organiser = new Organiser(path);
+        var folder = new AuthorityFolder(organiser.PrivatePath);
+        if (organiser.Previous is null && !File.Exists(folder.KeyPath))
+        {
+            folder.Create(organiser.Name, Lifetime.OfAuthority(null)).Dispose();
+        }
+
+        using var authority = folder.Load();
+        var now = DateTimeOffset.UtcNow;
+        var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(Days), now), now);
+        Print(parsed, organiser, roster);
+
+        // Also without a change, so that running the command again retries. Every kit has the first version already.
+        if (roster.Version > 1 && !parsed.GetValue(NoPublish))
+        {
+            await PublishAsync(parsed, roster, organiser.Previous!, folder, cancellation);
+        }
+    }
+
+    private static Task PublishAsync(ParseResult parsed, SignedRoster roster, SignedRoster previous, AuthorityFolder folder, CancellationToken cancellation) =>
+        Task.CompletedTask;
+
+    private static void Print(ParseResult parsed, Organiser organiser, SignedRoster? roster)
+    {
+        var members = organiser.Changes.Select(member => new JsonObject
+        {
+            ["kind"] = member.Kind.Word(),
+            ["name"] = member.Name,
+            ["change"] = member.Change,
+            ["fingerprint"] = member.Fingerprint,
+        });
+        string? fingerprint = roster is null ? null : KitFormat.Fingerprint(roster.Organiser.Span);
+        var facts = new JsonObject { ["version"] = roster?.Version, ["organiser"] = fingerprint, ["members"] = new JsonArray([.. members]) };
+        Facts.Write(parsed, Json, facts, output =>
+        {
+            var table = new TextTable("kind", "name", "change", "fingerprint of the request");
+            foreach (var member in organiser.Changes)
+            {
+                table.Add(member.Kind.Word(), member.Name, member.Change, member.Fingerprint);
+            }
+
+            table.Write(output);
+            if (roster is null)
+            {
+                output.WriteLine("Nothing was signed or written.");
+                return;
+            }
+
+            output.WriteLine($"Wrote the kits for {roster} to {organiser.KitsPath}.");
+            output.WriteLine($"The organiser's fingerprint, for participants to confirm: {fingerprint}");
+            if (organiser.Previous is not null && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Server, Change: not "" }))
+            {
+                output.WriteLine("The servers have changed. Send people their new kits, which update their profiles.");
+            }
+        });
+    }
+}

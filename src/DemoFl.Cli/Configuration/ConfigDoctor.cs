@@ -1,0 +1,227 @@
+using System.CommandLine;
+using System.Security.Cryptography.X509Certificates;
+using DemoFl.Cli.Commands;
+using DemoFl.Hosting.Nodes;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Lab.Doctor;
+using DemoFl.Node.Connections;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace DemoFl.Cli.Configuration;
+
+/// <summary>Checks a configuration file or profile as its command would use it. It writes nothing and joins no job.</summary>
+internal sealed class ConfigDoctor(CancellationToken cancellation)
+{
+    private const string NewKit = "install the newest kit from the organiser.";
+
+    private static readonly TimeSpan RenewalNotice = TimeSpan.FromDays(14);
+
+    private readonly List<Finding> _findings = [];
+    private ParseResult _parsed = null!;
+
+    /// <summary>Checks the file of a server, node or institution. Its keys tell which.</summary>
+    public async Task<IReadOnlyList<Finding>> CheckFileAsync(string path)
+    {
+        string? kind = null;
+        Check("config", "correct the file; `demofl config schema KIND` lists the keys.", () =>
+        {
+            string best = KindOf(path);
+            Parse(best, $"--config={path}");
+            kind = best;
+            return $"{path}, for `demofl {kind}`";
+        });
+        if (kind == "server")
+        {
+            await CheckServerAsync(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        }
+        else if (kind is not null)
+        {
+            await CheckPartyAsync(isNode: kind == "node");
+        }
+
+        return _findings;
+    }
+
+    public async Task<IReadOnlyList<Finding>> CheckProfileAsync(string name)
+    {
+        bool isRead = Check("config", "correct the profile, or install your kit again.", () =>
+        {
+            Parse("status", $"--profile={name}");
+            return Profiles.PathOf(name);
+        });
+        if (isRead && await CheckRoutesAsync(Value<Uri[]>("--server")!, PathOf("--tls-ca"), PathOf("--tls-cert"), PathOf("--tls-key")))
+        {
+            await CheckAsync("token", "ask the organiser whether the federation file lists you, with your newest request.", async () =>
+            {
+                await StatusCommand.Server.StatusAsync(_parsed, cancellation);
+                return "the server admits this user";
+            });
+        }
+
+        return _findings;
+    }
+
+    /// <summary>The command that knows most of the file's keys.</summary>
+    private static string KindOf(string path) =>
+        new[] { NodeCommand.Create(), ServerCommand.Create(), InstitutionCommand.Create() }
+            .MaxBy(c => new SettingsFile("configuration file", "doctor", ConfigOption.KeysOf(c).Select(key => key.Name)).Read(path, []).Count)!
+            .Name;
+
+    private void Parse(params string[] args)
+    {
+        _parsed = ConfigFile.Apply(args, CommandLine.Parse);
+        if (_parsed.Errors is [var error, ..])
+        {
+            throw new CliException(error.Message);
+        }
+    }
+
+    /// <summary>An option's value; the default of its type if the command has no such option.</summary>
+    private T? Value<T>(string option) => _parsed.CommandResult.Command.Options.Any(o => o.Name == option) ? _parsed.GetValue<T>(option) : default;
+
+    private string? PathOf(string option) => Value<FileInfo>(option)?.FullName;
+
+    private async Task CheckPartyAsync(bool isNode)
+    {
+        var keys = Value<DirectoryInfo>("--keys")!;
+        string own = Path.Combine(keys.FullName, Value<string>("--name")!);
+        var roster = CheckMembership($"{own}.key", (Value<DirectoryInfo>("--state") ?? keys).FullName, Value<string>("--name"));
+        DataSettings? data = null;
+        DataOwner? owner = null;
+        Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
+        {
+            data = isNode ? NodeCommand.DataOf(_parsed) : InstitutionCommand.DataOf(_parsed);
+            owner = NodeOwner.Read(_parsed, keys, data);
+            return PathOf("--policy") ?? "none, so only the options restrict jobs";
+        });
+        using var opened = owner;
+        foreach (var (name, spec) in owner is null ? [] : data!.Specs.ToArray())
+        {
+            await CheckAsync("data", "correct the key data, dataset or trainer; a trainer must be running.", async () =>
+            {
+                using var catalog = new DatasetCatalog(data! with { Specs = new Dictionary<string, string> { [name] = spec } }, owner!, ["doctor"]);
+                await catalog.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, cancellation);
+                return spec;
+            });
+        }
+
+        if (isNode)
+        {
+            Uri[] servers = Value<Uri[]>("--server") is { Length: > 0 } named ? named : [.. roster?.Content.Servers.Select(s => s.Url) ?? []];
+            await CheckRoutesAsync(servers, PathOf("--tls-ca"), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key");
+        }
+    }
+
+    private async Task CheckServerAsync(string folder)
+    {
+        string run = Value<DirectoryInfo>("--folder")!.FullName, keyPath = PathOf("--key") ?? Path.Combine(run, "server.key");
+        var roster = CheckMembership(keyPath, run, name: null);
+
+        // A server has no option for its own CA, but a kit puts it beside the configuration.
+        string? authority = Path.Combine(folder, "ca.crt") is var beside && File.Exists(beside) ? beside : null;
+        if (PathOf("--tls-cert") is { } certificate)
+        {
+            Check("tls", NewKit, () =>
+            {
+                using var own = PemFiles.LoadOwnCertificate(certificate, PathOf("--tls-key") ?? certificate);
+                return Expiry(own.Certificate);
+            });
+        }
+
+        await CheckRoutesAsync([.. roster?.Content.Servers.Select(s => s.Url) ?? []], authority, null, null, needsOne: false);
+    }
+
+    private static Finding Expiry(X509Certificate2 certificate)
+    {
+        var left = certificate.NotAfter.ToUniversalTime() - DateTime.UtcNow;
+        string detail = $"this server's certificate is valid until {certificate.NotAfter.ToUniversalTime():u}";
+        return left > RenewalNotice
+            ? Finding.Ok("tls", detail)
+            : new Finding("tls", left > TimeSpan.Zero ? Verdict.Warn : Verdict.Fail, $"{detail}.", "have the organiser issue a new kit.");
+    }
+
+    /// <summary>Checks that the newest roster on this machine lists the key. Returns that roster if it is signed.</summary>
+    private SignedRoster? CheckMembership(string keyPath, string state, string? name)
+    {
+        SignedRoster? signed = null;
+        if ((PathOf("--roster") ?? PathOf("--peers")) is not { } path)
+        {
+            if (PathOf("--federation-key") is null)
+            {
+                _findings.Add(Finding.Warn("roster", "none, so keys are trusted on first use.", "set the key roster, or install a kit."));
+            }
+
+            return null;
+        }
+
+        Check("roster", $"restore the key, or {NewKit}", () =>
+        {
+            signed = SignedRoster.LoadIfSigned(path) is { } pinned ? new RosterStore(pinned, state).Current : null;
+            var members = signed?.Content.Members ?? (PathOf("--peers") is null ? Roster.Load(path) : PeersFile.Read(path).Roster);
+            using var key = IdentityKey.Load(keyPath);
+            string source = signed?.ToString() ?? path;
+            return members.Find(key.PublicKey.Span) is { } entry && (name is null ? entry.IsServer : entry.Name == name)
+                ? Finding.Ok("roster", $"{source} lists {entry.Name} with this key")
+                : Finding.Fail(
+                    "roster",
+                    $"{source} does not list {name ?? "this server"} with the key {keyPath}.",
+                    "correct the name or the key, or ask the organiser to add you."
+                );
+        });
+        return signed;
+    }
+
+    /// <summary>Returns whether no probe failed.</summary>
+    private async Task<bool> CheckRoutesAsync(Uri[] servers, string? authority, string? certificate, string? key, bool needsOne = true)
+    {
+        try
+        {
+            var authorities = authority is null ? null : PemFiles.LoadCertificates(authority);
+            using var own = certificate is null ? null : PemFiles.LoadOwnCertificate(certificate, key ?? certificate);
+            var proxy = Value<ServerProxy>("--proxy") ?? ServerProxy.FromEnvironment;
+            var connections = Array.ConvertAll(servers, s => new ServerConnection(s, null) { Authorities = authorities, Own = own, Proxy = proxy });
+            var findings = await ServerChecks.RunAsync(connections, needsOne, cancellation);
+            Array.ForEach(connections, connection => connection.Dispose());
+            _findings.AddRange(findings);
+            return findings.All(finding => finding.Verdict != Verdict.Fail);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            return Failed("tls", e, NewKit);
+        }
+    }
+
+    private bool Check(string name, string fix, Func<string> check) => Check(name, fix, () => Finding.Ok(name, check()));
+
+    private bool Check(string name, string fix, Func<Finding> check)
+    {
+        try
+        {
+            _findings.Add(check());
+            return true;
+        }
+        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
+        {
+            return Failed(name, e, fix);
+        }
+    }
+
+    private async Task CheckAsync(string name, string fix, Func<Task<string>> check)
+    {
+        try
+        {
+            _findings.Add(Finding.Ok(name, await check()));
+        }
+        catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
+        {
+            Failed(name, e, fix);
+        }
+    }
+
+    private bool Failed(string name, Exception cause, string fix)
+    {
+        _findings.Add(Finding.Fail(name, (cause is CliException ? cause.Message : Refusals.Line(cause)).ReplaceLineEndings(" "), fix));
+        return false;
+    }
+}

@@ -1,0 +1,160 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Identity;
+using DemoFl.Relay.Access;
+
+namespace DemoFl.Hosting.Kits;
+
+/// <summary>The result of installing a kit.</summary>
+/// <param name="Kind">The participant's kind.</param>
+/// <param name="Roster">The installed roster.</param>
+/// <param name="Written">The files that are now as the kit has them.</param>
+/// <param name="Kept">Edited files for which the kit has a new text, which is in <c>FILE.new</c>.</param>
+internal sealed record Installation(ParticipantKind Kind, SignedRoster Roster, IReadOnlyList<string> Written, IReadOnlyList<string> Kept);
+
+/// <summary>A participant's folder: private keys under <c>keys</c>, and the files of an installed kit.</summary>
+internal sealed class KitFolder
+{
+    private readonly string _folder, _name;
+
+    /// <exception cref="CliException">The name is invalid.</exception>
+    public KitFolder(string folder, string name)
+    {
+        _folder = Path.GetFullPath(folder);
+        _name = NodeName.IsValid(name)
+            ? name
+            : throw new CliException($"'{TextTable.Printable(name)}' cannot name a participant. Use {NodeName.Rule}.");
+    }
+
+    public string RequestPath => KitRequest.PathIn(_folder, _name);
+
+    private string KeyPath => InKeys(".key");
+
+    private string TlsKeyPath => InKeys("-tls.key");
+
+    private string TokenPath => InKeys(".token");
+
+    /// <summary>Creates the missing secrets, keeps existing ones, and writes the request.</summary>
+    public KitRequest Request(ParticipantKind kind)
+    {
+        PrivateFolder.Create(Path.Combine(_folder, "keys"));
+        var request = new KitRequest(KitFormat.Version, kind, _name);
+        if (kind == ParticipantKind.Person)
+        {
+            if (!File.Exists(TokenPath))
+            {
+                TokenRules.Generate(TokenPath);
+            }
+
+            request = request with { TokenHash = TokenHash() };
+        }
+        else
+        {
+            using var key = IdentityKey.LoadOrCreate(KeyPath);
+            using var tls = kind == ParticipantKind.Server ? IdentityKey.LoadOrCreate(TlsKeyPath) : null;
+            request = request with { Key = key.PublicKey.ToArray(), TlsKey = tls?.PublicKey.ToArray() };
+        }
+
+        KitFormat.Save(RequestPath, request);
+        return request;
+    }
+
+    /// <summary>Installs a verified kit. The first one pins the organiser and the federation.</summary>
+    /// <param name="kit">The kit, for this folder's name.</param>
+    /// <param name="profileOf">The file of a person's profile, by the federation's name.</param>
+    /// <exception cref="CliException">The kit is for other keys, from another organiser, or older. Nothing was written.</exception>
+    public Installation Install(Kit kit, Func<string, string> profileOf)
+    {
+        var roster = SignedRoster.Parse(kit.Roster);
+        var kind = KindIn(kit, roster.Content) ?? throw new CliException(
+            $"This kit was not made for the keys of '{_name}' in {_folder}. "
+                + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request."
+        );
+        string rosterPath = Path.Combine(_folder, "roster.txt");
+        if (File.Exists(rosterPath) && SignedRoster.Load(rosterPath) is var old && !old.IsSameAs(roster) && old.RefusalOf(roster) is { } why)
+        {
+            throw new CliException($"This kit cannot replace the one installed in {_folder}. {why} Ask the organiser for the newest kit.");
+        }
+
+        var files = new Dictionary<string, string> { ["ca.crt"] = Pem(kit.Authority) };
+        switch (kind)
+        {
+            case ParticipantKind.Server:
+                files[$"{_name}-tls.crt"] = Pem(kit.Certificate);
+                files["server.yaml"] = KitTemplates.Server(roster.Content.Servers.First(server => server.Name == _name));
+                files[$"demofl-{_name}.service"] = KitTemplates.Unit("server", _name, _folder);
+                break;
+            case ParticipantKind.Site:
+                files["node.yaml"] = KitTemplates.Node(_name);
+                files["policy.yaml"] = KitTemplates.Policy;
+                files[$"demofl-{_name}.service"] = KitTemplates.Unit("node", _name, _folder);
+                break;
+            default:
+                files[profileOf(roster.Content.Federation)] = KitTemplates.Profile(roster.Content, Path.Combine(_folder, "ca.crt"), TokenPath);
+                break;
+        }
+
+        roster.Save(rosterPath);
+        var (written, kept) = WriteUnedited(files);
+        return new Installation(kind, roster, [rosterPath, .. written], kept);
+    }
+
+    private static string Pem(byte[] certificate) => PemEncoding.WriteString("CERTIFICATE", certificate) + "\n";
+
+    private static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private static bool Holds(string path, ReadOnlySpan<byte> publicKey)
+    {
+        using var key = File.Exists(path) ? IdentityKey.Load(path) : null;
+        return key is not null && key.PublicKey.Span.SequenceEqual(publicKey);
+    }
+
+    private string InKeys(string ending) => Path.Combine(_folder, "keys", _name + ending);
+
+    private string TokenHash() => JoinTokens.HashOf(AdminToken.Read(TokenPath));
+
+    /// <summary>The kind under which the roster lists this folder's secrets; null if it does not.</summary>
+    private ParticipantKind? KindIn(Kit kit, RosterContent roster)
+    {
+        using var certificate = kit.Certificate.Length == 0 ? null : X509CertificateLoader.LoadCertificate(kit.Certificate);
+        var (entry, person) = (roster.Members.Find(_name), roster.People.FirstOrDefault(p => p.Name == _name));
+        return entry switch
+        {
+            null when File.Exists(TokenPath) && person?.TokenHash == TokenHash() => ParticipantKind.Person,
+            null => null,
+            _ when !Holds(KeyPath, entry.PublicKey.Span) => null,
+            { IsServer: false } => ParticipantKind.Site,
+            _ when roster.Servers.Any(s => s.Name == _name) && Holds(TlsKeyPath, certificate?.PublicKey.ExportSubjectPublicKeyInfo()) =>
+                ParticipantKind.Server,
+            _ => null,
+        };
+    }
+
+    /// <summary>Replaces a file only if it still has the hash that the last installation recorded.</summary>
+    private (List<string> Written, List<string> Kept) WriteUnedited(Dictionary<string, string> files)
+    {
+        string record = InKeys(".installed");
+        HashSet<string> installed = File.Exists(record) ? [.. File.ReadAllLines(record)] : [];
+        List<string> written = [], kept = [];
+        foreach (var (name, text) in files)
+        {
+            string path = Path.Combine(_folder, name);
+            string present = File.Exists(path) ? File.ReadAllText(path) : text;
+            if (present == text || installed.Contains($"{HashOf(present)} {name}"))
+            {
+                KitFormat.SaveText(path, text);
+                written.Add(path);
+            }
+            else if (!installed.Contains($"{HashOf(text)} {name}"))
+            {
+                KitFormat.SaveText($"{path}.new", text);
+                kept.Add(path);
+            }
+        }
+
+        KitFormat.SaveText(record, string.Concat(files.Select(file => $"{HashOf(file.Value)} {file.Key}\n")));
+        return (written, kept);
+    }
+}

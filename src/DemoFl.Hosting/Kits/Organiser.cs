@@ -1,0 +1,140 @@
+using System.Security.Cryptography.X509Certificates;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Identity;
+
+namespace DemoFl.Hosting.Kits;
+
+/// <summary>A participant's difference from the last signed roster.</summary>
+/// <param name="Kind">The participant's kind.</param>
+/// <param name="Name">The participant's name.</param>
+/// <param name="Change">added, removed, new key, changed (address or role), or empty.</param>
+/// <param name="Fingerprint">That of the request; empty for a removed participant.</param>
+internal sealed record MemberChange(ParticipantKind Kind, string Name, string Change, string Fingerprint);
+
+/// <summary>
+/// Turns a federation file and the requests beside it into a signed roster and kits. Keys and the latest roster are in the folder
+/// <c>organiser</c> beside the file.
+/// </summary>
+internal sealed class Organiser
+{
+    private readonly FederationFile _file;
+    private readonly string _folder;
+    private readonly KitRequest[] _requests;
+    private readonly RosterContent _content;
+
+    /// <summary>Reads and checks all input, and writes nothing.</summary>
+    /// <exception cref="CliException">A request is missing or wrong, or the change is not possible.</exception>
+    public Organiser(string path)
+    {
+        (_file, _folder) = (new FederationFile(path), Path.GetDirectoryName(path) ?? "");
+        _requests = [.. _file.Participants.Select(participant => RequestOf(participant.Key, participant.Value))];
+        var members = _requests.Where(r => r.Key is not null).Select(r => new RosterEntry(r.Name, r.Key, r.Kind == ParticipantKind.Server));
+        _content = new RosterContent(_file.Name, members.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)))
+        {
+            Servers = _file.Servers,
+            People = [.. _requests.Where(r => r.TokenHash is not null).Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!))],
+        };
+        Previous = File.Exists(RosterPath) ? SignedRoster.Load(RosterPath) : null;
+        if (Previous?.Content is { Servers.Count: > 1 } old && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer))
+        {
+            throw new CliException("This change would replace every server at once, and lose their jobs. Replace one server at a time.");
+        }
+
+        Changes = ChangesFrom(Previous?.Content);
+    }
+
+    /// <summary>The latest signed version before this run; null at first use.</summary>
+    public SignedRoster? Previous { get; }
+
+    public string Name => _file.Name;
+
+    public IReadOnlyList<MemberChange> Changes { get; }
+
+    public string PrivatePath => Path.Combine(_folder, "organiser");
+
+    public string RosterPath => Path.Combine(PrivatePath, "roster.txt");
+
+    public string KitsPath => Path.Combine(_folder, "kits");
+
+    /// <summary>Signs the next version, unless nothing has changed, and writes every kit.</summary>
+    /// <param name="authority">The CA with its key.</param>
+    /// <param name="lifetime">Of the servers' certificates.</param>
+    /// <param name="now">The time of issue.</param>
+    public SignedRoster Issue(X509Certificate2 authority, TimeSpan lifetime, DateTimeOffset now)
+    {
+        string keyPath = Path.Combine(PrivatePath, "organiser.key");
+        using var key = Previous is null ? IdentityKey.LoadOrCreate(keyPath) : IdentityKey.Load(keyPath);
+
+        // Signing first also rejects another key or federation name when the members are the same.
+        var roster = SignedRoster.Sign(_content, key, Previous);
+        roster = Previous is not null && Changes.All(member => member.Change == "") ? Previous : roster;
+        roster.Save(RosterPath);
+        foreach (var request in _requests)
+        {
+            using var certificate = _file.Servers.Find(server => server.Name == request.Name) is { Url.IdnHost: var host }
+                ? FederationAuthority.IssueServer(authority, [host], request.TlsKey, lifetime, now)
+                : null;
+            KitFormat.Save(KitOf(request.Name), Kit.Sign(request.Name, roster, authority, certificate?.RawData ?? [], key));
+        }
+
+        foreach (var removed in Changes.Where(member => !_file.Participants.ContainsKey(member.Name) && NodeName.IsValid(member.Name)))
+        {
+            File.Delete(KitOf(removed.Name));
+        }
+
+        return roster;
+    }
+
+    /// <summary>Creates the private folder and locks it, so that two runs cannot sign different rosters with one version.</summary>
+    /// <exception cref="IOException">Another run holds the lock.</exception>
+    public static FileStream Lock(string path)
+    {
+        var folder = PrivateFolder.Create(Path.Combine(Path.GetDirectoryName(path) ?? "", "organiser"));
+        return new FileStream(Path.Combine(folder.FullName, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
+    }
+
+    private static Dictionary<(ParticipantKind Kind, string Name), (string Key, string Rest)> MembersOf(RosterContent? content) =>
+        content is null
+            ? []
+            : content
+                .Members.Entries.Select(e =>
+                    KeyValuePair.Create(
+                        (e.IsServer ? ParticipantKind.Server : ParticipantKind.Site, e.Name),
+                        ($"{e}", $"{content.Servers.FirstOrDefault(server => server.Name == e.Name)}")
+                    )
+                )
+                .Concat(content.People.Select(p => KeyValuePair.Create((ParticipantKind.Person, p.Name), (p.TokenHash, $"{p.Role}"))))
+                .ToDictionary();
+
+    private string KitOf(string name) => Path.Combine(KitsPath, $"{name}.kit");
+
+    private KitRequest RequestOf(string name, ParticipantKind kind)
+    {
+        string path = KitRequest.PathIn(_folder, name);
+        var request = KitRequest.Load(path);
+        return request.Name == name && request.Kind == kind
+            ? request
+            : throw new CliException(
+                $"{path} is the request of the {request.Kind.Word()} '{request.Name}', and the file lists the {kind.Word()} '{name}'. "
+                    + "Correct the file, or ask for another request."
+            );
+    }
+
+    private MemberChange[] ChangesFrom(RosterContent? previous)
+    {
+        var (before, after) = (MembersOf(previous), MembersOf(_content));
+        return
+        [
+            .. _requests.Select(request => new MemberChange(request.Kind, request.Name, Of((request.Kind, request.Name)), request.Fingerprint())),
+            .. before.Keys.Except(after.Keys).Select(member => new MemberChange(member.Kind, member.Name, "removed", "")),
+        ];
+
+        string Of((ParticipantKind, string) member) =>
+            before.TryGetValue(member, out var old) switch
+            {
+                false => "added",
+                _ when old.Key != after[member].Key => "new key",
+                _ => old == after[member] ? "" : "changed",
+            };
+    }
+}
