@@ -33,6 +33,9 @@ public sealed class ErrorTableTests
         "are more than", "there are more than", "the table has more than", "redemptions. Remove", "a file has at most", "runs in this process's life",
         "in the middle of the join", "signing key is not a P-256", "signs with a key that the roster", "The server broke the protocol",
 
+        // Needs an account without a home folder.
+        "has no folder for profiles",
+
         // Needs a server of an earlier release.
         "cannot download, resume, retry or delete jobs",
 

@@ -93,7 +93,7 @@ internal sealed class Organiser
         return new FileStream(Path.Combine(folder.FullName, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None);
     }
 
-    private static Dictionary<(ParticipantKind Kind, string Name), (string Key, string Rest)> MembersOf(RosterContent? content) =>
+    private static Dictionary<(ParticipantKind Kind, string Name), (string Key, string Terms)> MembersOf(RosterContent? content) =>
         content is null
             ? []
             : content

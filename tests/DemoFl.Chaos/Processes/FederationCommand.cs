@@ -45,7 +45,7 @@ internal static class FederationCommand
         .. SettingsOf(alliance),
     ];
 
-    private static IEnumerable<string> SettingsOf(ProcessGroup federation) => JobOf(federation).SelectMany(s => new[] { "--set", $"{s.Key}={s.Value}" });
+    public static IEnumerable<string> SettingsOf(ProcessGroup federation) => JobOf(federation).SelectMany(s => new[] { "--set", $"{s.Key}={s.Value}" });
 
     private static IEnumerable<string> TrustOf(ProcessGroup federation, FederationIdentities identities) => federation.Plan.Trust ?? ["--roster", identities.RosterFile];
 

@@ -156,6 +156,8 @@ internal abstract class ProcessGroup : IAsyncDisposable
 
     protected async Task StartTrainerAsync() => Trainer = await ChaosTrainer.StartAsync(Path.Combine(Folder, "trainer.sock"));
 
+    protected virtual Launch LaunchOf(string name) => Plan.LaunchOf(name);
+
     protected ChaosProcess Begin(string name, IEnumerable<string> arguments)
     {
         if (Runs(name))
@@ -164,6 +166,6 @@ internal abstract class ProcessGroup : IAsyncDisposable
         }
 
         int life = _ended.Count(p => p.Name == name) + 1;
-        return _processes[name] = ChaosProcess.Start(name, life, Plan.LaunchOf(name), [.. Workshop.CommandOf(Plan.LaunchOf(name).Program ?? _workshop.Program), .. arguments], Events);
+        return _processes[name] = ChaosProcess.Start(name, life, LaunchOf(name), [.. Workshop.CommandOf(LaunchOf(name).Program ?? _workshop.Program), .. arguments], Events);
     }
 }

@@ -20,6 +20,7 @@ internal static class Registry
         InstitutionFaults.All,
         new ServerFaults("servers", servers: 3),
         new ServerFaults("five-servers", servers: 5),
+        new MembershipChanges(),
         new WholeYear(),
         new LongTraining(),
         new Endurance(rounds: 100, every: 5),

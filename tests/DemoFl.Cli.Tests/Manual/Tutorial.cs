@@ -27,10 +27,10 @@ internal sealed partial class Tutorial(string page)
     public string Quote(string part) =>
         Assert.Single(_blocks, block => block.Language == "text" && block.Text.Contains(part, StringComparison.Ordinal)).Text.TrimEnd();
 
-    /// <summary>Runs the page on a free port and returns its standard output. Every command must succeed.</summary>
+    /// <summary>Runs the page on free ports, in place of 7070 to 7079, and returns its standard output. Every command must succeed.</summary>
     public async Task<string> RunAsync(TemporaryFolder folder)
     {
-        using var ports = new ReservedPorts(1);
+        using var ports = new ReservedPorts(10);
         using var programs = new TemporaryFolder();
         File.CreateSymbolicLink(programs["python3"], Interpreter.Path);
         var environment = new Dictionary<string, string>
@@ -40,9 +40,11 @@ internal sealed partial class Tutorial(string page)
             ["DEMOFL"] = TestedProgram.Path,
             ["PYTHONPATH"] = Interpreter.Package,
             ["PYTHONDONTWRITEBYTECODE"] = "1",
+            ["XDG_CONFIG_HOME"] = programs["config"],
+            ["DEMOFL_PROFILE"] = "",
             ["OMP_NUM_THREADS"] = "1",
         };
-        string script = string.Concat(_blocks.Select(ScriptOf)).Replace("7070", $"{ports[0]}", StringComparison.Ordinal);
+        string script = Port().Replace(string.Concat(_blocks.Select(ScriptOf)), port => $"{ports[port.Value[^1] - '0']}");
         var shell = Started.Command("bash", ["-euo", "pipefail", "-c", Preamble + script], environment);
         shell.WorkingDirectory = folder.Path;
         try
@@ -72,6 +74,9 @@ internal sealed partial class Tutorial(string page)
         string.Concat(
             Directory.EnumerateFiles(folder.Path, "*.log", SearchOption.AllDirectories).Select(log => $"\n{log}:\n{File.ReadAllText(log)}")
         );
+
+    [GeneratedRegex(@"\b707\d\b")]
+    private static partial Regex Port();
 
     [GeneratedRegex(@"^```(?<language>\w*)\n(?<text>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();

@@ -8,7 +8,7 @@ import pandas as pd
 import pytest
 
 import demofl
-from demofl._program import Process
+from demofl._program import Process, ask
 from parties import STEP, Stepper, leaves_nothing  # noqa: F401
 
 
@@ -16,6 +16,18 @@ from parties import STEP, Stepper, leaves_nothing  # noqa: F401
 def server():
     with Process(["server", "--service", "--port=0", "--folder=service", "--exit-with-input"]) as process:
         yield next(event["address"] for event in process.events() if event["event"] == "listening")
+
+
+def test_connect_uses_a_profile_but_gives_its_token_to_no_explicit_server(server, monkeypatch):
+    monkeypatch.setenv("XDG_CONFIG_HOME", str(Path("config").resolve()))
+    monkeypatch.delenv("DEMOFL_PROFILE", raising=False)
+    ask("profile", "set", "study", f"--server={server}", "--token-file=service/admin.token")
+    service = demofl.connect()
+    ask("profile", "use", "none")
+    assert repr(service) == "<demofl.Service study>" and len(service.jobs()) == 0
+    with pytest.raises(demofl.Error) as caught:
+        demofl.connect(server, profile="study")
+    assert caught.value.exit_code == 3
 
 
 def test_owners_join_and_an_analyst_runs_jobs(server):

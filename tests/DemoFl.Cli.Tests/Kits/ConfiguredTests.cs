@@ -1,0 +1,50 @@
+using DemoFl.Cli.Configuration;
+
+namespace DemoFl.Cli.Tests.Kits;
+
+/// <summary>Tests with a configuration folder of their own. Subclasses belong to the console's collection, which runs alone.</summary>
+public abstract class ConfiguredTests : FolderTests, IAsyncLifetime
+{
+    private readonly (string Name, string? Value)[] _before =
+    [
+        .. new[] { "XDG_CONFIG_HOME", ProfileOption.Variable }.Select(name => (name, Environment.GetEnvironmentVariable(name))),
+    ];
+
+    public Task InitializeAsync()
+    {
+        Environment.SetEnvironmentVariable("XDG_CONFIG_HOME", Folder["config"]);
+        Environment.SetEnvironmentVariable(ProfileOption.Variable, null);
+        return Task.CompletedTask;
+    }
+
+    public Task DisposeAsync()
+    {
+        Array.ForEach(_before, variable => Environment.SetEnvironmentVariable(variable.Name, variable.Value));
+        return Task.CompletedTask;
+    }
+
+    private protected static System.CommandLine.ParseResult Parse(params string[] args)
+    {
+        var parsed = ConfigFile.Apply(args, CommandLine.Parse);
+        Assert.Empty(parsed.Errors);
+        return parsed;
+    }
+
+    private protected static async Task<JsonObject> RunAsync(params string[] args)
+    {
+        var (exitCode, output, error) = await ConsoleRun.InvokeAsync([.. args, "--json"]);
+        Assert.True(exitCode == ExitCode.Success, error + output);
+        return JsonNode.Parse(output)!.AsObject();
+    }
+
+    /// <summary>Expects a message of the error table, and no change to any file.</summary>
+    private protected async Task RefusesAsync(string message, params string[] args)
+    {
+        var before = Snapshot();
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(args);
+        Errors.ErrorTable.AssertSays(message, exitCode, error);
+        Assert.Equal(before, Snapshot());
+
+        string[] Snapshot() => [.. Folder.Files.Select(file => $"{file} {File.ReadAllText(Folder[file])}")];
+    }
+}

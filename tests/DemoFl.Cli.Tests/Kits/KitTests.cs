@@ -1,0 +1,236 @@
+using DemoFl.Cli.Tests.Errors;
+using DemoFl.Identity;
+
+namespace DemoFl.Cli.Tests.Kits;
+
+[Collection(nameof(ConsoleCollection))]
+public sealed class KitTests : ConfiguredTests
+{
+    private const string Damaged = "{file} is not an intact {kind} that this release can read. Ask its sender for the file again.";
+    private const string OtherKeys =
+        "This kit was not made for the keys of '{name}' in {folder}. "
+        + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request.";
+    private const string NoSuccessor = "This kit cannot replace the one installed in {folder}. {reason} Ask the organiser for the newest kit.";
+
+    private static readonly (string Kind, string Name)[] Everyone =
+    [
+        ("server", "s1"), ("server", "s2"), ("server", "s3"), ("site", "north"), ("site", "east"), ("person", "ada"),
+    ];
+
+    private string Federation => Folder["federation.yaml"];
+
+    private SignedRoster Roster => SignedRoster.Load(Folder["organiser", "roster.txt"]);
+
+    [Fact]
+    public async Task Issue_Kits_HoldNoSecretAndInstallToWorkingConfigurations()
+    {
+        var issued = await FoundAsync("s1: {host: localhost}\n  s2: {host: '::1'}\n  s3: {host: 192.0.2.1}");
+
+        string kits = string.Concat(Directory.GetFiles(Folder["kits"]).Concat(Directory.GetFiles(Folder.Path)).Select(File.ReadAllText));
+        Assert.DoesNotContain("PRIVATE", kits, StringComparison.Ordinal);
+        Assert.DoesNotContain(AdminToken.Read(Folder["ada", "keys", "ada.token"]), kits, StringComparison.Ordinal);
+        foreach (var (member, (kind, name)) in issued["members"]!.AsArray().Zip(Everyone))
+        {
+            Assert.Equal((await RequestAsync(kind, name)).Text("fingerprint"), member!.AsObject().Text("fingerprint"));
+            Assert.Equal(issued.Text("organiser"), (await InstallAsync(name)).Text("organiser"));
+        }
+
+        var server = Parse("server", "--config", Folder["s1", "server.yaml"]);
+        using var own = PemFiles.LoadOwnCertificate(server.GetValue<FileInfo>("--tls-cert")!.FullName, Folder["s1", "keys", "s1-tls.key"]);
+        var trust = new ServerTrust(PemFiles.LoadCertificates(Parse("job", "list").GetValue<FileInfo>("--tls-ca")!.FullName));
+        Assert.IsType<TrustDecision.Trusted>(trust.Judge(own.Certificate, [], "localhost", DateTimeOffset.UtcNow));
+        Assert.Equal(Folder["ada", "keys", "ada.token"], Parse("status").GetValue<FileInfo>("--token-file")!.FullName);
+    }
+
+    [Fact]
+    public async Task Issue_Changes_SignTheNextVersionAndRevoke()
+    {
+        await FoundAsync();
+        var east = Roster.Content.Members.Find("east")!;
+        Assert.Equal(1, (await IssueAsync()).Number("version"));
+        File.WriteAllText(Federation, File.ReadAllText(Federation).Replace(", east", "").Replace("analyst", "viewer"));
+        File.Delete(Folder["north", "keys", "north.key"]);
+        await RequestAsync("site", "north");
+
+        var planned = await RunAsync("kit", "issue", Federation, "--dry-run");
+
+        Assert.Equal(["", "new key", "changed", "removed"], planned["members"]!.AsArray().Select(m => m!.AsObject().Text("change")));
+        Assert.Equal(1, Roster.Version);
+        Assert.Equal(2, (await IssueAsync()).Number("version"));
+        Assert.True(Roster.Revokes(east.PublicKey.Span));
+        Assert.False(File.Exists(Folder["kits", "east.kit"]));
+    }
+
+    [Fact]
+    public async Task Install_LaterKit_KeepsEditedFilesAndUpdatesOthers()
+    {
+        await FoundAsync();
+        await InstallAsync("north");
+        await InstallAsync("s1");
+        await InstallAsync("ada");
+        File.AppendAllText(Folder["north", "policy.yaml"], "max-epochs: 2\n");
+        File.AppendAllText(Folder["s1", "server.yaml"], "keep-jobs: 5\n");
+        string certificate = File.ReadAllText(Folder["s1", "s1-tls.crt"]);
+        File.WriteAllText(Federation, File.ReadAllText(Federation).Replace("port: 1", "port: 2"));
+        await IssueAsync();
+
+        Assert.Empty((await InstallAsync("north"))["kept"]!.AsArray());
+        Assert.Equal(Folder["s1", "server.yaml"], (string?)Assert.Single((await InstallAsync("s1"))["kept"]!.AsArray()));
+        await InstallAsync("ada");
+
+        Assert.EndsWith("max-epochs: 2\n", File.ReadAllText(Folder["north", "policy.yaml"]), StringComparison.Ordinal);
+        Assert.Equal(5, Parse("server", "--config", Folder["s1", "server.yaml"]).GetValue<int?>("--keep-jobs"));
+        Assert.Equal(2, Parse("server", "--config", Folder["s1", "server.yaml.new"]).GetValue<int>("--port"));
+        Assert.NotEqual(certificate, File.ReadAllText(Folder["s1", "s1-tls.crt"]));
+        Assert.Equal(2, Assert.Single(Parse("status").GetValue<Uri[]>("--server")!).Port);
+    }
+
+    [Fact]
+    public async Task Install_WrongKit_IsRefusedAndWritesNothing()
+    {
+        await FoundAsync();
+        string first = File.ReadAllText(Folder["kits", "north.kit"]);
+        string[] install = ["kit", "install", Folder["x.kit"], "--folder", Folder["north"]];
+        string otherBytes = $"{JsonNode.Parse(File.ReadAllText(Folder["kits", "s1.kit"]))!["certificate"]}";
+        string[] changed =
+        [
+            first[..^20], "null", first.Replace("\"north\"", "\"../north\""), first.Replace("\"north\"", "\"east\""),
+            first.Replace($"{JsonNode.Parse(first)!["authority"]}", otherBytes), first.Replace("node east", "node west"),
+        ];
+        foreach (string text in changed)
+        {
+            Folder.Write("x.kit", text);
+            await RefusesAsync(Damaged, install);
+        }
+
+        foreach (var (name, secret) in new[] { ("east", "east.key"), ("s1", "s1-tls.key"), ("ada", "ada.token") })
+        {
+            File.Delete(Folder[name, "keys", secret]);
+            await RunAsync("kit", "request", Everyone.Single(p => p.Name == name).Kind, name, "--folder", Folder[name]);
+            await RefusesAsync(OtherKeys, "kit", "install", Folder["kits", $"{name}.kit"], "--folder", Folder[name]);
+        }
+
+        // An older version, and then another organiser's kit for the same keys.
+        File.WriteAllText(Federation, File.ReadAllText(Federation).Replace(", east", ""));
+        await IssueAsync();
+        await InstallAsync("north");
+        Folder.Write("x.kit", first);
+        await RefusesAsync(NoSuccessor, install);
+        Directory.Delete(Folder["organiser"], recursive: true);
+        await IssueAsync();
+        var (_, _, error) = await ConsoleRun.InvokeAsync("kit", "install", Folder["kits", "north.kit"], "--folder", Folder["north"]);
+        Assert.Contains("not signed by the organiser", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Issue_WrongInput_IsRefusedAndWritesNothing()
+    {
+        const string Unusable =
+            "{file}:{line}: the server '{name}' needs a host (a DNS name or IP address, without scheme or port) "
+            + "and ports from 1 to 65535 that are not listed for that host already.";
+        const string Cluster = "s1: {host: a}\n  s2: {host: b}\n  s3: {host: c}";
+        await FoundAsync(Cluster);
+        string good = File.ReadAllText(Federation);
+        (string Old, string New, string Message)[] cases =
+        [
+            ("name: study", "", "{file}: there is no '{key}'. See `demofl kit issue --help` for an example."),
+            ("analyst", "boss", "{file}:{line}: {key} needs {form}."),
+            ("s3: {host: c}", "", "{file}:{line}: {key} needs {form}."),
+            ("east", "../east", "{file}:{line}: '{name}' is listed twice or is no name. Each name is unique, and has {rule}."),
+            ("east", "ada", "{file}:{line}: '{name}' is listed twice or is no name. Each name is unique, and has {rule}."),
+            ("host: c", "host: 'c:1'", Unusable),
+            ("host: c", "host: b", Unusable),
+            ("host: c", "host: c, port: 65536", Unusable),
+            ("east", "west", "There is no {kind} {file}. Put the file there, or correct the name."),
+            (
+                "east]\npeople:\n  ada", "ada]\npeople:\n  east",
+                "{file} is the request of the {kind} '{name}', and the file lists the {kind} '{name}'. Correct the file, or ask for another request."
+            ),
+            (Cluster, "s4: {host: d}", "This change would replace every server at once, and lose their jobs. Replace one server at a time."),
+        ];
+        await RequestAsync("server", "s4");
+        foreach (var (old, text, message) in cases)
+        {
+            File.WriteAllText(Federation, good.Replace(old, text));
+            await RefusesAsync(message, "kit", "issue", Federation, "--no-publish");
+        }
+
+        File.WriteAllText(Federation, good);
+        File.WriteAllText(Folder["east.request"], File.ReadAllText(Folder["east.request"]).Replace("\"east\"", "\"../east\""));
+        await RefusesAsync(Damaged, "kit", "issue", Federation);
+        await RefusesAsync("'{name}' cannot name a participant. Use {rule}.", "kit", "request", "site", "../x", "--folder", Folder.Path);
+    }
+
+    [UnixFact]
+    public async Task Install_FolderWithSpecialCharacters_IsQuotedInTheUnit()
+    {
+        await FoundAsync();
+        Directory.Move(Folder["north"], Folder["a \"b\" 5%$"]);
+
+        await RunAsync("kit", "install", Folder["kits", "north.kit"], "--folder", Folder["a \"b\" 5%$"]);
+
+        string[] unit = File.ReadAllLines(Folder["a \"b\" 5%$", "demofl-north.service"]);
+        string start = Assert.Single(unit, line => line.StartsWith("ExecStart=", StringComparison.Ordinal));
+        Assert.EndsWith($"""
+            "node" "--config" "{Folder.Path}/a \"b\" 5%%$$/node.yaml"
+            """, start, StringComparison.Ordinal);
+        Assert.Contains("ProtectSystem=strict", unit);
+    }
+
+    [UnixFact]
+    public async Task Doctor_FaultyKit_NamesEachCause()
+    {
+        using var other = FederationAuthority.CreateAuthority("other", TimeSpan.FromDays(2), DateTimeOffset.UtcNow);
+        using var certificate = FederationAuthority.IssueServer(other, ["127.0.0.1"], TimeSpan.FromDays(1), DateTimeOffset.UtcNow);
+        await using var impostor = new TlsStub(certificate);
+        await FoundAsync($"s1: {{host: 127.0.0.1, port: {new Uri(impostor.Address).Port}}}");
+        await InstallAsync("north");
+        Assert.Equal(["data", "tls"], await FailuresAsync());
+
+        Folder.Write("north/data.csv", "x,y\n1,a\n2,b\n");
+        Assert.Equal(["tls"], await FailuresAsync());
+
+        File.AppendAllText(Folder["north", "policy.yaml"], "max-epochs: many\n");
+        File.Copy(Folder["east", "keys", "east.key"], Folder["north", "keys", "north.key"], overwrite: true);
+        Assert.Equal(["roster", "policy", "tls"], await FailuresAsync());
+
+        File.AppendAllText(Folder["north", "node.yaml"], "polcy: x\n");
+        Assert.Equal(["config"], await FailuresAsync());
+
+        async Task<string[]> FailuresAsync()
+        {
+            var (exitCode, output, _) = await ConsoleRun.InvokeAsync("doctor", "--config", Folder["north", "node.yaml"], "--json");
+            Assert.Equal(ExitCode.Failed, exitCode);
+            return [.. JsonNode.Parse(output)!["findings"]!.AsArray().Where(f => $"{f!["verdict"]}" == "fail").Select(f => $"{f!["name"]}")];
+        }
+    }
+
+    [Theory]
+    [InlineData(59, "ok    clock     agrees")]
+    [InlineData(-60, "warn  clock     60 s behind")]
+    [InlineData(300, "fail  clock     300 s ahead")]
+    public void Clock_Skew_WarnsThenFails(int seconds, string expected) =>
+        Assert.StartsWith(expected, $"{Lab.Doctor.ServerChecks.Clock(new("https://a"), TimeSpan.FromSeconds(seconds))}", StringComparison.Ordinal);
+
+    private async Task<JsonObject> FoundAsync(string servers = "s1: {host: localhost, port: 1}")
+    {
+        foreach (var (kind, name) in Everyone)
+        {
+            await RequestAsync(kind, name);
+        }
+
+        Folder.Write("federation.yaml", $"name: study\nservers:\n  {servers}\nsites: [north, east]\npeople:\n  ada: analyst\n");
+        return await IssueAsync();
+    }
+
+    private async Task<JsonObject> RequestAsync(string kind, string name)
+    {
+        var facts = await RunAsync("kit", "request", kind, name, "--folder", Folder[name]);
+        File.Copy(facts.Text("request"), Folder[$"{name}.request"], overwrite: true);
+        return facts;
+    }
+
+    private Task<JsonObject> IssueAsync() => RunAsync("kit", "issue", Federation, "--no-publish");
+
+    private Task<JsonObject> InstallAsync(string name) => RunAsync("kit", "install", Folder["kits", $"{name}.kit"], "--folder", Folder[name]);
+}
