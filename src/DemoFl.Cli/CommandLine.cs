@@ -94,6 +94,7 @@ internal static class CommandLine
         DemoCommand.Create(), RunCommand.Create(), ServerCommand.Create(), NodeCommand.Create(), ApproveCommand.Create(), InstitutionCommand.Create(),
         StatusCommand.Create(),
         HealthCommand.Create(), JobCommand.Create(), PlotCommand.Create(), PlanCommand.Create(), DataCommand.Create(), StatsCommand.Create(), PrivacyCommand.Create(), ModelCommand.Create(), BackupCommand.Create(), KeysCommand.Create(),
+        RosterCommand.Create(),
         TokenCommand.Create(), AuditCommand.Create(), LedgerCommand.Create(), MarketCommand.Create(), DoctorCommand.Create(), AttackCommand.Create(),
     ];
 

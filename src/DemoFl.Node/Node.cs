@@ -172,7 +172,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         try
         {
             options.Jobs?.BeginLoading();
-            var level = options.Owner?.Policy.LevelOf(options.Jobs?.Offer?.Dataset ?? options.Dataset);
+            var level = (options.Jobs?.Rules ?? options.Owner)?.Policy.LevelOf(options.Jobs?.Offer?.Dataset ?? options.Dataset);
             await unread.Trainer.ReadAsync(unread.Job, unread.Run, level ?? Privacy.ProtectionLevel.Strict);
             options.Jobs?.EndLoading();
         }
@@ -256,7 +256,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
         {
             memories.Keep(session.Run, loop.Recollection);
             _absence = $"{options.Name} is not connected to {here.Server} any more.";
-            (_lastSeen, _lost) = (_clock.GetTimestamp(), loop.IsRenewed ? "this node has a new certificate" : null);
+            (_lastSeen, _lost) = (_clock.GetTimestamp(), loop.RejoinsBecause);
         }
     }
 }

@@ -21,6 +21,9 @@ namespace DemoFl.Node;
 /// </summary>
 internal sealed class NodeLoop : IDisposable
 {
+    /// <summary>The time between two checks whether a changed roster lists a refused peer.</summary>
+    private static readonly TimeSpan RosterPace = TimeSpan.FromSeconds(1);
+
     private readonly NodeInbox _inbox;
     private readonly List<NodeEffect> _effects = [];
     private readonly NodeOptions _options;
@@ -36,6 +39,9 @@ internal sealed class NodeLoop : IDisposable
     private readonly INodeObserver _observer;
     private readonly ILogger _logger;
     private readonly EffectRecord? _record;
+    private readonly PeerVerdicts _peers;
+    private readonly TimeProvider _clock;
+    private RosterStanding? _reported;
     private ImmutableArray<NodeId> _parties = [];
     private V1.RunHead? _head;
     private (bool Succeeded, string Reason)? _outcome;
@@ -46,6 +52,7 @@ internal sealed class NodeLoop : IDisposable
         ILogger logger)
     {
         (_options, _session, _observer, _logger, _inbox) = (options, session, observer, logger, new NodeInbox(clock));
+        (_peers, _clock) = (new PeerVerdicts(options.Trust), clock);
         var gate = DisclosureGate.Of(options);
         var self = new NodeId(new Hash256(options.Key.Id.Span));
         var (times, spares) = (new RoundTimes(options.Name, self, clock), options.Spares ?? new SpareVectors());
@@ -66,7 +73,7 @@ internal sealed class NodeLoop : IDisposable
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         _machine = new NodeMachine(settings, entropy);
         _channels = new NodeChannels(
-            new Keyring(options.Name, options.Key, options.Certificate, options.Trust, clock), options.Incarnation, session.Run,
+            new Keyring(options.Name, options.Key, options.Certificate, _peers, clock), options.Incarnation, session.Run,
             hybridOnly: session.Job.HybridOnly || options.Owner?.Policy.HybridKeys == true);
         _unsettled = new UnsettledEffects(_channels.Awaits);
         _rounds = new RoundTasks(
@@ -85,8 +92,8 @@ internal sealed class NodeLoop : IDisposable
     /// <summary>What a later connection must know, once this one has ended.</summary>
     public Recollection Recollection { get; private set; }
 
-    /// <summary>Whether it ended because the node's certificate was renewed.</summary>
-    public bool IsRenewed { get; private set; }
+    /// <summary>The reason that the node itself ended the session to join again, or null.</summary>
+    public string? RejoinsBecause { get; private set; }
 
     /// <summary>Runs until the run ends, or until the node is to join again, because the server stops and comes back or because of a new certificate: then null.</summary>
     /// <exception cref="RpcException">The connection is lost.</exception>
@@ -102,8 +109,10 @@ internal sealed class NodeLoop : IDisposable
             await _outage.NoteAsync(Recollection.Outage, ended.Token);
             while (_outcome is null && !_suspended)
             {
-                await StepAsync(await _inbox.NextAsync(_machine.NextDeadline, ended.Token), ended.Token);
+                var deadline = _peers.HasStrangers ? new[] { _machine.NextDeadline, _inbox.Now + RosterPace }.Min() : _machine.NextDeadline;
+                await StepAsync(await _inbox.NextAsync(deadline, ended.Token), ended.Token);
                 Renew();
+                await (_peers.HasStrangers ? ReviewStrangersAsync() : Task.CompletedTask);
             }
 
             return _outcome;
@@ -165,7 +174,22 @@ internal sealed class NodeLoop : IDisposable
         if (!_rounds.IsOpen && _options.CertificateNow?.Invoke() is { } newest && !newest.Span.SequenceEqual(_options.Certificate.Span))
         {
             Log.CertificateRenewed(_logger, _options.Name);
-            _suspended = IsRenewed = true;
+            (_suspended, RejoinsBecause) = (true, "this node has a new certificate");
+        }
+    }
+
+    /// <summary>Tells the server which peers are refused. Keys are agreed once a term, so a peer that is trusted later needs a new session.</summary>
+    private async Task ReviewStrangersAsync()
+    {
+        var standing = RosterExchange.StandingOf(_options.Trust) ?? new RosterStanding();
+        standing.Strangers.Add(_peers.Strangers);
+        if (!_rounds.IsOpen && _peers.TrustsAStranger(_clock.GetUtcNow()))
+        {
+            (_suspended, RejoinsBecause) = (true, "this node's roster has changed");
+        }
+        else if (_session.TakesRosterStanding && !standing.Equals(_reported) && _outcome is null && !_suspended)
+        {
+            await _session.SendAsync(new NodeFrame { RosterStanding = _reported = standing });
         }
     }
 
@@ -178,7 +202,25 @@ internal sealed class NodeLoop : IDisposable
             return null;
         }
 
+        if (frame.HasRoster)
+        {
+            _session.Roster.Take(frame.Roster);
+            _session.Roster.RequireTrusted(_session.Server);
+            return null;
+        }
+
         var message = ServerFrames.FromWire(frame, _session.Run, _parties, VerifyServer);
+        if (message is ServerMessage.RoundOpened)
+        {
+            // The roster may also have come from the owner's file, and a server may ignore it.
+            _session.Roster.RequireTrusted(_session.Server);
+            if (_peers.HasRemoved(_machine.Leaders))
+            {
+                (_suspended, RejoinsBecause) = (true, "the roster has removed a leader");
+                return null;
+            }
+        }
+
         _parties = message is ServerMessage.RoundOpened opened ? opened.Spec.Participants : _parties;
         if (RunHeads.FromWire(frame.Head, _session.Run, VerifyServer) is { } head
             && (_head is null || head.IsBeyond(new Term(_head.Term), new Round(_head.Round))))

@@ -19,6 +19,12 @@ internal static partial class Log
     [LoggerMessage(3, LogLevel.Warning, "{What} from {Who} at {Peer} refused ({Kind}): {Reason}")]
     public static partial void Refused(ILogger logger, string what, string who, string peer, AuditKind kind, string reason);
 
+    [LoggerMessage(110, LogLevel.Information, "Roster version {Version} is in force")]
+    public static partial void RosterAdopted(ILogger logger, long version);
+
+    [LoggerMessage(111, LogLevel.Warning, "A newer roster cannot be stored, so the earlier one stays in force: {Reason}")]
+    public static partial void RosterNotStored(ILogger logger, string reason);
+
     [LoggerMessage(8, LogLevel.Warning, "The audit file cannot be written, and lines are lost until it can: {Reason}")]
     public static partial void AuditFailed(ILogger logger, string reason);
 

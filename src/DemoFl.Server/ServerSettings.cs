@@ -58,6 +58,9 @@ public sealed record ServerSettings
     /// <summary>Which nodes belong.</summary>
     public required ITrustPolicy Trust { get; init; }
 
+    /// <summary>The signed roster, or null.</summary>
+    internal RosterStore? Rosters => (Trust as RosterTrust)?.Store;
+
     /// <summary>Join tokens, or null when none are asked for.</summary>
     public JoinTokens? Tokens { get; init; }
 

@@ -32,12 +32,16 @@ public sealed class ErrorTableTests
         // Limits beyond two billion values, a million tokens or a thousand runs, and a server that is not DemoFl's or lies: tested beside their code.
         "are more than", "there are more than", "the table has more than", "redemptions. Remove", "a file has at most", "runs in this process's life",
         "in the middle of the join", "signing key is not a P-256", "signs with a key that the roster", "The server broke the protocol",
+        "which offers an invalid roster",
+
+        // Of a roster that its organiser has signed with another program.
+        "' is too short.", "A person has an unknown role",
 
         // Needs a server of an earlier release.
         "cannot download, resume, retry or delete jobs",
 
         // Of a file that was changed while a process runs, which goes on with what it was before.
-        "lists nobody any more", "has no certificate that may sign others",
+        "is signed now. Restart", "is ignored. ", "lists nobody any more", "has no certificate that may sign others",
 
         // Files that a command makes are checked for before; two writers at one moment get this.
         "exists already and is not overwritten. Move it away first.",

@@ -15,7 +15,7 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl node</c>: one or several parties in this process, one of which may lead.</summary>
 internal static class NodeCommand
 {
-    private static readonly Option<Uri[]> Servers = SharedOptions.Servers(required: true);
+    private static readonly Option<Uri[]> Servers = ServersOption();
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
     private static readonly Option<string> Name = new("--name") { Description = "The node's name.", DefaultValueFactory = _ => "node" };
     private static readonly Option<int> Count = new("--count")
@@ -85,6 +85,11 @@ internal static class NodeCommand
         Description = "Join a job only after its approval with `demofl approve`.",
     };
 
+    private static readonly Option<bool> ApproveRoster = new("--approve-roster")
+    {
+        Description = "Trust the new members of a signed roster only after `demofl approve`. Removals apply at once.",
+    };
+
     private static readonly Option<bool> KeepModel = new("--keep-model")
     {
         Description = "Save each job's final model in the state folder, under models/NAME.",
@@ -107,7 +112,7 @@ internal static class NodeCommand
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
             Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable, Dither, Beside,
+            Dataset, ListDataset, RequireApproval, ApproveRoster, KeepModel, WithText, Repeatable, Dither, Beside,
         };
         Data.AddTo(command);
         Trust.AddTo(command);
@@ -126,12 +131,13 @@ internal static class NodeCommand
         var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        var (trust, named) = (Trust.Read(parsed), parsed.GetValue(Dataset)!);
+        var named = parsed.GetValue(Dataset)!;
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
         var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
-        var outcomes = await new NodeHost(parsed.GetValue(Servers)!, parsed.GetValue(Name)!, owner, data, trust, observer)
+        var trust = Trust.Read(parsed, () => owner.Rosters, parsed.GetValue(ApproveRoster));
+        var outcomes = await new NodeHost(parsed.GetValue(Servers) ?? [], parsed.GetValue(Name)!, owner, data, trust, observer)
         {
             Count = count, Beside = beside, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
             Token = parsed.GetValue(Token)!, Allowed = AllowedTasks.Known(parsed.GetValue(Allow)!), KeepsBook = !parsed.GetValue(NoBook),
@@ -164,6 +170,13 @@ internal static class NodeCommand
         }
 
         return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
+    }
+
+    private static Option<Uri[]> ServersOption()
+    {
+        var option = SharedOptions.Servers(required: true);
+        (option.Required, option.Description) = (false, $"{option.Description} A signed roster's addresses are used too.");
+        return option;
     }
 
     private static void ShowModel(EventLines? events, string name, string path)

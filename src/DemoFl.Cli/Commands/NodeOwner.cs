@@ -9,7 +9,7 @@ internal static class NodeOwner
 {
     private static readonly Option<FileInfo?> PolicyFile = new("--policy")
     {
-        Description = "Policy file (YAML) that restricts the jobs this node accepts. See `demofl node policy check`.",
+        Description = "Policy file (YAML) that restricts the jobs this node accepts. Reloaded between jobs. See `demofl node policy check`.",
     };
 
     private static readonly Option<bool> NoLog = new("--no-log")
@@ -51,8 +51,11 @@ internal static class NodeOwner
         string? state = parsed.GetValue(State)?.FullName;
         string? program = parsed.GetValue(OnRequest);
         var notifier = new RequestNotifier(program, state ?? keys.FullName, Console.Error.WriteLine, TimeProvider.System);
-        var owner = new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog)) { Notifier = notifier };
-        owner.RequireFit(data);
-        return owner;
+        DataOwner.RequireFit(policy, data);
+        return new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog))
+        {
+            Notifier = notifier,
+            PolicyFile = parsed.GetValue(PolicyFile)?.FullName,
+        };
     }
 }

@@ -167,7 +167,7 @@ internal sealed class ServerOptions
                 : null,
             Insecure = parsed.GetValue(_insecure),
             Key = key,
-            Trust = _trust.Read(parsed),
+            Trust = _trust.Read(parsed, () => Path.Combine(folder, RosterStore.FolderName)),
             Tokens = parsed.GetValue(_tokens) is { } tokens ? JoinTokens.Load(tokens.FullName) : null,
             AdminToken = token is null ? null : AdminToken.LoadOrCreate(token),
             Folder = folder,

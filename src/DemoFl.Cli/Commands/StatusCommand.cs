@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DemoFl.Coordinator.Reports;
 using DemoFl.V1;
+using DemoFl.Wire;
 using Google.Protobuf;
 
 namespace DemoFl.Cli.Commands;
@@ -46,6 +47,9 @@ internal static class StatusCommand
     /// <summary>For people. A server's words do not steer their terminal.</summary>
     public static string TextOf(FederationStatus status) => string.Join('\n', LinesOf(status).Select(TextTable.Printable));
 
+    private static string VersionOf(OnlineNode node, FederationStatus status) =>
+        node.Roster is { Version: > 0 and var version } && version != status.RosterVersion ? $"; roster version {version}" : "";
+
     private static IEnumerable<string> LinesOf(FederationStatus status)
     {
         yield return $"phase     {status.Phase}";
@@ -58,6 +62,11 @@ internal static class StatusCommand
         }
 
         yield return $"accuracy  {StatusFigures.Accuracy(status)}";
+        if (status.RosterVersion > 0)
+        {
+            yield return $"roster    version {status.RosterVersion}";
+        }
+
         for (int i = 0; i < status.Waiting.Count; i++)
         {
             yield return $"{(i == 0 ? "waiting" : "       ")}   {status.Waiting[i]}";
@@ -68,7 +77,12 @@ internal static class StatusCommand
             var node = status.Nodes[i];
             string state = node.InRun ? "in the run" : node.Left ? "offline" : "online";
             string datasets = node.Datasets.Count > 0 ? $"; datasets {string.Join(", ", node.Datasets)}" : "";
-            yield return $"{(i == 0 ? "sites" : "     ")}     {node.Name}: {state}{datasets}";
+            yield return $"{(i == 0 ? "sites" : "     ")}     {node.Name}: {state}{datasets}{VersionOf(node, status)}";
+            if (RosterMessages.Words(node.Roster) is not "" and var roster)
+            {
+                yield return $"            {roster}";
+            }
+
             foreach (var hold in node.Holds)
             {
                 yield return $"            has not joined {(hold.Job == 0 ? "the job" : $"job {hold.Job}")}: {hold.Reason}";

@@ -6,7 +6,7 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Who belongs: a roster, a federation key, or, for trying things out, first use.</summary>
 internal sealed class TrustOptions
 {
-    private readonly Option<FileInfo?> _roster = new("--roster") { Description = "Roster file of allowed keys (see `demofl keys roster`). Reloaded when it changes." };
+    private readonly Option<FileInfo?> _roster = new("--roster") { Description = "Roster file of allowed keys, plain or signed (see `demofl roster`). Reloaded when it changes." };
 
     private readonly Option<FileInfo?> _authority = new("--federation-key")
     {
@@ -21,11 +21,42 @@ internal sealed class TrustOptions
         command.Options.Add(_authority);
     }
 
-    public ITrustPolicy Read(ParseResult parsed) => (parsed.GetValue(_roster), parsed.GetValue(_authority)) switch
+    /// <param name="parsed">The command line.</param>
+    /// <param name="folder">Gives the folder that stores the newest signed roster. Called only with <c>--roster</c>.</param>
+    /// <param name="approves">Whether new members wait for the owner's approval.</param>
+    public ITrustPolicy Read(ParseResult parsed, Func<string> folder, bool approves = false)
     {
-        ({ }, { }) => throw new CliException("Give --roster or --federation-key, not both."),
-        ({ } roster, null) => RosterTrust.Follow(roster.FullName, Console.Error.WriteLine),
-        (null, { } authority) => FederationTrust.Follow(authority.FullName, Console.Error.WriteLine),
-        _ => new FirstUseTrust(),
-    };
+        var (path, authority) = (parsed.GetValue(_roster)?.FullName, parsed.GetValue(_authority)?.FullName);
+        bool isSigned = File.Exists(path) && SignedRoster.LoadIfSigned(path) is not null;
+        if (!isSigned && path is not null && authority is not null)
+        {
+            throw new CliException("Give --roster or --federation-key, not both. Only a signed roster can be combined with a CA.");
+        }
+
+        if (!isSigned && approves)
+        {
+            throw new CliException("--approve-roster needs a signed roster. Pass it with --roster.");
+        }
+
+        var certified = authority is null ? null : FederationTrust.Follow(authority, Console.Error.WriteLine);
+        if (path is null)
+        {
+            return certified ?? (ITrustPolicy)new FirstUseTrust();
+        }
+
+        if (isSigned)
+        {
+            // A version that the owner puts into the file needs no further approval.
+            return new RosterTrust(RosterStore.Follow(path, folder(), Console.Error.WriteLine))
+            {
+                Approved = approves ? RosterStore.Follow(path, Path.Combine(folder(), "approved"), _ => { }) : null,
+                Authority = certified,
+            };
+        }
+
+        var plain = RosterTrust.Follow(path, Console.Error.WriteLine);
+        return Directory.Exists(folder()) && Directory.EnumerateFiles(folder(), "*.roster").Any()
+            ? throw new CliException($"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder.")
+            : plain;
+    }
 }

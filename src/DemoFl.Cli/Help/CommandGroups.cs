@@ -10,7 +10,7 @@ internal static class CommandGroups
         ("Try it on one machine", ["demo", "run", "doctor"]),
         ("Data and results", ["data", "stats", "model", "plot"]),
         ("Run a federation", ["keys", "server", "node", "institution", "job", "approve"]),
-        ("Operate", ["status", "health", "token", "backup", "audit"]),
+        ("Operate", ["status", "health", "roster", "token", "backup", "audit"]),
         ("Plan and assess", ["plan", "privacy", "attack"]),
         ("Ledger and market", ["ledger", "market"]),
     ];

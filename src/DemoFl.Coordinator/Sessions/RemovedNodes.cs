@@ -14,6 +14,6 @@ public sealed class RemovedNodes(ITrustPolicy others) : ITrustPolicy
     public void Add(NodeId node) => _removed[node] = true;
 
     public TrustDecision Judge(IdentityClaim claim, DateTimeOffset now) => _removed.ContainsKey(new NodeId(Hash256.Of(claim.PublicKey.Span)))
-        ? new TrustDecision.Refused("an operator has removed it from the run")
+        ? new TrustDecision.Refused("an operator has removed it until the server restarts")
         : others.Judge(claim, now);
 }

@@ -24,6 +24,7 @@ public sealed partial class Session
     private volatile Heart? _heart;
     private Mailbox? _mailbox;
     private long _signs;
+    private ulong _rosterVersion;
     private bool _closed;
 
     public Session(NodeId node, Credentials credentials, Incarnation incarnation, bool canLead)
@@ -94,6 +95,15 @@ public sealed partial class Session
     /// <summary>Whether it asks for the final model.</summary>
     internal bool KeepsModel { get; init; }
 
+    /// <summary>The version of its signed roster when it joined; 0 without one.</summary>
+    internal ulong RosterVersion
+    {
+        init => _rosterVersion = value;
+    }
+
+    /// <summary>Its latest report on its roster, or null.</summary>
+    internal RosterStanding? Roster { get; set; }
+
     /// <summary>How far the run has come by the word of this server that the node has, or null.</summary>
     public Protocol.RunHead? Head { get; set; }
 
@@ -107,6 +117,17 @@ public sealed partial class Session
 
     /// <summary>Something has come from it, be it empty.</summary>
     public void Heard() => Interlocked.Increment(ref _signs);
+
+    /// <summary>Notes that the node is sent a version of the signed roster. False if it has that version, or no signed roster.</summary>
+    internal bool AdvanceRoster(ulong version)
+    {
+        lock (_gate)
+        {
+            bool isNewer = _rosterVersion > 0 && version > _rosterVersion;
+            _rosterVersion = isNewer ? version : _rosterVersion;
+            return isNewer;
+        }
+    }
 
     /// <summary>Begins a mailbox; an earlier one is closed.</summary>
     public Mailbox OpenMailbox()

@@ -13,6 +13,17 @@ namespace DemoFl.Hosting.Nodes;
 internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state = null, bool records = true) : IDisposable
 {
     private readonly Stack<IDisposable> _open = [];
+    private readonly Dictionary<string, OwnerFolder> _folders = [];
+    private readonly Dictionary<string, RoundBudget> _counts = [];
+
+    /// <summary>Held while the policy is replaced, and while a job takes its version of the policy and of the datasets.</summary>
+    public Lock Gate { get; } = new();
+
+    /// <summary>The policy for the next job; null without a policy file.</summary>
+    public OwnerPolicy? Policy { get; set; } = policy;
+
+    /// <summary>The file from which the policy is reloaded; null for none.</summary>
+    public string? PolicyFile { get; init; }
 
     public string Keys => keys;
 
@@ -22,19 +33,20 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>Tells the owner of new requests; null for nobody. Disposed with this object.</summary>
     public RequestNotifier? Notifier { get; init; }
 
-    public DatasetLimits Limits => new(policy?.Columns, policy?.DataShare ?? 1);
-
     /// <summary>The lifetime privacy budget of each dataset.</summary>
-    public PrivacyBudget Budget => policy?.Budget ?? PrivacyBudget.Usual;
+    public PrivacyBudget Budget => Policy?.Budget ?? PrivacyBudget.Usual;
 
     /// <summary>Whether the policy lets the server see updates.</summary>
-    public bool AllowsPlain => policy?.Layouts?.Any(l => !Delivery.Of(l).HasLeaders) ?? false;
+    public bool AllowsPlain => Policy?.Layouts?.Any(l => !Delivery.Of(l).HasLeaders) ?? false;
 
     /// <summary>The tasks that the policy allows besides training.</summary>
-    public IReadOnlyList<string> Subjects => policy?.Subjects ?? [];
+    public IReadOnlyList<string> Subjects => Policy?.Subjects ?? [];
 
     /// <inheritdoc cref="OwnerPolicy.LevelOf"/>
-    public ProtectionLevel? LevelOf(string? dataset) => policy?.LevelOf(dataset);
+    public ProtectionLevel? LevelOf(string? dataset) => Policy?.LevelOf(dataset);
+
+    /// <summary>The folder of the newest signed roster.</summary>
+    public string Rosters => InState(Identity.RosterStore.FolderName);
 
     public string ModelsOf(string node) => Path.Combine(State, "models", node);
 
@@ -43,7 +55,7 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
         InState(dataset == DataSettings.Unnamed ? $"{node}.trainer.book" : $"{node}+{dataset}.trainer.book");
 
     /// <exception cref="CliException">The policy has a limit that could not be enforced on these datasets.</exception>
-    public void RequireFit(DataSettings data)
+    public static void RequireFit(OwnerPolicy? policy, DataSettings data)
     {
         if (data.HasTrainer && (policy?.Columns is not null || policy?.DataShare is not null))
         {
@@ -69,24 +81,26 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
         InState(DisclosureLogPlace.FolderName);
         try
         {
-            bool counts = policy is { CountsRounds: true };
-            if (!records && !counts)
-            {
-                return (policy is null ? null : new OwnerRules(policy), null, new OtherBooks());
-            }
-
-            var folder = Opened(OwnerFolder.Take(State, name));
-            return (
-                policy is null ? null : new OwnerRules(policy, counts ? new RoundBudget(folder) : null),
-                records ? Opened(OwnerRecord.Open(folder, name)) : null,
-                Opened(OtherBooks.Open(folder))
-            );
+            var rules = RulesOf(name);
+            return records || rules?.Budget is not null
+                ? (rules, records ? Opened(OwnerRecord.Open(FolderOf(name), name)) : null, Opened(OtherBooks.Open(FolderOf(name))))
+                : (rules, null, new OtherBooks());
         }
         catch (RecordException e)
         {
             throw new CliException(TextTable.Printable(e.Message), Refusals.CodeOf(e), e);
         }
     }
+
+    /// <summary>The present policy, with a node's count of rounds if the policy needs it.</summary>
+    /// <exception cref="RecordException">The count cannot be read.</exception>
+    public OwnerRules? RulesOf(string name) =>
+        Policy switch
+        {
+            null => null,
+            { CountsRounds: false } => new OwnerRules(Policy),
+            _ => new OwnerRules(Policy, _counts.GetValueOrDefault(name) ?? (_counts[name] = new RoundBudget(FolderOf(name)))),
+        };
 
     public void Dispose()
     {
@@ -96,6 +110,8 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
             opened.Dispose();
         }
     }
+
+    private OwnerFolder FolderOf(string name) => _folders.GetValueOrDefault(name) ?? (_folders[name] = Opened(OwnerFolder.Take(State, name)));
 
     /// <summary>Resolves a path, and keeps a newly added <c>--state</c> from resetting counts and budgets.</summary>
     private string InState(string relative)

@@ -23,12 +23,15 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     public static bool IsTrainer(string spec) => spec.StartsWith(TrainerPrefix, StringComparison.Ordinal);
 
     /// <summary>A dataset, by default the unnamed one; null if a trainer holds it.</summary>
-    public DataSource? SourceFor(DataOwner owner, string name = Unnamed) =>
+    public DataSource? SourceFor(DataOwner owner, string name = Unnamed) => SourceFor(owner, owner.Policy, name);
+
+    /// <summary>A dataset under a given policy; null if a trainer holds it.</summary>
+    public DataSource? SourceFor(DataOwner owner, Node.Owner.OwnerPolicy? policy, string name) =>
         IsTrainer(Specs[name])
             ? null
-            : new DataSource(Specs[name], Partition, owner.Limits, owner.State)
+            : new DataSource(Specs[name], Partition, new(policy?.Columns, policy?.DataShare ?? 1), owner.State)
             {
-                IsAudited = owner.LevelOf(name) == Privacy.ProtectionLevel.Audited,
+                IsAudited = policy?.LevelOf(name) == Privacy.ProtectionLevel.Audited,
                 Notifier = owner.Notifier,
             };
 

@@ -1,4 +1,5 @@
 using DemoFl.Node;
+using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;
 using DemoFl.Tables;
 using Microsoft.Extensions.Logging;
@@ -12,8 +13,8 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
     private static readonly TimeSpan TrainerPatience = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _turns = new(settings.Threads);
-    private readonly SortedDictionary<string, NodeDataset> _datasets = new(StringComparer.Ordinal);
     private readonly List<ExternalTrainer> _trainers = [];
+    private volatile SortedDictionary<string, NodeDataset> _datasets = new(StringComparer.Ordinal);
 
     /// <summary>The trainers of the parties after the first, as <c>trainer:ADDRESS</c>.</summary>
     public IReadOnlyList<string> OtherTrainers { get; init; } = [];
@@ -32,6 +33,25 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
             _datasets[name] = DataSettings.IsTrainer(spec)
                 ? await OpenTrainersAsync(name, [spec, .. OtherTrainers], logging, cancellation)
                 : new LocalDataset(settings.SourceFor(owner, name)!, parties, _turns, isForOneJob);
+        }
+    }
+
+    /// <summary>Puts a policy in force for the jobs that are opened from now on. Nothing changes if it does not fit the datasets.</summary>
+    public void Apply(OwnerPolicy policy)
+    {
+        DataOwner.RequireFit(policy, settings);
+        var datasets = new SortedDictionary<string, NodeDataset>(_datasets, StringComparer.Ordinal);
+        foreach (string name in settings.Specs.Keys)
+        {
+            if (settings.SourceFor(owner, policy, name) is { } source && source != settings.SourceFor(owner, name))
+            {
+                datasets[name] = new LocalDataset(source, parties, _turns, isForOneJob: false);
+            }
+        }
+
+        lock (owner.Gate)
+        {
+            (owner.Policy, _datasets) = (policy, datasets);
         }
     }
 

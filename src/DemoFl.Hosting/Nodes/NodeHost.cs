@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using DemoFl.Hosting.Policies;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
@@ -15,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>Runs the parties of one node process. The properties are the options of <c>demofl node</c>.</summary>
-/// <param name="Servers">One server, or all of a cluster.</param>
+/// <param name="Servers">One server, or all of a cluster. A signed roster may name more.</param>
 /// <param name="Name">The node's name, or the stem of the names if there are several parties.</param>
 /// <param name="Owner">The policy and folders; owned by the caller.</param>
 /// <param name="Data">The datasets.</param>
@@ -58,6 +59,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>Called with the party's name and the file.</summary>
     public Action<string, string> ModelSaved { get; init; } = (_, _) => { };
 
+    /// <summary>The floors under the present policy.</summary>
+    public NodePolicy FloorsNow => Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
+
     public string NameOf(int party)
     {
         if (Count > 1 && Beside.Count == 0)
@@ -73,14 +77,17 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <exception cref="NodeRefusedException">A party that does not stay is rejected, or refuses the job.</exception>
     public async Task<(bool Succeeded, string Reason)[]> RunAsync(ILoggerFactory logging, CancellationToken stop)
     {
-        var own = Servers.Any(s => s.Scheme == "https") ? FollowCertificate() : null;
-        var connections = Array.ConvertAll(Servers, s => new ServerConnection(s, null)
+        var own = new Lazy<Func<OwnCertificate?>>(FollowCertificate);
+        using var directory = new ServerDirectory(Servers, Trust, Insecure, s => new ServerConnection(s, null)
         {
             Trust = TlsAuthority,
-            OwnNow = own,
+            OwnNow = s.Scheme == "https" ? own.Value : null,
             Proxy = Proxy,
         });
-        var group = connections.Length > 1 ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
+        var connections = directory.Current is [_, ..] known
+            ? known
+            : throw new CliException("The node knows no server. Give --server, or a signed --roster that has the servers' addresses.");
+        var group = connections.Length > 1 || Trust is RosterTrust { Store: not null } ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
         var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
         using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)])
         {
@@ -97,7 +104,8 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             for (int party = 0; party < Count; party++)
             {
                 keys.Add(KeyOf(NameOf(party)));
-                var options = WithState(OptionsOf(party, keys[party], datasets.First.TrainerFor(party, default), group, incarnation));
+                var trainer = datasets.First.TrainerFor(party, default);
+                var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
                 var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
@@ -110,6 +118,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            await using var files = FollowFiles(datasets, () => group?.Update(directory.Current));
             return await Task.WhenAll(
                 parties.Select(async party =>
                 {
@@ -130,25 +139,56 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         catch (RpcException e)
         {
             throw group is null
-                ? ServerContact.Explained(e, Servers[0], connections[0])
+                ? ServerContact.Explained(e, connections[0].Address, connections[0])
                 : new CliException(e.Status.Detail, ExitCode.Unreachable, e);
         }
         finally
         {
             keys.ForEach(key => key.Dispose());
-            Array.ForEach(connections, connection => connection.Dispose());
         }
     }
 
     /// <summary>Omits the join token.</summary>
     public override string ToString() => Name;
 
-    private NodeOptions OptionsOf(int party, IdentityKey key, ITrainer trainer, ServerGroup? group, Incarnation incarnation)
+    /// <summary>Follows the policy file and the signed roster until disposed.</summary>
+    private ITimer FollowFiles(DatasetCatalog datasets, Action updateServers)
+    {
+        var policy = Owner.PolicyFile is { } path ? new PolicyWatch(path, datasets.Apply, Messages.WriteLine) : null;
+        var roster = Trust is RosterTrust { Store: not null } signed ? new RosterFollower(signed, Owner, Messages.WriteLine) : null;
+        var (gate, pace) = (new Lock(), policy is null && roster is null ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(250));
+        return TimeProvider.System.CreateTimer(_ => Look(), null, pace, pace);
+
+        void Look()
+        {
+            if (!gate.TryEnter())
+            {
+                return;
+            }
+
+            try
+            {
+                roster?.Look();
+                updateServers();
+                policy?.Look();
+            }
+            catch (Exception e) when (Refusals.IsExpected(e))
+            {
+                Messages.WriteLine(Refusals.Line(e));
+            }
+            finally
+            {
+                gate.Exit();
+            }
+        }
+    }
+
+    private NodeOptions OptionsOf(int party, IdentityKey key, ITrainer trainer, Uri server, ServerGroup? group, Incarnation incarnation)
     {
         var certificate = new NodeCertificate(Path.Combine(Owner.Keys, $"{NameOf(party)}.crt"), key, Messages.WriteLine);
         var options = new NodeOptions
         {
-            Server = Servers[0],
+            Server = server,
             Servers = group,
             Name = NameOf(party),
             Key = key,
@@ -160,7 +200,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Token = Token,
             CanLead = party == 0,
             Incarnation = incarnation,
-            Policy = Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain },
+            Policy = FloorsNow,
             AllowedByName = Allowed,
             IsRepeatable = IsRepeatable,
             Dither = Dither,

@@ -1,6 +1,7 @@
 using DemoFl.Analytics.Plans;
 using DemoFl.Jobs;
 using DemoFl.Learning;
+using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
 using DemoFl.V1;
@@ -24,8 +25,11 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public bool KeepsModels => host.KeepsModels;
 
+    public OwnerPolicy? Policy => host.Owner.Policy;
+
     public JobData Open(JobOffer offer)
     {
+        using var samePolicy = host.Owner.Gate.EnterScope();
         if (KeepsModels && !offer.HasStandBy && !Interlocked.Exchange(ref _hasWarned, true))
         {
             Tell("WARNING: this server is of an earlier release and sends no final model, so --keep-model has no effect. Upgrade it.");
@@ -43,23 +47,25 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
                         "the job names no dataset; add --data"
                     )
             );
-        var written = dataset.LastWrite();
+        var (written, budget) = (dataset.LastWrite(), host.Owner.Budget);
         var view = ViewOf(dataset, offer);
         var trainer = dataset.TrainerFor(party, offer.Run);
         (trainer as Node.TableTrainer)?.MinRows = host.MinRows;
         if (trainer is Node.TableTrainer table && host.KeepsBook)
         {
-            table.Log = new(() => dataset.SpendingOf(party, host.Owner.Budget)!.Book, host.MinRows, offer.Brief.Author);
+            table.Log = new(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author);
         }
 
         SpendingRule? spending = null;
         return new JobData(
+            host.Owner.RulesOf(_name),
+            host.FloorsNow,
             trainer,
             TaskRegistry.HandlersFor(
                 [.. host.Owner.Subjects, .. host.Allowed, .. view.Plan is null ? [] : (string[])[StudyPlan.Name]],
                 view
             ),
-            () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? host.Owner.Budget : null),
+            () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? budget : null),
             () => dataset.LastWrite() != written
         );
     }

@@ -132,7 +132,8 @@ internal sealed class PlanApprovals(NodeHost host, string name, Action<string> t
     }
 
     private bool IsListed(string site, NodeId party) =>
-        host.Trust is not RosterTrust trust || (trust.Roster.Find(site) is { } entry && Hash256.Of(entry.PublicKey.Span) == party.Value);
+        host.Trust is not RosterTrust trust
+        || (trust.Roster.Find(site) is { } entry ? Hash256.Of(entry.PublicKey.Span) == party.Value : trust.Authority is not null);
 
     private NodeRefusedException Refusal(string reason) => new Holdup(reason).ToException(name, reason);
 

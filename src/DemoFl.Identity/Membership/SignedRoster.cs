@@ -78,12 +78,36 @@ public sealed class SignedRoster
 
     /// <summary>Reads and verifies a text from an untrusted source. Windows line ends are accepted.</summary>
     /// <exception cref="FormatException">The text is truncated, changed or malformed.</exception>
-    public static SignedRoster Parse(string text)
+    public static SignedRoster Parse(string text) => Parse(text, pinned: null);
+
+    /// <summary>Reads and verifies a text that must be of this organiser and federation, in any version.</summary>
+    /// <param name="text">From an untrusted source. Its entries are not parsed unless this organiser has signed them.</param>
+    /// <param name="refusal">The reason for a result of null.</param>
+    public SignedRoster? ParseSuccessor(string text, out string? refusal)
+    {
+        try
+        {
+            refusal = null;
+            return Parse(text, this);
+        }
+        catch (FormatException e)
+        {
+            refusal = e.Message;
+            return null;
+        }
+    }
+
+    private static SignedRoster Parse(string text, SignedRoster? pinned)
     {
         text = text.Replace("\r\n", "\n", StringComparison.Ordinal).TrimEnd('\n');
-        if (text.Length >= MaxSize || !IsSigned(text))
+        if (text.Length >= MaxSize)
         {
-            throw new FormatException(text.Length >= MaxSize ? $"It has more than {MaxSize} bytes." : "It is not signed.");
+            throw new FormatException($"The roster has more than {MaxSize} bytes.");
+        }
+
+        if (!IsSigned(text))
+        {
+            throw new FormatException("The roster is not signed.");
         }
 
         int end = text.LastIndexOf('\n') + 1;
@@ -94,19 +118,24 @@ public sealed class SignedRoster
             || size != signature.Length
         )
         {
-            throw new FormatException("It does not end with a signature: it was truncated or edited after it was signed.");
+            throw new FormatException("The roster does not end with a signature: it was truncated or edited after it was signed.");
         }
 
         string statement = text[..end];
         var (federation, version, organiser) = SignedRosterText.ParseHead(statement);
+        if (pinned?.Mismatch(organiser, federation) is { } mismatch)
+        {
+            throw new FormatException(mismatch);
+        }
+
         return Signature.Verify(organiser, Domain, Encoding.UTF8.GetBytes(statement), signature)
             ? new SignedRoster(SignedRosterText.ParseContent(statement, federation), version, organiser, statement, signature)
-            : throw new FormatException("Its signature does not match: it was changed after it was signed.");
+            : throw new FormatException("The roster's signature does not match: it was changed after it was signed.");
     }
 
     /// <summary>Loads and verifies a file.</summary>
     /// <exception cref="IdentityFileException">The file is missing, or is not an intact signed roster.</exception>
-    public static SignedRoster Load(string path) => Roster.Load(path, Parse);
+    public static SignedRoster Load(string path) => Roster.Load(path, text => Parse(text));
 
     /// <summary>Loads and verifies a file, or returns null if it is a plain roster.</summary>
     /// <exception cref="IdentityFileException">The file is missing, or is a damaged signed roster.</exception>
@@ -124,16 +153,14 @@ public sealed class SignedRoster
 
     /// <summary>The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, and a higher version.</summary>
     public string? RefusalOf(SignedRoster next) =>
-        next switch
-        {
-            _ when !next.Organiser.Span.SequenceEqual(Organiser.Span) =>
-                $"The roster is not signed by the organiser of the federation '{Content.Federation}'.",
-            _ when next.Content.Federation != Content.Federation =>
-                $"The roster is for the federation '{next.Content.Federation}', not for '{Content.Federation}'.",
-            _ when next.Version <= Version => $"The roster has version {next.Version}, which is not newer than version {Version}.",
-            _ => null,
-        };
+        Mismatch(next.Organiser.Span, next.Content.Federation)
+        ?? (next.Version <= Version ? $"The roster has version {next.Version}, which is not newer than version {Version}." : null);
 
     /// <summary>The federation and the version.</summary>
     public override string ToString() => $"roster version {Version} of '{Content.Federation}'";
+
+    private string? Mismatch(ReadOnlySpan<byte> organiser, string federation) =>
+        !organiser.SequenceEqual(Organiser.Span) ? $"The roster is not signed by the organiser of the federation '{Content.Federation}'."
+        : federation != Content.Federation ? $"The roster is for the federation '{federation}', not for '{Content.Federation}'."
+        : null;
 }

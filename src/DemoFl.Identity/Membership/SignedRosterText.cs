@@ -11,7 +11,7 @@ internal static partial class SignedRosterText
     public const string SignatureMark = "#: signature ";
 
     /// <summary>Whether a text has any line of a signed roster, so that the remains of one are not taken for a plain roster.</summary>
-    public static bool IsSigned(string text) => Mark().IsMatch(text);
+    public static bool IsSigned(string text) => Mark().IsMatch(text) || (text.Length > 1 && Header.StartsWith(text, StringComparison.Ordinal));
 
     /// <summary>The canonical text that is signed.</summary>
     public static string Format(RosterContent content, long version, ReadOnlySpan<byte> organiser)
@@ -32,7 +32,7 @@ internal static partial class SignedRosterText
     public static (string Federation, long Version, byte[] Organiser) ParseHead(string text) =>
         Head().Match(text) is { Success: true, Groups: var parts }
             ? (parts[1].Value, long.Parse(parts[2].Value, CultureInfo.InvariantCulture), Convert.FromBase64String(parts[3].Value))
-            : throw new FormatException("Its first four lines are damaged, or are those of a later release.");
+            : throw new FormatException("The roster's first four lines are damaged, or are those of a later release.");
 
     /// <summary>Reads the rest. Unknown lines are skipped, so that a later release can add some.</summary>
     public static RosterContent ParseContent(string text, string federation)

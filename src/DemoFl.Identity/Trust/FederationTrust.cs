@@ -5,7 +5,7 @@ namespace DemoFl.Identity;
 
 /// <summary>
 /// Trusts the nodes whose certificates the federation's authority signed. Vouches for keys, provided that the server does not hold the
-/// authority's private key. Nothing is fetched from the network, and there is no revocation: issue short-lived certificates.
+/// authority's private key. Nothing is fetched from the network, and only a signed roster revokes (<see cref="RosterTrust.Authority"/>).
 /// </summary>
 /// <remarks>
 /// A node's certificate must be of exactly this authority or of one below it whose certificate came along, be valid at the time, be for client

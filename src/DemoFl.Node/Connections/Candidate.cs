@@ -24,6 +24,9 @@ internal sealed class Candidate(ServerConnection connection)
     /// <summary>Whether the last probe found a new permanent failure.</summary>
     public bool HasNews { get; private set; }
 
+    /// <summary>The time at which a node last found this server coordinating, but not trusted; null for never.</summary>
+    public long? ShunnedAt { get; set; }
+
     /// <summary>Probes whether the server is the coordinator. The probe reveals nothing about the node.</summary>
     /// <exception cref="RpcException">The server is not the coordinator, or timed out.</exception>
     public async Task AskAsync(TimeSpan patience, TimeProvider clock, CancellationToken cancellation)

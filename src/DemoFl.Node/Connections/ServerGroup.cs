@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -32,9 +33,11 @@ public sealed class ServerGroup
     /// <summary>Serialises probes and searches.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
-    private readonly Candidate[] _candidates;
+    private readonly ChangeSignal _change = new();
     private readonly ILogger _logger;
     private readonly TimeProvider _clock;
+
+    private volatile Candidate[] _candidates;
 
     // Both fields are guarded by _turn.
     private (Candidate Server, long At)? _found;
@@ -52,6 +55,25 @@ public sealed class ServerGroup
     /// <summary>Whether every server was healthy but had no run when last probed.</summary>
     internal bool HasNoRun => _candidates.All(c => c.HasNoRun);
 
+    /// <summary>One connection per server.</summary>
+    internal IReadOnlyList<ServerConnection> Connections => [.. _candidates.Select(c => c.Connection)];
+
+    /// <summary>Completes when the list of servers changes.</summary>
+    internal Task Change => _change.Next;
+
+    /// <summary>Replaces the list of servers, unless the new one is empty. For one thread at a time.</summary>
+    internal void Update(IReadOnlyList<ServerConnection> servers)
+    {
+        if (servers.Count > 0 && !servers.SequenceEqual(Connections))
+        {
+            _candidates = [.. servers.Select(CandidateOf)];
+            _change.Raise();
+        }
+    }
+
+    /// <summary>Gives the other servers a head start in the next searches, because the roster does not accept this one.</summary>
+    internal void Shun(Uri server) => Array.Find(_candidates, c => c.Connection.Address == server)?.ShunnedAt = _clock.GetTimestamp();
+
     /// <summary>Finds the server that reports itself as coordinator.</summary>
     /// <param name="patience">The search timeout.</param>
     /// <param name="cancellation">Cancels the search.</param>
@@ -63,7 +85,12 @@ public sealed class ServerGroup
             {
                 if (_found is not { } known || known.At < began)
                 {
-                    var coordinator = await SearchAsync(patience, cancellation);
+                    Candidate? coordinator = null;
+                    while (coordinator is null)
+                    {
+                        coordinator = await SearchAsync(patience, cancellation);
+                    }
+
                     _found = known = (coordinator, _clock.GetTimestamp());
                 }
 
@@ -77,7 +104,7 @@ public sealed class ServerGroup
     internal async Task<T> StayAsync<T>(ServerConnection connection, Func<CancellationToken, Task<T>> work, CancellationToken cancellation)
     {
         using var stay = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var server = _candidates.First(c => c.Connection == connection);
+        var server = CandidateOf(connection);
         server.Enter();
         var watching = WatchAsync(server, stay);
         try
@@ -162,14 +189,18 @@ public sealed class ServerGroup
         }
     }
 
-    private async Task<Candidate> SearchAsync(TimeSpan patience, CancellationToken cancellation)
+    private Candidate CandidateOf(ServerConnection server) => Array.Find(_candidates, c => c.Connection == server) ?? new Candidate(server);
+
+    /// <summary>Returns null if the list of servers changes during the search.</summary>
+    private async Task<Candidate?> SearchAsync(TimeSpan patience, CancellationToken cancellation)
     {
+        var change = Change;
         using var late = new CancellationTokenSource(patience, _clock);
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation, late.Token);
         var asking = _candidates.Select(c => AskUntilItCoordinatesAsync(c, over.Token)).ToArray();
         try
         {
-            var first = Task.WhenAny(asking);
+            var first = Task.WhenAny([.. asking, change]);
             if (await Task.WhenAny(first, Task.Delay(WarnAfter, _clock, over.Token)) != first && !over.IsCancellationRequested)
             {
                 if (HasNoRun)
@@ -182,7 +213,7 @@ public sealed class ServerGroup
                 }
             }
 
-            return await await first;
+            return await first is Task<Candidate> found ? await found : null;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -197,6 +228,11 @@ public sealed class ServerGroup
 
     private async Task<Candidate> AskUntilItCoordinatesAsync(Candidate server, CancellationToken cancellation)
     {
+        if (server.ShunnedAt is { } shunned && _clock.GetElapsedTime(shunned) < Pace)
+        {
+            await Task.Delay(Pace, _clock, cancellation);
+        }
+
         bool rejected = false;
         for (int attempt = 1; ; attempt++)
         {

@@ -65,6 +65,14 @@ internal sealed class ServerSession : IDisposable
     /// <summary>Whether the server takes <see cref="NodeMessage.Availability"/>.</summary>
     public bool TakesAvailability { get; private init; }
 
+    /// <summary>Whether the server takes <see cref="RosterStanding"/>.</summary>
+    public bool TakesRosterStanding { get; private init; }
+
+    public required RosterExchange Roster { get; init; }
+
+    /// <summary>The coordinator's name and key.</summary>
+    public required Credentials Server { get; init; }
+
     /// <summary>Options of a call that belongs to this session.</summary>
     public CallOptions Call(CancellationToken cancellation) => new(_headers, cancellationToken: cancellation);
 
@@ -88,14 +96,16 @@ internal sealed class ServerSession : IDisposable
         var control = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Channel)).Attend(cancellationToken: cancellation);
         try
         {
-            var (run, accepted) = await ProveAsync(options, looks, bound, control, memories, turn.Answered, either.Token);
+            var roster = new RosterExchange(options);
+            var (run, accepted) = await ProveAsync(options, roster, looks, bound, control, memories, turn.Answered, either.Token);
             var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
-            var server = TrustedServer(options, accepted);
+            var server = TrustedServer(roster, accepted);
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job"));
             var keyHash = Hash256.Of(server.PublicKey.Span);
             options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash, job.Filter));
             options = options.Jobs?.Equip(options, JobOffer.Of(run, job, accepted)) ?? options;
-            if (DisclosureGate.Of(options).AtJoin(server.Name, keyHash, run, job) is { } refusal)
+            string serverName = RosterExchange.NameOf(server, options.Trust, options.Owner?.Policy);
+            if (DisclosureGate.Of(options).AtJoin(serverName, keyHash, run, job) is { } refusal)
             {
                 throw new Holdup(refusal.Told).ToException(options.Name, refusal.Reason);
             }
@@ -128,6 +138,7 @@ internal sealed class ServerSession : IDisposable
                 control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties)
             {
                 OffersPrefetch = accepted.Prefetch, TakesAvailability = accepted.Availability,
+                TakesRosterStanding = accepted.RosterStanding, Roster = roster, Server = server,
             };
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException && turn.Late.IsCancellationRequested && !cancellation.IsCancellationRequested)
@@ -150,13 +161,14 @@ internal sealed class ServerSession : IDisposable
     /// <summary>Proves the node's identity on a presence stream, and returns the server's.</summary>
     /// <exception cref="NodeRefusedException">One side does not accept the other.</exception>
     public static async Task<Credentials> IdentifyAsync(
-        NodeOptions options, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> call, CancellationToken cancellation)
+        NodeOptions options, RosterExchange roster, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> call,
+        CancellationToken cancellation)
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         late.CancelAfter(TimedStreams.Patience);
         options.Record?.Require(RecordNote.Join(options.Server, new NodeId(new Hash256(options.Key.Id.Span))));
-        var (_, accepted) = await ProveAsync(options, looks: false, bound, call, memories: null, () => { }, late.Token);
-        return TrustedServer(options, accepted);
+        var (_, accepted) = await ProveAsync(options, roster, looks: false, bound, call, memories: null, () => { }, late.Token);
+        return TrustedServer(roster, accepted);
     }
 
     /// <summary>Says something to the coordinator.</summary>
@@ -190,7 +202,7 @@ internal sealed class ServerSession : IDisposable
         _control.Dispose();
     }
 
-    private Task SendAsync(NodeFrame frame)
+    public Task SendAsync(NodeFrame frame)
     {
         Record?.Count(frame);
         return _words.SayInTimeAsync(frame, CancellationToken.None);
@@ -203,12 +215,13 @@ internal sealed class ServerSession : IDisposable
     }
 
     private static async Task<(RunId Run, JoinAccepted Accepted)> ProveAsync(
-        NodeOptions options, bool looks, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, RunMemories? memories,
-        Action answered, CancellationToken cancellation)
+        NodeOptions options, RosterExchange roster, bool looks, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control,
+        RunMemories? memories, Action answered, CancellationToken cancellation)
     {
         try
         {
             var join = new NodeFrame { Join = Request(options, looks) };
+            join.Join.RosterVersion = roster.Version;
             options.Record?.Count(join);
             await control.RequestStream.SayInTimeAsync(join, cancellation);
             var challenge = await ExpectAsync(control, f => f.Challenge, cancellation);
@@ -221,9 +234,16 @@ internal sealed class ServerSession : IDisposable
             var proof = new NodeFrame { Proof = new JoinProof { Signature = Field.Of(signature), Head = memories?.HeadOf(run) } };
             proof.Proof.TrainingS = (uint)(memories?.Training.TimeOf(run).TotalSeconds ?? 0);
             proof.Proof.Preview = options.Jobs?.Previews(run) ?? false;
+            proof.Proof.Roster = roster.NewerThan(challenge.RosterVersion);
             options.Record?.Count(proof);
             await control.RequestStream.SayInTimeAsync(proof, cancellation);
-            var accepted = await ExpectAsync(control, f => f.Accepted, cancellation);
+            var first = await ExpectAsync(control, f => f.HasRoster || f.Accepted is not null ? f : null, cancellation);
+            if (first.HasRoster)
+            {
+                roster.Take(first.Roster);
+            }
+
+            var accepted = first.Accepted ?? await ExpectAsync(control, f => f.Accepted, cancellation);
             answered();
             return (run, accepted);
         }
@@ -279,8 +299,7 @@ internal sealed class ServerSession : IDisposable
             ?? throw new NodeRefusedException($"The server sent {control.ResponseStream.Current.FrameCase} in the middle of the join; is it a DemoFl server?");
     }
 
-    /// <summary>A roster that lists servers decides; otherwise TLS has vouched for whom we talk to, and the key holds for this connection.</summary>
-    private static Credentials TrustedServer(NodeOptions options, JoinAccepted accepted)
+    private static Credentials TrustedServer(RosterExchange roster, JoinAccepted accepted)
     {
         var server = Records.FromWire(accepted.Server);
         if (!IdentityPublicKey.IsValid(server.PublicKey.Span))
@@ -288,12 +307,7 @@ internal sealed class ServerSession : IDisposable
             throw new NodeRefusedException("The server's signing key is not a P-256 public key.");
         }
 
-        if (options.Trust is RosterTrust { Roster: var roster } && roster.Entries.Any(e => e.IsServer)
-            && roster.Find(server.PublicKey.Span) is not { IsServer: true })
-        {
-            throw new NodeRefusedException($"The server '{server.Name}' signs with a key that the roster does not list. Wrong server, or an old roster.");
-        }
-
+        roster.RequireTrusted(server);
         return server;
     }
 }

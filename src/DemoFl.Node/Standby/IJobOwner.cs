@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 
 namespace DemoFl.Node.Standby;
@@ -14,6 +15,9 @@ internal interface IJobOwner
     bool ApprovesJobs { get; }
 
     bool KeepsModels { get; }
+
+    /// <summary>The policy for the next job; null without a policy file.</summary>
+    OwnerPolicy? Policy { get; }
 
     /// <summary>Makes a job's trainer and handlers, which read the dataset when they first need it.</summary>
     /// <exception cref="NodeRefusedException">There is no such dataset.</exception>
@@ -33,12 +37,16 @@ internal interface IJobOwner
     void Tell(string message);
 }
 
-/// <summary>One job's version of a dataset.</summary>
+/// <summary>One job's version of a dataset and of the policy.</summary>
+/// <param name="Rules">The owner's policy when the job was opened; null without a policy file.</param>
+/// <param name="Floors">The limits of the command line, as that policy widens them.</param>
 /// <param name="Trainer">Trains on it.</param>
 /// <param name="Subjects">The handlers of the other allowed tasks.</param>
 /// <param name="Spending">Finds its privacy budget; that may fail like a read.</param>
 /// <param name="HasChanged">Whether its files have changed since this version was opened.</param>
 internal sealed record JobData(
+    OwnerRules? Rules,
+    NodePolicy Floors,
     ITrainer Trainer,
     IReadOnlyDictionary<string, IPartySubject> Subjects,
     Func<SpendingRule?> Spending,

@@ -50,6 +50,9 @@ internal sealed class JobAttendance : IAsyncDisposable
     /// <summary>The trainer for the previewed job, or null.</summary>
     public ITrainer? Trainer => _previewed is { } run ? _jobs.DataOf(run)?.Trainer : null;
 
+    /// <summary>The policy of the announced job, or null.</summary>
+    public OwnerRules? Rules => Offer is null ? null : _jobs.DataOf(Offer.Run)?.Rules;
+
     private bool HasPresence => _stays || Owner.ApprovesJobs || Owner.ListedDatasets.Count > 0;
 
     private int Connection => _link.Now?.Connection ?? 0;
@@ -191,10 +194,16 @@ internal sealed class JobAttendance : IAsyncDisposable
             return !IsNotASite(refusal) && Interlocked.Exchange(ref _rejection, refusal.Message) != refusal.Message;
         }
 
-        var hasChanged = _jobs.DataOf(Offer.Run)?.HasChanged;
+        var (hasChanged, policy) = (_jobs.DataOf(Offer.Run)?.HasChanged, Rules?.Policy ?? Owner.Policy);
         _jobs.Discard(Offer.Run);
-        bool rereads = holdup.MayPass && _jobs.DataOf(Offer.Run) is null;
-        return _holds.Set(Offer, rereads ? holdup with { IsLifted = hasChanged } : holdup, refusal.Message, Connection);
+        if (_jobs.DataOf(Offer.Run) is null)
+        {
+            // The next attempt reads the dataset and the policy afresh.
+            var isLifted = holdup.MayPass ? hasChanged : holdup.IsLifted;
+            holdup = holdup with { IsLifted = () => !ReferenceEquals(policy, Owner.Policy) || isLifted?.Invoke() == true };
+        }
+
+        return _holds.Set(Offer, holdup, refusal.Message, Connection);
     }
 
     private Task SitOutAsync(NodeRefusedException refusal, CancellationToken stop)

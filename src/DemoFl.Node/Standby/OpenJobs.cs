@@ -37,6 +37,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         {
             var spending = offer.Terms.Noise is null ? null : data.Spending();
             node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects, Spending = spending };
+            node = node with { Owner = data.Rules, Policy = data.Floors };
             return owner.ApprovesJobs ? Confined(node, offer) : node;
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))

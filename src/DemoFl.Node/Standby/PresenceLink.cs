@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.V1;
@@ -15,10 +16,16 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     private static readonly TimeSpan AfterRejection = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ReportPatience = TimeSpan.FromSeconds(5);
 
+    /// <summary>The time between two looks at the version and approval of a signed roster.</summary>
+    private static readonly TimeSpan RosterPace = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly ChangeSignal _change = new();
     private readonly ChangeSignal _turn = new();
     private readonly ChangeSignal _lost = new();
+
+    /// <summary>The keys of the servers with an open stream. Two addresses may lead to one server, which keeps one stream per node.</summary>
+    private readonly ConcurrentDictionary<Hash256, bool> _connected = new();
     private volatile Standing? _standing;
     private int _connections;
 
@@ -31,22 +38,44 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     /// <summary>Completes when the connection or the coordinator's run changes.</summary>
     public Task Turn => _turn.Next;
 
+    private IReadOnlyList<ServerConnection> Servers => options.Servers?.Connections ?? servers;
+
     /// <summary>Stays connected to the server that coordinates, until cancelled.</summary>
-    public Task RunAsync(CancellationToken stop) => Task.WhenAll(servers.Select(server => KeepAsync(server, stop)));
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var links = new Dictionary<ServerConnection, Task>();
+        try
+        {
+            while (true)
+            {
+                var change = options.Servers?.Change;
+                foreach (var server in Servers.Where(server => links.GetValueOrDefault(server) is null or { IsCompletedSuccessfully: true }))
+                {
+                    links[server] = KeepAsync(server, stop);
+                }
+
+                await ChangeSignal.AnyAsync([change], Timeout.InfiniteTimeSpan, TimeProvider.System, stop);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(links.Values);
+        }
+    }
 
     /// <summary>Sends one report, best effort, for a node that is about to exit.</summary>
     public async Task ReportOnceAsync(CancellationToken stop)
     {
         using var late = CancellationTokenSource.CreateLinkedTokenSource(stop);
         late.CancelAfter(ReportPatience);
-        await Task.WhenAll(servers.Select(s => ConnectAsync(s, once: true, late.Token)))
+        await Task.WhenAll(Servers.Select(s => ConnectAsync(s, once: true, late.Token)))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task KeepAsync(ServerConnection server, CancellationToken stop)
     {
         string? rejection = null;
-        for (int attempt = 1; ; attempt++)
+        for (int attempt = 1; Servers.Contains(server); attempt++)
         {
             long began = TimeProvider.System.GetTimestamp();
             TimeSpan? pause = null;
@@ -92,23 +121,42 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             return;
         }
 
-        var identity = await ServerSession.IdentifyAsync(here, bound, call, stop);
-        bool isRefused = here.Owner?.Policy.RefusesServer(identity.Name, Hash256.Of(identity.PublicKey.Span)).Any() == true;
-        var datasets = isRefused ? [] : owner.ListedDatasets;
-        var first = await ReportAsync(call.RequestStream, datasets, sent: null, stop);
-        if (once)
+        var roster = new RosterExchange(here);
+        var identity = await ServerSession.IdentifyAsync(here, roster, bound, call, stop);
+        var key = Hash256.Of(identity.PublicKey.Span);
+        var lost = _lost.Next;
+        if (!_connected.TryAdd(key, true))
         {
-            await call.RequestStream.CompleteAsync();
-            await ListenAsync(call.ResponseStream, stop);
+            call.Dispose();
+            await ChangeSignal.AnyAsync([lost], TimeSpan.FromMinutes(1), TimeProvider.System, stop);
             return;
         }
 
-        using var kept = new KeptStream<NodeFrame>(bound.KeepAlives(TimeProvider.System), call.RequestStream, Count, ended.Token);
-        Task[] both = [ListenAsync(call.ResponseStream, ended.Token), KeepReportingAsync(kept, datasets, first, ended.Token)];
-        var finished = await Task.WhenAny(both);
-        await ended.CancelAsync();
-        await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await finished;
+        try
+        {
+            var policy = owner.Policy ?? here.Owner?.Policy;
+            bool isRefused = policy?.RefusesServer(RosterExchange.NameOf(identity, here.Trust, policy), key).Any() == true;
+            var datasets = isRefused ? [] : owner.ListedDatasets;
+            var first = await ReportAsync(call.RequestStream, datasets, sent: null, stop);
+            if (once)
+            {
+                await call.RequestStream.CompleteAsync();
+                await ListenAsync(call.ResponseStream, roster, identity, stop);
+                return;
+            }
+
+            using var kept = new KeptStream<NodeFrame>(bound.KeepAlives(TimeProvider.System), call.RequestStream, Count, ended.Token);
+            Task[] both = [ListenAsync(call.ResponseStream, roster, identity, ended.Token), KeepReportingAsync(kept, datasets, first, ended.Token)];
+            var finished = await Task.WhenAny(both);
+            await ended.CancelAsync();
+            await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await finished;
+        }
+        finally
+        {
+            _connected.TryRemove(key, out _);
+            _lost.Raise();
+        }
     }
 
     private async Task KeepReportingAsync(
@@ -122,7 +170,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         {
             var change = holds.Change;
             sent = await ReportAsync(stream, datasets, sent, stop);
-            await change.WaitAsync(stop);
+            await ChangeSignal.AnyAsync([change], sent.Roster is null ? Timeout.InfiniteTimeSpan : RosterPace, TimeProvider.System, stop);
         }
     }
 
@@ -135,7 +183,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     {
         var frame = new NodeFrame
         {
-            Report = new NodeReport { Datasets = { datasets }, Holds = { holds.ToWire() } },
+            Report = new NodeReport { Datasets = { datasets }, Holds = { holds.ToWire() }, Roster = RosterExchange.StandingOf(options.Trust) },
         };
         if (!frame.Report.Equals(sent))
         {
@@ -146,14 +194,19 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         return frame.Report;
     }
 
-    private async Task ListenAsync(IAsyncStreamReader<ServerFrame> frames, CancellationToken stop)
+    private async Task ListenAsync(IAsyncStreamReader<ServerFrame> frames, RosterExchange roster, Credentials server, CancellationToken stop)
     {
         int connection = Interlocked.Increment(ref _connections);
         try
         {
             while (await frames.MoveNext(stop))
             {
-                if (frames.Current.Notice is { } notice)
+                if (frames.Current.HasRoster)
+                {
+                    roster.Take(frames.Current.Roster);
+                    roster.RequireTrusted(server);
+                }
+                else if (frames.Current.Notice is { } notice)
                 {
                     Publish(connection, new Standing(connection, notice.Run.IsEmpty ? null : Field.Run(notice.Run, "notice.run"), notice));
                 }
@@ -162,7 +215,6 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         finally
         {
             Publish(connection, null);
-            _lost.Raise();
         }
     }
 

@@ -22,6 +22,7 @@ internal static class AccessTable
         ["/demofl.v1.Coordinator/GetStatus"] = new(Idle: Role.Observer, Running: Role.Observer),
         ["/demofl.v1.Relay/Link"] = new(Idle: Role.Nobody, Running: Role.Node),
         ["/demofl.v1.Relay/Send"] = new(Idle: Role.Nobody, Running: Role.Node),
+        ["/demofl.v1.Rosters/Publish"] = new(Idle: Role.Anyone, Running: Role.Anyone),
         ["/demofl.v1.AccessTokens/Create"] = new(Idle: Role.Operator, Running: Role.Operator),
         ["/demofl.v1.AccessTokens/List"] = new(Idle: Role.Operator, Running: Role.Operator),
         ["/demofl.v1.AccessTokens/Revoke"] = new(Idle: Role.Operator, Running: Role.Operator),

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace DemoFl.Relay.Access;
 
 /// <summary>Identifies the user of a request on either port by its bearer token (RFC 6750). Thread-safe.</summary>
-internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, AuditLog audit, TimeProvider clock)
+internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, ServerMembers members, AuditLog audit, TimeProvider clock)
 {
     public const string OutOfSync =
         "This server is out of sync with its cluster and cannot check named tokens. Try another server, or the admin token.";
@@ -33,6 +33,11 @@ internal sealed class Authenticator(ServerSettings settings, TokenStore tokens, 
         }
 
         isOutOfSync = !tokens.IsCurrent;
+        if (!isOutOfSync && members.FindPerson(header[Scheme.Length..]) is var (name, role, removed))
+        {
+            return new Caller(name, role, peer, path, audit) { Revoked = removed };
+        }
+
         return !isOutOfSync && tokens.Find(header[Scheme.Length..]) is var (token, revoked) && !HasExpired(token)
             ? new Caller(token.Name, token.Role, peer, path, audit) { Revoked = revoked }
             : null;

@@ -4,11 +4,12 @@ using DemoFl.Relay.Audit;
 
 namespace DemoFl.Relay.Access;
 
-/// <summary>Closes the sessions of nodes that an updated roster no longer lists. They are rejected if they rejoin.</summary>
+/// <summary>Relays an updated roster to a run's nodes, and closes the sessions of those that it no longer lists.</summary>
 internal sealed class RosterWatch : IDisposable
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
+    private readonly Lock _gate = new();
     private readonly RosterTrust _trust;
     private readonly SessionTable _sessions;
     private readonly AuditLog _audit;
@@ -33,30 +34,48 @@ internal sealed class RosterWatch : IDisposable
         (_trust, _sessions, _audit, _clock, _known) = (trust, sessions, audit, clock, trust.Roster);
         _sendingAway = sendingAway ?? ((_, _) => { });
         _looks = clock.CreateTimer(static watch => ((RosterWatch)watch!).Look(), this, Pace, Pace);
+        trust.Store?.Changed += OnChanged;
     }
 
-    public void Dispose() => _looks.Dispose();
+    public void Dispose()
+    {
+        _looks.Dispose();
+        _trust.Store?.Changed -= OnChanged;
+    }
+
+    /// <summary>Applies the current roster to one session. A new session needs it, because the roster may have changed during its join.</summary>
+    public void Check(Session session)
+    {
+        var (name, key, certificate) = (session.Credentials.Name, session.Credentials.PublicKey, session.Credentials.Certificate);
+        if (_trust.Judge(new IdentityClaim(name, key, certificate), _clock.GetUtcNow()) is TrustDecision.Refused refused)
+        {
+            _audit.Record(
+                new AuditEvent(AuditKind.JoinRefused, session.From.Peer, session, "a newer roster", refused.Reason),
+                session.From.Address
+            );
+            _sendingAway(session, refused.Reason);
+            session.Close();
+            return;
+        }
+
+        // A node refuses a server whose versions arrive out of order.
+        lock (_gate)
+        {
+            if (ServerMembers.NewsFor(session, _trust.Store) is { } news)
+            {
+                session.Send(news);
+            }
+        }
+    }
+
+    private void OnChanged(SignedRoster roster) => Look();
 
     private void Look()
     {
         var roster = _trust.Roster;
-        if (Interlocked.Exchange(ref _known, roster) == roster)
+        if (Interlocked.Exchange(ref _known, roster) != roster)
         {
-            return;
-        }
-
-        foreach (var session in _sessions.All)
-        {
-            var (name, key, certificate) = (session.Credentials.Name, session.Credentials.PublicKey, session.Credentials.Certificate);
-            if (_trust.Judge(new IdentityClaim(name, key, certificate), _clock.GetUtcNow()) is TrustDecision.Refused refused)
-            {
-                _audit.Record(
-                    new AuditEvent(AuditKind.JoinRefused, session.From.Peer, session, "a newer roster", refused.Reason),
-                    session.From.Address
-                );
-                _sendingAway(session, refused.Reason);
-                session.Close();
-            }
+            _sessions.All.ToList().ForEach(Check);
         }
     }
 }

@@ -294,6 +294,7 @@ public sealed class ClusterServer : IAsyncDisposable
                 new AgreementService(keys, greeting, _host.Others, _loop, Propose, _files.Supply, _stop.Token, _work.ObjectionTo)
                 {
                     FinishedJob = _work.Recall,
+                    HearRoster = _listener.Members.Hear,
                 },
             logging
         );
@@ -307,6 +308,7 @@ public sealed class ClusterServer : IAsyncDisposable
         var arriving = _arrival?.TellAsync(_loop, _follower, _clock, ending.Token) ?? Task.CompletedTask;
         var catching = _work.CatchUpAsync(ending.Token);
         _host.Others.Start();
+        using var rosters = new RosterGossip(_settings.Server.Rosters, _host.Others, _clock);
         try
         {
             var first = await Task.WhenAny(agreeing, _fatal.Task, _follower.Outcome);

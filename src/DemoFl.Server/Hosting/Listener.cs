@@ -34,6 +34,7 @@ public sealed class Listener : IAsyncDisposable
 
         // Once and here: what outlives the listener by a moment, such as a timer that looks after connections, may still ask for them.
         (Current, Readiness) = (web.Services.GetRequiredService<CurrentRun>(), web.Services.GetRequiredService<Readiness>());
+        Members = web.Services.GetRequiredService<ServerMembers>();
         var addresses = web.Urls.Select(url => new Uri(url)).ToArray();
         Address = addresses[0];
         Pages = settings.HttpPort is null ? null : addresses[1];
@@ -54,6 +55,8 @@ public sealed class Listener : IAsyncDisposable
     internal Readiness Readiness { get; }
 
     internal TokenStore Tokens => _web.Services.GetRequiredService<TokenStore>();
+
+    internal ServerMembers Members { get; }
 
     internal AuditLog Audit => _web.Services.GetRequiredService<AuditLog>();
 
@@ -159,6 +162,7 @@ public sealed class Listener : IAsyncDisposable
             .AddSingleton(settings).AddSingleton<CertificateWatch>().AddSingleton<ServerHandshake>()
             .AddSingleton<ConnectionGate>().AddSingleton<AccessGate>().AddSingleton<CallWatch>().AddSingleton<CurrentRun>().AddSingleton<HttpPages>()
             .AddSingleton<TokenStore>().AddSingleton<Authenticator>().AddSingleton<TokenService>()
+            .AddSingleton<ServerMembers>().AddSingleton<RosterService>()
             .AddSingleton<PageAccess>().AddSingleton<ResultPages>()
             .AddSingleton<LiveUpdates>().AddSingleton<Operations>().AddSingleton<MetricsText>().AddSingleton<Readiness>();
 
@@ -187,6 +191,7 @@ public sealed class Listener : IAsyncDisposable
         web.MapGrpcService<CoordinatorCalls>();
         web.MapGrpcService<RelayService>();
         web.MapGrpcService<HealthService>();
+        web.MapGrpcService<RosterService>();
         if (settings.AdminToken is not null)
         {
             web.MapGrpcService<TokenService>();

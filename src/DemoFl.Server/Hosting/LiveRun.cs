@@ -46,7 +46,7 @@ internal sealed class LiveRun : IDisposable
     )
     {
         var (audit, loggers, keepAlives) = (listener.Audit, listener.Loggers, listener.KeepAlives);
-        var (feed, removed) = (new RunFeed(clock), new RemovedNodes(settings.Trust));
+        var (feed, removed) = (new RunFeed(clock), listener.Members.Nodes);
         foreach (var node in facts?.Removed ?? [])
         {
             removed.Add(node);
@@ -71,9 +71,13 @@ internal sealed class LiveRun : IDisposable
         var (loop, sessions, vectors, traffic) = (_run.Loop, _run.Sessions, _run.Vectors, _run.Traffic);
         Id = durable.Run;
         _finalModel = new FinalModelDelivery(job, durable.Folder, traffic, clock, loggers.CreateLogger<FinalModelDelivery>());
+        _roster = settings.Trust is RosterTrust roster
+            ? new RosterWatch(roster, sessions, audit, clock, (node, why) => feed.SendAway(node, RejectionCause.Unlisted, why))
+            : null;
         Coordinator = new CoordinatorService(
-            new JoinHandshake(settings with { Trust = removed }, durable.Run, clock)
+            new JoinHandshake(settings, durable.Run, clock)
             {
+                Members = listener.Members,
                 Needs = NeedsOf(job),
                 Sites = job.Sites,
                 Meets = (node, name) => Contacts[node] = name,
@@ -99,7 +103,10 @@ internal sealed class LiveRun : IDisposable
             listener.Current.Presence,
             _finalModel,
             loggers.CreateLogger<CoordinatorService>()
-        );
+        )
+        {
+            Roster = _roster,
+        };
         Relay = new RelayService(sessions, traffic, keepAlives, clock);
         Window = new RunWindow(job, feed, _run, removed, facts, clock);
         if (facts is { IsHeld: true })
@@ -107,9 +114,6 @@ internal sealed class LiveRun : IDisposable
             _ = loop.PostAsync(new CoordinatorInput.HoldRequested(true)).AsTask();
         }
 
-        _roster = settings.Trust is RosterTrust roster
-            ? new RosterWatch(roster, sessions, audit, clock, (node, why) => feed.SendAway(node, RejectionCause.Unlisted, why))
-            : null;
         _meter.Watch(_run);
     }
 

@@ -3,7 +3,9 @@ using DemoFl.Coordinator.Reports;
 using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay.Hosting;
+using DemoFl.Relay.Presence;
 using DemoFl.V1;
+using DemoFl.Wire;
 
 namespace DemoFl.Relay.Jobs;
 
@@ -13,6 +15,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 {
     /// <summary>A shorter wait is the ordinary start of a run.</summary>
     public static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(1);
+
+    /// <summary>So many elections in a row without a round are a stall, even if no node reports a cause.</summary>
+    private const int FutileElections = 4;
 
     private const int NamesShown = 10;
     private const int ReasonsShown = 5;
@@ -24,6 +29,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private volatile bool _hasAdvanced;
     private volatile bool _hasCommitted;
     private volatile int _aborts = job.Rules.Backoff?.EarlierAborts ?? 0;
+    private volatile int _elections;
     private long _lastProgress = clock.GetTimestamp();
 
     public bool HasCommitted => _hasCommitted;
@@ -52,6 +58,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
     public void On(CoordinatorEvent happened)
     {
+        _elections = happened switch
+        {
+            CoordinatorEvent.ElectionStarted => _elections + 1,
+            CoordinatorEvent.RoundStarted or CoordinatorEvent.Held or CoordinatorEvent.WaitingForNodes => 0,
+            _ => _elections,
+        };
         switch (happened)
         {
             case CoordinatorEvent.RoundStarted or CoordinatorEvent.Held:
@@ -90,7 +102,10 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     public (TurnState State, string Waiting) Look(LiveRun run)
     {
         var status = run.Loop.Status;
-        if (status.Phase is not (nameof(CoordinatorPhase.Gathering) or nameof(CoordinatorPhase.Awaiting)))
+        var doubts = OnlineNodes.RosterDoubts(run).ToDictionary(doubt => doubt.Key, doubt => RosterMessages.Words(doubt.Value));
+        bool lacksKeys = status.Phase is nameof(CoordinatorPhase.Electing) or nameof(CoordinatorPhase.Keying)
+            && _elections >= (doubts.Count > 0 ? 2 : FutileElections);
+        if (!lacksKeys && status.Phase is not (nameof(CoordinatorPhase.Gathering) or nameof(CoordinatorPhase.Awaiting)))
         {
             _lastProgress = clock.GetTimestamp();
 
@@ -123,8 +138,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         // A resumed run starts by itself when its wait for the previous parties ends.
         bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
-        string waiting = Lack(present.Count) + Clauses(absent.ToDictionary(name => name, ReasonOf));
-        Waits = [.. absent.Select(name => new JobWait(name, CauseOf(name)))];
+        string lack = lacksKeys ? $"the nodes cannot agree on keys{(doubts.Count > 0 ? "" : "; their rosters may differ")}" : Lack(present.Count);
+        string waiting = lack + Clauses(doubts) + Clauses(absent.ToDictionary(name => name, ReasonOf));
+        Waits = [.. absent.Select(name => new JobWait(name, CauseOf(name))), .. doubts.Keys.Select(name => new JobWait(name, JobWait.Roster))];
         if (isRegrouping)
         {
             // This wait ends by itself, so the job neither yields nor fails for it.

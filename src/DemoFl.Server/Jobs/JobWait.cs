@@ -10,6 +10,7 @@ internal sealed record JobWait(string Site, string Cause)
     public const string Refused = "refused";
     public const string Approval = "approval";
     public const string Loading = "loading";
+    public const string Roster = "roster";
     public const string Trainer = "trainer";
     public const string NodeDisk = "node_disk";
     public const string ServerDisk = "server_disk";

@@ -33,6 +33,9 @@ public sealed class AgreementService(
     /// <summary>Looks up a finished job's record by its number.</summary>
     internal Func<uint, JobEntry?>? FinishedJob { get; init; }
 
+    /// <summary>Takes another server's signed roster.</summary>
+    internal Action<string>? HearRoster { get; init; }
+
     /// <summary>Binds the service; the gRPC host finds this method by its signature.</summary>
     public static void Bind(ServiceBinderBase binder, V1.Institution.InstitutionBase? service) =>
         V1.Institution.BindService(new GuardedBinder(binder), service);
@@ -69,6 +72,9 @@ public sealed class AgreementService(
                 break;
             case Word.WordOneofCase.Note:
                 propose(Field.Bytes(word.Note, "note", Agreement.Noted.MaxBytes));
+                break;
+            case Word.WordOneofCase.Roster:
+                HearRoster?.Invoke(word.Roster);
                 break;
         }
     }

@@ -69,7 +69,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
                         node.Name,
                         node.Datasets,
                         node.InRun,
-                        [.. node.Holds.Select(h => $"job {h.Job}: {h.Reason}")]
+                        [.. node.Holds.Select(h => $"job {h.Job}: {h.Reason}").Append(Wire.RosterMessages.Words(node.Roster)).Where(t => t != "")]
                     )),
             ]
         );

@@ -62,7 +62,8 @@ internal sealed class NodePresence
                 before.Session.Close();
             }
 
-            if (!isKnown || before.Node.Holds.ExceptBy(report.Holds.Select(hold => hold.Job), hold => hold.Job).Any())
+            bool hasApproved = isKnown && before.Node.Roster is { Waits: true } && report.Roster is { Waits: false };
+            if (!isKnown || hasApproved || before.Node.Holds.ExceptBy(report.Holds.Select(hold => hold.Job), hold => hold.Job).Any())
             {
                 Interlocked.Increment(ref _openings);
             }
@@ -72,6 +73,7 @@ internal sealed class NodePresence
                 Name = session.Credentials.Name,
                 Datasets = { report.Datasets },
                 Holds = { report.Holds },
+                Roster = report.Roster,
             };
             _online[session.Node] = (session, node);
             _departed.Remove(session.Node);

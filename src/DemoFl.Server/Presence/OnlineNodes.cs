@@ -15,7 +15,8 @@ internal static class OnlineNodes
         var store = current.Jobs?.Store;
         var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
         var known = current.Presence.All;
-        var others = store is null ? [] : inRun.Except(known.Select(node => node.Name)).Select(name => new OnlineNode { Name = name });
+        var doubts = RosterDoubts(current.Run);
+        var others = (store is null ? [.. doubts.Keys] : inRun).Except(known.Select(node => node.Name)).Select(name => new OnlineNode { Name = name });
         var (nodes, bytes) = (new List<OnlineNode>(), 0);
         foreach (var node in known.Concat(others).OrderBy(node => node.Name, StringComparer.Ordinal))
         {
@@ -26,6 +27,7 @@ internal static class OnlineNodes
                 Holds = { node.Holds.Where(hold => store is null || (store.Find(hold.Job) is { } job && !JobStore.IsOver(job))) },
                 InRun = inRun.Contains(node.Name),
                 Left = node.Left,
+                Roster = doubts.GetValueOrDefault(node.Name) ?? node.Roster,
             };
             if (row is not { Left: true, Holds.Count: 0 } && (bytes += row.CalculateSize()) <= MaxBytes)
             {
@@ -34,5 +36,22 @@ internal static class OnlineNodes
         }
 
         return nodes;
+    }
+
+    /// <summary>The reports of the nodes in a run whose rosters lack another node of that run, by name.</summary>
+    public static Dictionary<string, RosterStanding> RosterDoubts(LiveRun? run)
+    {
+        var sessions = run?.Sessions.All ?? [];
+        var present = sessions.Select(session => session.Credentials.Name).ToHashSet();
+        var doubts = new Dictionary<string, RosterStanding>();
+        foreach (var session in sessions)
+        {
+            if (session.Roster is { } told && told.Strangers.Where(present.Contains).ToArray() is [_, ..] strangers)
+            {
+                doubts[session.Credentials.Name] = new RosterStanding { Version = told.Version, Waits = told.Waits, Strangers = { strangers } };
+            }
+        }
+
+        return doubts;
     }
 }

@@ -1,5 +1,6 @@
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
@@ -18,6 +19,7 @@ namespace DemoFl.Relay.Presence;
 internal sealed class StandByService(
     CurrentRun current,
     ServerSettings settings,
+    ServerMembers members,
     KeepAlives keepAlives,
     IHostApplicationLifetime lifetime,
     TimeProvider clock,
@@ -66,7 +68,8 @@ internal sealed class StandByService(
         ServerCallContext context
     )
     {
-        var (origin, handshake) = (CallOrigin.Of(context), new JoinHandshake(settings, run: default, clock) { Keep = current.Admission });
+        var origin = CallOrigin.Of(context);
+        var handshake = new JoinHandshake(settings, run: default, clock) { Members = members, Keep = current.Admission };
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
             throw current.Absence();
@@ -126,14 +129,19 @@ internal sealed class StandByService(
         var claim = new IdentityClaim(session.Credentials.Name, session.Credentials.PublicKey, session.Credentials.Certificate);
         for (RunNotice? sent = null; ; )
         {
-            Task?[] changes = [current.Change, current.Jobs?.Store.Change, session.Outbox.Completion];
+            Task?[] changes = [current.Change, current.Jobs?.Store.Change, session.Outbox.Completion, members.Change];
             if (
                 !Coordinates
                 || session.Outbox.Completion.IsCompleted
-                || settings.Trust.Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused
+                || members.Nodes.Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused
             )
             {
                 return;
+            }
+
+            if (ServerMembers.NewsFor(session, settings.Rosters) is { } news)
+            {
+                await responses.WriteInTimeAsync(news, cancellation);
             }
 
             var notice = Notice();

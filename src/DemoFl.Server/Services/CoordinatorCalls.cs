@@ -1,3 +1,4 @@
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Presence;
 using DemoFl.V1;
@@ -8,7 +9,7 @@ namespace DemoFl.Relay.Services;
 
 /// <summary>Routes calls to the run coordinated here. A follower still answers status requests.</summary>
 [BindServiceMethod(typeof(CoordinatorCalls), nameof(Bind))]
-internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy) : V1.Coordinator.CoordinatorBase
+internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy, ServerMembers members) : V1.Coordinator.CoordinatorBase
 {
     private CoordinatorService Run => current.Require().Coordinator;
 
@@ -56,6 +57,7 @@ internal sealed class CoordinatorCalls(CurrentRun current, StandByService standB
         }
 
         var status = current.Status.Clone();
+        status.RosterVersion = members.Version;
         status.Nodes.Add(current.Nodes);
         status.Waiting.Add(current.Jobs?.Stalled ?? []);
         return Task.FromResult(status);

@@ -1,5 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.Relay.Audit;
 using DemoFl.Coordinator;
 using DemoFl.Relay.Peers;
@@ -24,6 +25,9 @@ internal sealed class CoordinatorService(
 
     private readonly BroadcastThrottle _longFrames = new(atOnce: 64, TimeSpan.FromSeconds(1));
 
+    /// <summary>Null without a roster.</summary>
+    public RosterWatch? Roster { get; init; }
+
     public override async Task Attend(IAsyncStreamReader<NodeFrame> requests, IServerStreamWriter<ServerFrame> responses, ServerCallContext context)
     {
         if (loop.LastWord?.RunSuspended is not null)
@@ -34,6 +38,7 @@ internal sealed class CoordinatorService(
         var session = await AdmitAsync(requests, responses, context);
         var welcome = new ServerFrame { Accepted = loop.Welcome(session) };
         (welcome.Accepted.Preview, welcome.Accepted.StandBy) = (session.Previews, session.ChoosesDataset);
+        welcome.Accepted.RosterStanding = true;
 
         // Where nothing is trained, a node has nothing to read first, and stays.
         if (session.Previews || (session.OnlyLooks && welcome.Accepted.Job.Subject.Length == 0))
@@ -51,6 +56,7 @@ internal sealed class CoordinatorService(
         // Before any broadcast can reach the session.
         session.Send(welcome);
         sessions.Add(session);
+        Roster?.Check(session);
         presence.Joined(session.Node);
         if (loop.LastWord is { } word)
         {
@@ -169,6 +175,12 @@ internal sealed class CoordinatorService(
             if (session.KeepsModel && frame.ModelReceived is not null)
             {
                 finalModel.Remove(session);
+                continue;
+            }
+
+            if (frame.RosterStanding is { } standing)
+            {
+                session.Roster = RosterMessages.Checked(standing);
                 continue;
             }
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
 using DemoFl.Protocol;
+using DemoFl.Relay.Access;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;
@@ -23,6 +24,9 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
 
     /// <summary>For whom a new certificate is being made, or a clock being put right.</summary>
     private static readonly TimeSpan Later = TimeSpan.FromMinutes(1);
+
+    /// <summary>Applies removals and takes newer rosters; null leaves all to the settings' trust policy.</summary>
+    public ServerMembers? Members { get; init; }
 
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
@@ -53,8 +57,8 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             var request = Expect(await requests.MoveNext(deadline.Token), requests, f => f.Join, "a join request");
             var session = Claimed(request);
             byte[] challenge = RandomNumberGenerator.GetBytes(Hash256.Size);
-            await responses.WriteAsync(
-                new ServerFrame { Challenge = new JoinChallenge { Challenge = ByteString.CopyFrom(challenge), Run = Field.Of(run) } }, deadline.Token);
+            var asked = new JoinChallenge { Challenge = ByteString.CopyFrom(challenge), Run = Field.Of(run), RosterVersion = Members?.Version ?? 0 };
+            await responses.WriteAsync(new ServerFrame { Challenge = asked }, deadline.Token);
             var proof = Expect(await requests.MoveNext(deadline.Token), requests, f => f.Proof, "a proof");
             var statement = new JoinStatement(
                 JoinStatement.CurrentVersion, run, new Hash256(challenge), binding, session.Node, session.Incarnation);
@@ -68,7 +72,17 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             session.Previews = proof.Preview;
             session.TrainingTime = TimeSpan.FromSeconds(proof.TrainingS);
             proven(session);
+            if (proof.Roster.Length > 0)
+            {
+                Members?.Hear(proof.Roster);
+            }
+
             Judge(session, request.Token);
+            if (ServerMembers.NewsFor(session, settings.Rosters) is { } news)
+            {
+                await responses.WriteInTimeAsync(news, cancellation);
+            }
+
             RequireSite(session);
             RequireKnowledge(session, request);
             await KeepAsync(session, request.Token);
@@ -120,7 +134,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             {
                 TakesKeepAlives = request.KeepAlive, OnlyLooks = request.Looks, HearsOfCopies = request.HearsOfCopies,
                 HearsChanges = request.HearsChanges, Release = ReleaseOf(request), IsSgdOnly = request.SgdOnly,
-                SignsEarly = request.SignsEarly,
+                SignsEarly = request.SignsEarly, RosterVersion = request.RosterVersion,
                 ChoosesDataset = request.Datasets, WantsSettings = request.WantsSettings, KeepsModel = request.KeepsModel,
                 FetchesPartiesFrom = request.FetchesPartiesFrom > 0 ? request.FetchesPartiesFrom : null,
             }
@@ -132,7 +146,7 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
     {
         var credentials = session.Credentials;
         var claim = new IdentityClaim(credentials.Name, credentials.PublicKey, credentials.Certificate);
-        if (settings.Trust.Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused refused)
+        if ((Members?.Nodes ?? settings.Trust).Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused refused)
         {
             Refuses?.Invoke(session, refused.Reason);
             throw Refused(StatusCode.PermissionDenied, "IDENTITY_REFUSED", refused.Reason.TrimEnd('.'), refused.Passes ? Later : null);

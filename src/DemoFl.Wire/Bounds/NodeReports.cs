@@ -17,6 +17,7 @@ internal static class NodeReports
         {
             Datasets = { Field.List(Field.Present(report, "report").Datasets, "report.datasets", MaxDatasets, DatasetName) },
             Holds = { Field.List(report!.Holds, "report.holds", MaxHolds, hold => Hold(hold.Job, hold.Kind, hold.Reason)) },
+            Roster = report.Roster is { } roster ? RosterMessages.Checked(roster) : null,
         };
 
     /// <summary>Shortens the reason to one line. An unknown kind counts as a refusal.</summary>

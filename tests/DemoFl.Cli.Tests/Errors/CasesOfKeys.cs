@@ -56,7 +56,7 @@ internal static class CasesOfKeys
             f => ["keys", "token", "--out", f.Path],
         ["This certificate may not sign others. Use the federation's CA certificate, not a node's or a server's."] =
             f => [.. ServerLine(f), "--federation-key", NodeCertificate(f)],
-        ["Give --roster or --federation-key, not both."] =
+        ["Give --roster or --federation-key, not both. Only a signed roster can be combined with a CA."] =
             f => [.. ServerLine(f), "--roster", "a", "--federation-key", "b"],
         ["'{file}' does not exist. Create a CA with `demofl keys ca --out '{folder}'`, or name its folder by --ca."] =
             f => ["keys", "node", "--name", "alice", "--out", f["k"], "--ca", f["none"]],

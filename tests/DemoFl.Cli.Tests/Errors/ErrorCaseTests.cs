@@ -6,7 +6,8 @@ public sealed class ErrorCaseTests : FolderTests
 {
     private static readonly Dictionary<string, Func<TemporaryFolder, string[]>> Cases = new[]
     {
-        CasesOfData.All, CasesOfTables.All, CasesOfQueries.All, CasesOfSchemas.All, CasesOfModels.All, CasesOfKeys.All, CasesOfJobs.All, CasesOfPrivacy.All, CasesOfRuns.All, CasesOfNodes.All, CasesOfInstitutions.All,
+        CasesOfData.All, CasesOfTables.All, CasesOfQueries.All, CasesOfSchemas.All, CasesOfModels.All, CasesOfKeys.All, CasesOfRosters.All,
+        CasesOfJobs.All, CasesOfPrivacy.All, CasesOfRuns.All, CasesOfNodes.All, CasesOfInstitutions.All,
         CasesOfFormats.All, CasesOfStudies.All,
     }.SelectMany(c => c).ToDictionary(StringComparer.Ordinal);
 

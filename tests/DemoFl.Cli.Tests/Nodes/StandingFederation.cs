@@ -35,12 +35,12 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
     /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>
     public ulong SuspendAfter { get; set; }
 
-    public static async Task<StandingFederation> StartAsync(TemporaryFolder folder)
+    public static async Task<StandingFederation> StartAsync(TemporaryFolder folder, ITrustPolicy? trust = null, IdentityKey? key = null)
     {
         var settings = new ServerSettings
         {
-            Key = IdentityKey.Create(),
-            Trust = new FirstUseTrust(),
+            Key = key ?? IdentityKey.Create(),
+            Trust = trust ?? new FirstUseTrust(),
             Folder = folder.Path,
             Port = 0,
         };

@@ -34,11 +34,12 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
 
     public AccessTokens.AccessTokensClient Tokens => new(_channel);
 
-    public static async Task<TestService> StartAsync(string folder)
+    public static async Task<TestService> StartAsync(string folder, ITrustPolicy? trust = null)
     {
         var service = new TestService();
         string token = ScriptedJobs.Authorization.Value.Split(' ')[1];
         var settings = TestServer.Settings(folder, service._key) with { HttpPort = 0, AdminToken = new AdminToken(token) };
+        settings = settings with { Trust = trust ?? settings.Trust };
         service._server = await JobServer.StartAsync(settings, service, _ => { }, service.Clock);
         service._channel = GrpcChannel.ForAddress(service._server.Address);
         service._pages = new HttpClient { BaseAddress = service._server.Pages };

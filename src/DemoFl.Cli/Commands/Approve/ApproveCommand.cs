@@ -35,7 +35,7 @@ internal static class ApproveCommand
             "approve",
             """
             List, show, approve, deny or revoke what analysts have asked of your data: jobs, study plans, cohorts, single questions,
-            filters, and a schema's reading of columns. The node needs no restart, and its policy still applies.
+            filters, and a schema's reading of columns; also a roster's new members. The node needs no restart, and its policy still applies.
 
             Examples:
               demofl approve
@@ -142,6 +142,7 @@ internal static class ApproveCommand
             let place = new DisclosureLogPlace(log.Beside, state)
             from request in ListedRequest.In(log.Table, File.Exists(place.InState) ? place.InUse() : place.Beside)
             select request;
-        return (table is null ? ApprovalStore.In(state, node) : []).SelectMany(ListedRequest.In).Concat(ofDatasets);
+        var ofRosters = table is null && node is null ? ListedRequest.In(Path.Combine(state, "rosters"), RosterFollower.RequestsIn(state)) : [];
+        return (table is null ? ApprovalStore.In(state, node) : []).SelectMany(ListedRequest.In).Concat(ofDatasets).Concat(ofRosters);
     }
 }

@@ -1,0 +1,108 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Identity;
+using DemoFl.Node.Connections;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Grpc.Core;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl roster</c>: signs a version of a federation's roster, and gives it to the servers.</summary>
+internal static class RosterCommand
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    private static readonly Argument<string> RosterPath = new("FILE") { Description = "The signed roster." };
+    private static readonly Option<Uri[]> Servers = SharedOptions.Servers(required: false);
+    private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
+    private static readonly Option<FileInfo?> Authority = new("--tls-ca")
+    {
+        Description = "CA certificate (PEM) for verifying the server's TLS certificate.",
+    };
+    private static readonly TlsOptions Tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
+    private static readonly Option<bool> Json = Facts.JsonOption();
+
+    public static Command Create()
+    {
+        const string About = "Give a signed roster to the servers: those of --server, or else those that it lists. It needs no token.";
+        var publish = new Command("publish", About) { RosterPath, Servers, Proxy, Authority, Json };
+        Tls.AddTo(publish);
+        publish.SetAction(RunAsync);
+        return new Command(
+            "roster",
+            """
+            Sign and publish versions of a federation's roster. Servers relay a published version to each other and to all nodes.
+
+            Examples:
+              demofl roster sign members.txt --federation cardio --key organiser.key --out roster.txt
+              demofl roster publish roster.txt --tls-ca ca.crt
+            """
+        )
+        {
+            RosterSign.Create(),
+            publish,
+        };
+    }
+
+    /// <summary>Gives a roster to all servers at once. Returns each one's failure, or null.</summary>
+    /// <exception cref="CliException">No server has taken it.</exception>
+    public static async Task<string?[]> PublishAsync(
+        SignedRoster roster,
+        IEnumerable<Uri> servers,
+        Func<Uri, ServerConnection> connect,
+        CancellationToken cancellation
+    )
+    {
+        var failures = await Task.WhenAll(servers.Select(url => FailureAsync(roster, connect(url), cancellation)));
+        return failures.Length > 0 && failures.All(failure => failure is not null)
+            ? throw failures.OrderBy(failure => failure!.ExitCode == ExitCode.Unreachable).First()!
+            : Array.ConvertAll(failures, failure => failure?.Message);
+    }
+
+    private static async Task RunAsync(ParseResult parsed, CancellationToken cancellation)
+    {
+        var roster = SignedRoster.Load(parsed.GetRequiredValue(RosterPath));
+        bool usesListed = roster.Content.Servers.Count > 0 && parsed.GetResult(Servers) is null or { Implicit: true };
+        var urls = usesListed ? [.. roster.Content.Servers.Select(server => server.Url)] : parsed.GetValue(Servers)!;
+        var authority = parsed.GetValue(Authority) is { } file ? PemFiles.LoadCertificates(file.FullName) : null;
+        using var own = Tls.Files(parsed)?.LoadChain();
+        string?[] failures = await PublishAsync(roster, urls, Connect, cancellation);
+        var rows = urls.Zip(failures, (url, failure) => (JsonNode)new JsonObject { ["url"] = url.OriginalString, ["failure"] = failure });
+        var facts = new JsonObject { ["version"] = roster.Version, ["servers"] = new JsonArray([.. rows]) };
+        Facts.Write(parsed, Json, facts, output =>
+        {
+            foreach (var (url, failure) in urls.Zip(failures))
+            {
+                output.WriteLine(TextTable.Printable(failure ?? $"{url.OriginalString} has {roster}."));
+            }
+
+            if (failures.Any(failure => failure is not null))
+            {
+                output.WriteLine("A server of the same cluster gets this version from the others when it is back.");
+            }
+        });
+
+        ServerConnection Connect(Uri url) => new(url, tlsAuthority: null) { Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)! };
+    }
+
+    private static async Task<CliException?> FailureAsync(SignedRoster roster, ServerConnection server, CancellationToken cancellation)
+    {
+        using var connection = server;
+        try
+        {
+            var client = new Rosters.RostersClient(new GuardedInvoker(server.Control));
+            var call = new CallOptions(deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
+            await client.PublishAsync(new RosterPublication { Roster = roster.Text }, call);
+            return null;
+        }
+        catch (RpcException e)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            string reason = e.StatusCode == StatusCode.Unimplemented ? "It is of an earlier release; upgrade it." : e.Status.Detail;
+            return e.StatusCode is StatusCode.Unimplemented or StatusCode.InvalidArgument or StatusCode.ResourceExhausted
+                ? new CliException($"{server.Address} refuses the roster. {TextTable.Printable(reason)}", ExitCode.Refused, e)
+                : ServerContact.Explained(e, server.Address, server);
+        }
+    }
+}

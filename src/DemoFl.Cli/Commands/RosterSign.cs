@@ -1,0 +1,82 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using DemoFl.Identity;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary><c>demofl roster sign</c>: turns a plain roster into the next signed version.</summary>
+internal static class RosterSign
+{
+    private static readonly Argument<string> Members = new("MEMBERS") { Description = "A plain roster (see `demofl keys roster`)." };
+    private static readonly Option<string> Federation = new("--federation") { Description = "The federation's name.", Required = true };
+    private static readonly Option<string> Key = new("--key")
+    {
+        Description = "The organiser's private key; created for version 1. Keep it off the servers.",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string> Out = new("--out")
+    {
+        Description = "The signed roster. If it exists, it is replaced by the next version.",
+        HelpName = "FILE",
+        Required = true,
+    };
+    private static readonly Option<string[]> Address = new("--address")
+    {
+        Description = "A server's URL for nodes and, in a cluster, for the other servers (repeatable).",
+        HelpName = "NAME=URL[,PEER-URL]",
+        DefaultValueFactory = _ => [],
+    };
+    private static readonly Option<bool> Json = Facts.JsonOption();
+
+    public static Command Create()
+    {
+        const string About = "Sign a plain roster as the next version. Keys that it no longer lists are revoked; addresses and people are kept.";
+        var command = new Command("sign", About) { Members, Federation, Key, Out, Address, Json };
+        command.SetRefusingAction((parsed, _) => Run(parsed));
+        return command;
+    }
+
+    private static void Run(ParseResult parsed)
+    {
+        var (path, keyPath) = (parsed.GetRequiredValue(Out), parsed.GetRequiredValue(Key));
+        var (members, previous) = (Roster.Load(parsed.GetRequiredValue(Members)), File.Exists(path) ? SignedRoster.Load(path) : null);
+        var kept = previous?.Content.Servers.Where(server => members.Find(server.Name) is { IsServer: true }) ?? [];
+        var content = new RosterContent(parsed.GetRequiredValue(Federation), members)
+        {
+            Servers = [.. parsed.GetRequiredValue(Address).Select(ServerOf).UnionBy(kept, server => server.Name)],
+            People = previous?.Content.People ?? [],
+        };
+        using var key = previous is null ? IdentityKey.LoadOrCreate(keyPath) : IdentityKey.Load(keyPath);
+        var signed = Sign(content, key, previous);
+        signed.Save(path);
+        int revoked = signed.Content.Revoked.Count;
+        var facts = new JsonObject
+        {
+            ["path"] = path,
+            ["version"] = signed.Version,
+            ["entries"] = RosterFacts.Json(members),
+            ["revoked"] = revoked,
+        };
+        Facts.Write(parsed, Json, facts, output => output.WriteLine($"{path}: {signed}; keys: {members.Entries.Count} listed, {revoked} revoked."));
+    }
+
+    private static SignedRoster Sign(RosterContent content, IdentityKey key, SignedRoster? previous)
+    {
+        try
+        {
+            return SignedRoster.Sign(content, key, previous);
+        }
+        catch (ArgumentException e)
+        {
+            throw new CliException($"Cannot sign the roster. {e.Message}", ExitCode.Usage, e);
+        }
+    }
+
+    private static RosterServer ServerOf(string text) =>
+        text.Split('=', 2) is [var name, var urls]
+        && urls.Split(',').Select(url => Uri.TryCreate(url, UriKind.Absolute, out var address) ? address : null).ToArray() is var parts
+        && parts is [not null] or [not null, not null]
+            ? new RosterServer(name, parts[0]!, parts.ElementAtOrDefault(1))
+            : throw new CliException($"--address {text} is not NAME=URL or NAME=URL,PEER-URL.");
+}

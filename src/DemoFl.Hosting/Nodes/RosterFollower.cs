@@ -1,0 +1,82 @@
+using DemoFl.Identity;
+using DemoFl.Privacy;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>Acts on each new version of a node's signed roster: tells the owner, and asks for approval if it adds members.</summary>
+internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<string> tell)
+{
+    public const string Kind = "roster";
+
+    private readonly RosterStore _newest = trust.Store!;
+    private SignedRoster _told = trust.Store!.Current;
+    private string? _failure;
+
+    /// <summary>The name under which <see cref="OwnerRequests"/> keeps a state folder's requests about rosters.</summary>
+    public static string RequestsIn(string state) => Path.Combine(state, RosterStore.FolderName, "changes");
+
+    /// <summary>Called periodically, by one thread at a time.</summary>
+    public void Look()
+    {
+        trust.Approved?.Refresh();
+        _newest.Refresh();
+        var roster = _newest.Current;
+        if (roster != _told)
+        {
+            string[] changes = [.. Additions(_told, roster).Select(a => $"adds {a}"), .. Removals(_told, roster).Select(r => $"removes {r}")];
+            tell($"Received {roster}{(changes is [] ? "" : $": it {string.Join(", ", changes)}")}.");
+            _told = roster;
+        }
+
+        try
+        {
+            if (trust.Approved is { } approved && approved.Current.Version < roster.Version && IsApproved(approved.Current, roster))
+            {
+                approved.Offer(roster);
+                tell($"Roster version {roster.Version} applies in full.");
+            }
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            if (Interlocked.Exchange(ref _failure, e.Message) != e.Message)
+            {
+                tell($"Roster version {roster.Version} cannot be approved: {Refusals.Line(e)}");
+            }
+        }
+    }
+
+    private static IEnumerable<string> Additions(SignedRoster before, SignedRoster after) =>
+        after
+            .Content.Members.Entries.Except(before.Content.Members.Entries)
+            .Select(Describe)
+            .Concat(after.Content.Servers.ExceptBy(before.Content.Servers.Select(s => s.Url), s => s.Url).Select(s => $"the address {s.Url}"));
+
+    private static IEnumerable<string> Removals(SignedRoster before, SignedRoster after) =>
+        before.Content.Members.Entries.Except(after.Content.Members.Entries).Select(Describe);
+
+    private static string Describe(RosterEntry entry) =>
+        $"the {(entry.IsServer ? "server" : "node")} {entry.Name} ({Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span), 0, 8)})";
+
+    private bool IsApproved(SignedRoster approved, SignedRoster roster)
+    {
+        string[] additions = [.. Additions(approved, roster).Select(a => $"adds {a}")];
+        if (additions is [])
+        {
+            return true;
+        }
+
+        var request = new OwnerRequest(Kind, roster.Text[..roster.Text.LastIndexOf("#:", StringComparison.Ordinal)], roster.ToString())
+        {
+            Author = "the organiser",
+            Details = [.. additions, .. Removals(approved, roster).Select(r => $"removes {r}, which applies already")],
+        };
+        var requests = new OwnerRequests(RequestsIn(owner.State)) { Arrived = Announce };
+        return (requests.StateOf(request.Id) ?? requests.Submit(request)) == RequestState.Approved;
+    }
+
+    private void Announce(OwnerRequest request)
+    {
+        tell($"The new members of {request.Title} wait for your approval. Review it with `demofl approve {request.Id} --show --state {owner.State}`.");
+        owner.Notifier?.Call(request.Id, Kind, request.Title, request.Author, table: null);
+    }
+}

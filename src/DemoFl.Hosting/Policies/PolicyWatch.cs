@@ -1,0 +1,46 @@
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Node.Owner;
+
+namespace DemoFl.Hosting.Policies;
+
+/// <summary>Reloads a policy file when it has changed. A file that cannot be used leaves the earlier policy in force.</summary>
+internal sealed class PolicyWatch
+{
+    private readonly FollowedFile<bool> _file;
+    private readonly Action<OwnerPolicy> _apply;
+    private readonly Action<string> _tell;
+
+    /// <param name="path">The file, whose present content is in force.</param>
+    /// <param name="apply">Puts a policy in force, or throws if it does not fit the node.</param>
+    /// <param name="tell">Reports each outcome to the owner.</param>
+    public PolicyWatch(string path, Action<OwnerPolicy> apply, Action<string> tell) =>
+        (_apply, _tell, _file) = (apply, tell, new FollowedFile<bool>(path, Reload, tell, begin: _ => true));
+
+    /// <summary>Called periodically.</summary>
+    public void Look() => _ = _file.Current;
+
+    /// <summary>Reads the file now, and returns whether its policy is in force.</summary>
+    public bool Reload(string path)
+    {
+        try
+        {
+            // An empty policy accepts the most, and is more likely a file that is being written.
+            var (policy, keys) = PolicyReader.ReadAll(path);
+            if (keys.Count == 0)
+            {
+                _tell($"The changed policy {path} is empty, so the earlier policy stays in force. Restart the node to run without limits.");
+                return false;
+            }
+
+            _apply(policy);
+            _tell($"Reloaded the policy {path}. It applies from the next job on.");
+            return true;
+        }
+        catch (Exception e) when (e is SettingsException or CliException || Refusals.IsExpected(e))
+        {
+            _tell($"The changed policy {path} cannot be used, so the earlier policy stays in force. {Refusals.Line(e)}");
+            return false;
+        }
+    }
+}
