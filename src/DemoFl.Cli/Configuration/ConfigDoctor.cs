@@ -108,7 +108,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
         if (isNode)
         {
-            Uri[] servers = Value<Uri[]>("--server") is { Length: > 0 } named ? named : [.. roster?.Content.Servers.Select(s => s.Url) ?? []];
+            Uri[] servers = [.. (Value<Uri[]>("--server") ?? []).Union(roster?.Content.Servers.Select(s => s.Url) ?? [])];
             await CheckRoutesAsync(servers, PathOf("--tls-ca"), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key");
         }
     }
@@ -157,11 +157,17 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
         Check("roster", $"restore the key, or {NewKit}", () =>
         {
-            signed = SignedRoster.LoadIfSigned(path) is { } pinned ? new RosterStore(pinned, state).Current : null;
+            signed = SignedRoster.LoadIfSigned(path) is { } pinned ? Newest(pinned, state) : null;
             var members = signed?.Content.Members ?? (PathOf("--peers") is null ? Roster.Load(path) : PeersFile.Read(path).Roster);
             using var key = IdentityKey.Load(keyPath);
             string source = signed?.ToString() ?? path;
-            return members.Find(key.PublicKey.Span) is { } entry && (name is null ? entry.IsServer : entry.Name == name)
+            var entry = members.Find(key.PublicKey.Span);
+            if (entry is null && PathOf("--federation-key") is not null && signed?.Revokes(key.PublicKey.Span) == false)
+            {
+                return Finding.Ok("roster", $"{source} does not revoke this key");
+            }
+
+            return entry is not null && (name is null ? entry.IsServer : entry.Name == name)
                 ? Finding.Ok("roster", $"{source} lists {entry.Name} with this key")
                 : Finding.Fail(
                     "roster",
@@ -170,6 +176,13 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
                 );
         });
         return signed;
+    }
+
+    /// <summary>Reads a <see cref="RosterStore"/>'s file. Opening the store would write it.</summary>
+    private static SignedRoster Newest(SignedRoster pinned, string state)
+    {
+        string path = RosterStore.PathIn(Path.Combine(state, RosterStore.FolderName), pinned);
+        return File.Exists(path) && SignedRoster.Load(path) is var stored && pinned.RefusalOf(stored) is null ? stored : pinned;
     }
 
     /// <summary>Returns whether no probe failed.</summary>

@@ -33,6 +33,7 @@ internal static class KitTemplates
         tls-ca: ca.crt
         stay: true
         # require-approval: true   # join a job only after `demofl approve`
+        # approve-roster: true     # trust new members only after `demofl approve`
         # proxy: http://proxy.example:3128
 
         """;

@@ -62,6 +62,19 @@ public sealed class KitTests : ConfiguredTests
     }
 
     [Fact]
+    public async Task Issue_NoServerUp_SaysThatTheChangeIsNotInForce()
+    {
+        using var closed = new ReservedPorts(1);
+        await FoundAsync($"s1: {{host: 127.0.0.1, port: {closed[0]}}}");
+        File.WriteAllText(Federation, File.ReadAllText(Federation).Replace(", east", ""));
+        await IssueAsync();
+
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync("kit", "issue", Federation);
+
+        ErrorTable.AssertSays("No server has the new roster, so it is not in force. Run this again when a server is up. {reason}", exitCode, error);
+    }
+
+    [Fact]
     public async Task Install_LaterKit_KeepsEditedFilesAndUpdatesOthers()
     {
         await FoundAsync();

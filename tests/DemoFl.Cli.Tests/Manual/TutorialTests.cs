@@ -76,12 +76,15 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
     }
 
     [UnixFact]
-    public async Task Federation_AsTyped_TrainsOverTlsWithARoster()
+    public async Task Federation_AsTyped_TrainsFromKitsAndChangesMembers()
     {
         string output = await RunAsync(new Tutorial("tutorial-federation.md"));
 
-        Assert.InRange(AccuracyIn(output), 90, 100);
-        Assert.Single(Directory.GetFiles(Folder["server", "run", "checkpoints"], "round-*5.safetensors"));
+        Assert.Contains("ok    clock     agrees with localhost:", output, StringComparison.Ordinal);
+        Assert.Matches(@"(?m)^site +south +removed", output);
+        Assert.Equal(2, Regex.Count(output, @"(?m)^ *[12] +job +succeeded .* ada\b"));
+        Assert.True(File.Exists(Folder["model", "model.safetensors"]));
+        Assert.Contains("masked vectors left this node", output, StringComparison.Ordinal);
     }
 
     private async Task<string> RunAsync(Tutorial tutorial)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Kits;
 using DemoFl.Identity;
@@ -75,12 +76,42 @@ internal static class KitIssue
         // Also without a change, so that running the command again retries. Every kit has the first version already.
         if (roster.Version > 1 && !parsed.GetValue(NoPublish))
         {
-            await PublishAsync(parsed, roster, organiser.Previous!, folder, cancellation);
+            var servers = roster.Content.Servers.Concat(organiser.Previous!.Content.Servers).Select(server => server.Url).Distinct();
+            await PublishAsync(parsed, roster, [.. servers], PemFiles.LoadCertificates(folder.CertificatePath), cancellation);
         }
     }
 
-    private static Task PublishAsync(ParseResult parsed, SignedRoster roster, SignedRoster previous, AuthorityFolder folder, CancellationToken cancellation) =>
-        Task.CompletedTask;
+    private static async Task PublishAsync(
+        ParseResult parsed,
+        SignedRoster roster,
+        Uri[] servers,
+        X509Certificate2Collection authority,
+        CancellationToken cancellation
+    )
+    {
+        string?[] failures;
+        try
+        {
+            failures = await RosterCommand.PublishAsync(roster, servers, Connect, cancellation);
+        }
+        catch (CliException e)
+        {
+            throw new CliException(
+                $"No server has the new roster, so it is not in force. Run this again when a server is up. {e.Message}",
+                e.ExitCode,
+                e
+            );
+        }
+
+        var output = parsed.GetValue(Json) ? parsed.InvocationConfiguration.Error : parsed.InvocationConfiguration.Output;
+        foreach (var (server, failure) in servers.Zip(failures))
+        {
+            string outcome = failure is null ? $"{server.Authority} has version {roster.Version}." : $"Not sent: {failure}";
+            await output.WriteLineAsync(TextTable.Printable(outcome));
+        }
+
+        ServerConnection Connect(Uri url) => new(url, null) { Authorities = authority, Proxy = parsed.GetValue(Proxy)! };
+    }
 
     private static void Print(ParseResult parsed, Organiser organiser, SignedRoster? roster)
     {
