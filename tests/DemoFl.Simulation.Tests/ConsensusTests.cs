@@ -26,6 +26,7 @@ public class ConsensusTests
         Assert.True(tally.Of($"{ConsensusFaults.RestoredDisks}") > 0);
         Assert.True(tally.Of("gone for good") > 0);
         Assert.True(tally.Of("models fetched") > 50);
+        Assert.All(["voters added", "voters removed", "handovers", "configurations in any order"], e => Assert.True(tally.Of(e) > 0, e));
     }
 
     [Fact]

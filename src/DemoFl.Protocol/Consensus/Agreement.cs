@@ -44,6 +44,9 @@ public abstract record Agreement
     /// <summary>This member counts with this disk from now on: its own, or whatever was on it, was lost (thesis section 3.8). Committed by others alone.</summary>
     public sealed record DiskAdmitted(NodeId Member, DiskId Disk) : Agreement;
 
+    /// <summary>The membership changes. Releases that lack this entry cannot read a log or a snapshot that has one.</summary>
+    internal sealed record Reconfigured(Configuration Configuration) : Agreement;
+
     /// <summary>
     /// A coordinator's first entry, Raft's no-op: when it is committed, so is everything before it, and its proposer knows all that was ever agreed
     /// (section 8 of the paper).

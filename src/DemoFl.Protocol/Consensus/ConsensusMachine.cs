@@ -4,19 +4,21 @@ namespace DemoFl.Protocol;
 
 /// <summary>
 /// Agreement among institutions without a server (DESIGN section 8): Raft (Ongaro and Ousterhout 2014) with pre-votes and a coordinator that steps down when
-/// it no longer hears a majority (Ongaro's thesis 2014, sections 9.6 and 6.2). Static membership; members may crash and networks may do anything, but nobody
+/// it no longer hears a majority (Ongaro's thesis 2014, sections 9.6 and 6.2). Members may crash and networks may do anything, but nobody
 /// lies. Sans-I/O: synchronous, single-threaded, deterministic in its inputs and its entropy.
 /// </summary>
-public sealed class ConsensusMachine
+public sealed partial class ConsensusMachine
 {
     private readonly ConsensusRules _rules;
     private readonly Election _election;
     private readonly ReplicatedLog _log;
+    private readonly Quorum _quorum;
     private readonly List<ConsensusEffect> _outbox = [];
     private HardState _savedState;
     private readonly RollbackDetector _rollbacks;
     private DiskRegistration _registration;
     private Replication? _replication;
+    private MembershipPlanner? _planner;
     private ConsensusSnapshot _applied;
 
     /// <summary>
@@ -29,6 +31,7 @@ public sealed class ConsensusMachine
         (_rules, _savedState) = (rules, progress.State);
         _election = new Election(rules, progress.State, entropy, now);
         _log = new ReplicatedLog(progress);
+        _quorum = new Quorum(rules, _log);
         _applied = progress.Snapshot;
         _rollbacks = new RollbackDetector(_election, _log);
         _registration = new DiskRegistration(rules, progress.Disk, _election, _log, new SplitMix64(~entropy).Next());
@@ -83,6 +86,9 @@ public sealed class ConsensusMachine
             case ConsensusInput.Propose m:
                 OnProposal(m);
                 break;
+            case ConsensusInput.Steer m:
+                OnSteer(m, now);
+                break;
             case ConsensusInput.FilesSaved when IsWaitingForFiles:
                 _registration.Enter(now);
                 break;
@@ -95,11 +101,11 @@ public sealed class ConsensusMachine
                 break;
         }
 
-        Conclude(effects);
+        Conclude(effects, now);
     }
 
     private ConsensusRefusal? Objection(ConsensusInput.Received input) =>
-        !_rules.Others.Contains(input.From) ? ConsensusRefusal.NotAMember
+        !MayHear(input.From) ? ConsensusRefusal.NotAMember
             : !MessageShape.IsSound(input.Message, _replication?.Ballot) ? ConsensusRefusal.Malformed
             : null;
 
@@ -122,9 +128,14 @@ public sealed class ConsensusMachine
     {
         if (_replication is null)
         {
-            if (now >= _election.At && Counts)
+            if (now >= _election.At && MayStand)
             {
                 Stand(_election.Canvass(Last, now), now);
+            }
+            else if (now >= _election.At && Counts)
+            {
+                _election.Withdraw();
+                _election.Wait(now);
             }
             else if (now >= _election.At)
             {
@@ -145,9 +156,9 @@ public sealed class ConsensusMachine
 
     private void OnProposal(ConsensusInput.Propose proposal)
     {
-        if (proposal.Agreement is Agreement.BallotOpened or Agreement.DiskAdmitted)
+        if (proposal.Agreement is Agreement.BallotOpened or Agreement.DiskAdmitted or Agreement.Reconfigured)
         {
-            throw new ArgumentException("The machine itself starts Raft terms and admits disks.", nameof(proposal));
+            throw new ArgumentException("The machine itself starts Raft terms, admits disks and changes the membership.", nameof(proposal));
         }
 
         ProposalRefusal? refusal = _replication is null ? ProposalRefusal.NotCoordinator
@@ -200,13 +211,18 @@ public sealed class ConsensusMachine
             case ConsensusMessage.VoteReply { Granted: true } m when Role == ConsensusRole.Candidate && m.Ballot == Ballot:
                 Count(from, now);
                 break;
+            case ConsensusMessage.TimeoutNow m when m.Ballot == Ballot && Role == ConsensusRole.Follower && MayStand:
+                _election.Withdraw();
+                Stand(_election.Campaign(Last, now), now);
+                break;
             case ConsensusMessage.AppendRequest m:
                 Acknowledge(from, FollowerAnswers.Answer(m, _log, Ballot));
                 break;
             case ConsensusMessage.InstallSnapshot m:
                 OnInstall(from, m);
                 break;
-            case ConsensusMessage.AppendReply or ConsensusMessage.InstallReply or ConsensusMessage.Learned when _replication is not null && message.Ballot == Ballot:
+            case ConsensusMessage.AppendReply or ConsensusMessage.InstallReply or ConsensusMessage.Learned
+                when _replication is not null && message.Ballot == Ballot && _replication.Tracks(from):
                 OnReply(_replication, from, message, now);
                 break;
         }
@@ -234,48 +250,6 @@ public sealed class ConsensusMachine
         }
     }
 
-    private void StepDown(TimeSpan now)
-    {
-        if (_replication is not null)
-        {
-            _outbox.Add(new ConsensusEffect.SteppedDown(_replication.Ballot));
-            _replication = null;
-            _election.Wait(now);
-        }
-    }
-
-    private void Stand(ConsensusMessage request, TimeSpan now)
-    {
-        foreach (var other in _rules.Others)
-        {
-            Tell(other, request);
-        }
-
-        Count(_rules.Self, now);
-    }
-
-    private void Count(NodeId voter, TimeSpan now)
-    {
-        bool elected = _election.Count(voter);
-        if (elected && Role == ConsensusRole.PreCandidate)
-        {
-            Stand(_election.Campaign(Last, now), now);
-        }
-        else if (elected)
-        {
-            Lead(now);
-        }
-    }
-
-    private void Lead(TimeSpan now)
-    {
-        _election.Win();
-        _outbox.Add(new ConsensusEffect.BecameCoordinator(Ballot));
-        _replication = new Replication(_rules, _log, Ballot, now, _outbox);
-        _log.Append(Ballot, new Agreement.BallotOpened());
-        _replication.SendAll();
-    }
-
     /// <summary>
     /// Commits what a majority has saved, but only up to an entry of this ballot: an older one on a majority of disks may still be replaced (section 5.4.2,
     /// figure 8), and is committed by what follows it.
@@ -290,12 +264,18 @@ public sealed class ConsensusMachine
     }
 
     /// <summary>Ends a step: what changed is saved first, and everything else follows it.</summary>
-    private void Conclude(List<ConsensusEffect> effects)
+    private void Conclude(List<ConsensusEffect> effects, TimeSpan now)
     {
         CommitSaved();
+        var configuration = _applied.Configuration;
         for (; _applied.Last.Index < _log.Committed; _applied = _applied.With(_log[_applied.Last.Index + 1]))
         {
             _outbox.Add(new ConsensusEffect.Apply(_log[_applied.Last.Index + 1]));
+        }
+
+        if (!ReferenceEquals(configuration, _applied.Configuration))
+        {
+            OnConfigurationCommitted(now);
         }
 
         var change = _log.TakeChange();
@@ -317,20 +297,6 @@ public sealed class ConsensusMachine
 
     private ConsensusEffect.Send Stamped(ConsensusEffect.Send send) =>
         send with { Message = send.Message with { Speaker = _registration.Disk, Watermark = _rollbacks.WatermarkOf(send.To) } };
-
-    /// <summary>To all others; who begins by it stands at once, for nobody else may know yet.</summary>
-    private void TellAll(ConsensusMessage word, TimeSpan now)
-    {
-        foreach (var other in _rules.Others)
-        {
-            Tell(other, word);
-        }
-
-        if (Counts)
-        {
-            Stand(_election.Canvass(Last, now), now);
-        }
-    }
 
     /// <summary>Who does not count only says what it has learned.</summary>
     private void Acknowledge(NodeId to, ConsensusMessage answer) => Tell(to, answer switch

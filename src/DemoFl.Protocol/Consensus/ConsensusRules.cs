@@ -67,10 +67,10 @@ public sealed record ConsensusRules
     public NodeId Self { get; }
 
     /// <summary>All, by id.</summary>
-    public ImmutableArray<NodeId> Members { get; }
+    public ImmutableArray<NodeId> Members { get; private init; }
 
     /// <summary>All but this one, by id.</summary>
-    public ImmutableArray<NodeId> Others { get; }
+    public ImmutableArray<NodeId> Others { get; private init; }
 
     /// <summary>The least wait before an election.</summary>
     public TimeSpan ElectionTimeout { get; }
@@ -93,5 +93,15 @@ public sealed record ConsensusRules
     public Func<ReadOnlyMemory<byte>, IEnumerable<Agreement.Noted>, ReadOnlyMemory<byte>>? Fold { get; init; }
 
     /// <summary>So many of the members that any two such sets meet.</summary>
-    public int Majority => (Members.Length / 2) + 1;
+    public int Majority => Quorum.MajorityOf(Members.Length);
+
+    /// <summary>Whether the log may change the membership. <see cref="Members"/> are then the founders, which need not include this one.</summary>
+    internal bool IsReconfigurable { get; private init; }
+
+    /// <summary>These rules for a reconfigurable cluster. All its members, also later ones, must name the same founders.</summary>
+    internal ConsensusRules FoundedBy(IEnumerable<NodeId> founders)
+    {
+        ImmutableArray<NodeId> members = [.. founders.OrderBy(m => m.Value)];
+        return this with { Members = members, Others = members.Remove(Self), IsReconfigurable = true };
+    }
 }

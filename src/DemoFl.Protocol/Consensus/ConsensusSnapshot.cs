@@ -22,6 +22,9 @@ public sealed record ConsensusSnapshot(
     /// <summary>The disks that took the place of lost ones, each member's last.</summary>
     public MemberDisks Disks { get; init; } = MemberDisks.None;
 
+    /// <summary>The latest configuration; null while the founders are the members.</summary>
+    internal Configuration? Configuration { get; init; }
+
     /// <summary>
     /// With the next entry. Terms and rounds never decrease (promise C1): a number, a leader set or a round that is not above the last one changes nothing,
     /// as when two coordinators proposed it one after the other.
@@ -43,6 +46,8 @@ public sealed record ConsensusSnapshot(
             Agreement.RoundCommitted m when Round is null || m.Round > Round.Round =>
                 next.Using(m.Round) with { Round = m, CommittedRounds = CommittedRounds + (m.Result.Counts ? 1 : 0) },
             Agreement.DiskAdmitted m => next with { Disks = Disks.With(m.Member, m.Disk) },
+            Agreement.Reconfigured { Configuration: var m } =>
+                next with { Configuration = m, Disks = MemberDisks.Of(Disks.All.Where(d => m.All.Contains(d.Key))) },
             _ => next,
         };
     }

@@ -19,6 +19,8 @@ internal sealed class DiskRegistration(ConsensusRules rules, DiskId disk, Electi
 
     private MemberDisks Known => election.State.Disks ?? MemberDisks.None;
 
+    private bool MayBootstrap => log.Last.Index == 0 && rules.Members.Contains(rules.Self);
+
     /// <summary>Whether the applied log admits this disk.</summary>
     public bool IsAdmitted(ConsensusSnapshot applied) => applied.Disks.Of(rules.Self) == disk;
 
@@ -40,7 +42,7 @@ internal sealed class DiskRegistration(ConsensusRules rules, DiskId disk, Electi
     public ConsensusMessage Ask(TimeSpan now)
     {
         election.Inquire(now);
-        return log.Last.Index == 0 && _firstStart.Settle() is { } disks
+        return MayBootstrap && _firstStart.Settle() is { } disks
             ? Begin(disks, now)
             : new ConsensusMessage.Inquiry(_firstStart.Number);
     }
@@ -61,7 +63,7 @@ internal sealed class DiskRegistration(ConsensusRules rules, DiskId disk, Electi
         }
 
         ulong asked = _firstStart.Number;
-        return log.Last.Index == 0 && _firstStart.Take(from, m) is { } disks ? Begin(disks, now)
+        return MayBootstrap && _firstStart.Take(from, m) is { } disks ? Begin(disks, now)
             : _firstStart.Number != asked && !m.HasBegun ? new ConsensusMessage.Inquiry(_firstStart.Number)
             : null;
     }

@@ -92,10 +92,10 @@ internal sealed class Election
     }
 
     /// <summary>Whether a majority has said yes. Who says it twice counts once.</summary>
-    public bool Count(NodeId voter)
+    public bool Count(NodeId voter, Quorum quorum)
     {
         _votes.Add(voter);
-        return _votes.Count >= _rules.Majority;
+        return quorum.IsMetBy(_votes);
     }
 
     public void Win() => (Role, Coordinator) = (ConsensusRole.Coordinator, _rules.Self);

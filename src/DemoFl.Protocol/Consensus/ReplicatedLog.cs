@@ -10,6 +10,7 @@ internal sealed class ReplicatedLog
     private readonly List<LogEntry> _entries;
     private long _unchangedUpTo;
     private long _onDisk;
+    private LogEntry? _reconfigured;
 
     /// <exception cref="ArgumentException">The entries leave gaps, or end before what is committed.</exception>
     public ReplicatedLog(ConsensusProgress progress)
@@ -17,6 +18,7 @@ internal sealed class ReplicatedLog
         LogEntry.RequireNoGaps(progress.Snapshot.Last.Index, progress.Entries);
         (Snapshot, _entries, Committed) = (progress.Snapshot, [.. progress.Entries], Math.Max(progress.Snapshot.Last.Index, progress.Committed));
         _unchangedUpTo = _onDisk = Last.Index;
+        FindConfiguration();
         if (Committed > Last.Index)
         {
             throw new ArgumentException($"The log ends at {Last.Index} and was committed up to {Committed}.", nameof(progress));
@@ -29,6 +31,15 @@ internal sealed class ReplicatedLog
     public long Committed { get; private set; }
 
     public LogPosition Last => _entries.Count > 0 ? _entries[^1].Position : Snapshot.Last;
+
+    /// <summary>The latest configuration, committed or not; null before the first.</summary>
+    public Configuration? Configuration => (_reconfigured?.Agreement as Agreement.Reconfigured)?.Configuration ?? Snapshot.Configuration;
+
+    /// <summary>The index of its entry, or 0 if only the snapshot has it.</summary>
+    public long ConfigurationIndex => _reconfigured?.Index ?? 0;
+
+    /// <summary>Whether the latest configuration is not known to be committed.</summary>
+    public bool IsReconfiguring => ConfigurationIndex > Committed;
 
     /// <summary>From the snapshot's last index to the log's.</summary>
     public Ballot BallotAt(long index) => index == Snapshot.Last.Index ? Snapshot.Last.Ballot : this[index].Ballot;
@@ -51,7 +62,7 @@ internal sealed class ReplicatedLog
     public LogEntry Append(Ballot ballot, Agreement agreement)
     {
         var entry = new LogEntry(Last.Index + 1, ballot, agreement);
-        _entries.Add(entry);
+        Add(entry);
         return entry;
     }
 
@@ -64,7 +75,7 @@ internal sealed class ReplicatedLog
         foreach (var entry in entries.Where(e => !Has(e.Position)))
         {
             DropFrom(entry.Index);
-            _entries.Add(entry);
+            Add(entry);
         }
     }
 
@@ -92,6 +103,7 @@ internal sealed class ReplicatedLog
         _entries.RemoveRange(0, keepsLater ? (int)(snapshot.Last.Index - Snapshot.Last.Index) : _entries.Count);
         Snapshot = snapshot;
         Committed = snapshot.Last.Index;
+        FindConfiguration();
         _unchangedUpTo = _onDisk = Last.Index;
         return new ConsensusEffect.SaveSnapshot(snapshot, keepsLater);
     }
@@ -124,6 +136,14 @@ internal sealed class ReplicatedLog
         return change;
     }
 
+    private void Add(LogEntry entry)
+    {
+        _entries.Add(entry);
+        _reconfigured = entry.Agreement is Agreement.Reconfigured ? entry : _reconfigured;
+    }
+
+    private void FindConfiguration() => _reconfigured = _entries.FindLast(e => e.Agreement is Agreement.Reconfigured);
+
     private void DropFrom(long index)
     {
         if (index <= Committed)
@@ -135,6 +155,7 @@ internal sealed class ReplicatedLog
         {
             _entries.RemoveRange((int)(index - Snapshot.Last.Index - 1), (int)(Last.Index - index + 1));
             _unchangedUpTo = Math.Min(_unchangedUpTo, index - 1);
+            FindConfiguration();
         }
     }
 
@@ -142,6 +163,7 @@ internal sealed class ReplicatedLog
     {
         Agreement.Noted noted => noted.Content.Length,
         Agreement.RoundCommitted { Result: var result } => (sizeof(short) * (result.History?.Limits.Count ?? 0)) + result.Beside.Count,
+        Agreement.Reconfigured m => m.Configuration.Target.Content.Count,
         _ => 0,
     };
 }

@@ -9,14 +9,14 @@ internal sealed class Replication
 {
     private readonly ConsensusRules _rules;
     private readonly ReplicatedLog _log;
-    private readonly FollowerProgress[] _followers;
+    private readonly Quorum _quorum;
+    private readonly List<FollowerProgress> _followers = [];
     private readonly List<ConsensusEffect> _outbox;
     private TimeSpan _nextBeat;
 
-    public Replication(ConsensusRules rules, ReplicatedLog log, Ballot ballot, TimeSpan now, List<ConsensusEffect> outbox)
+    public Replication(ConsensusRules rules, ReplicatedLog log, Quorum quorum, Ballot ballot, TimeSpan now, List<ConsensusEffect> outbox)
     {
-        (_rules, _log, Ballot, _outbox) = (rules, log, ballot, outbox);
-        _followers = [.. rules.Others.Select(node => new FollowerProgress(node, log.Last.Index + 1, now))];
+        (_rules, _log, _quorum, Ballot, _outbox) = (rules, log, quorum, ballot, outbox);
         _nextBeat = now + rules.Heartbeat;
     }
 
@@ -24,18 +24,43 @@ internal sealed class Replication
     public Ballot Ballot { get; }
 
     /// <summary>When something is due: a heartbeat, or the end of the coordinator's patience with a silent majority.</summary>
-    public TimeSpan? Deadline => _followers.Length == 0 ? null : _nextBeat < QuorumEnds ? _nextBeat : QuorumEnds;
+    public TimeSpan? Deadline => _followers.Count == 0 ? null : _nextBeat < QuorumEnds ? _nextBeat : QuorumEnds;
 
     /// <summary>
     /// When an election timeout will have passed since so many were last heard that they and the coordinator are a majority (CheckQuorum, thesis section 6.2).
     /// </summary>
     private TimeSpan QuorumEnds =>
-        _followers.Select(f => f.Heard).OrderDescending().Skip(_rules.Majority - 2).FirstOrDefault() + _rules.ElectionTimeout;
+        _quorum.Majority - (_quorum.HasSelf ? 1 : 0) is > 0 and var needed
+            ? Voters.Select(f => f.Heard).OrderDescending().ElementAt(needed - 1) + _rules.ElectionTimeout
+            : TimeSpan.MaxValue;
 
-    public bool HasLostQuorum(TimeSpan now) => _rules.Majority > 1 && now >= QuorumEnds;
+    private IEnumerable<FollowerProgress> Voters => _followers.Where(f => _quorum.Voters.Contains(f.Node));
 
-    /// <summary>The highest index that a majority has saved, the coordinator among them.</summary>
-    public long SavedByMajority => _followers.Select(f => f.Acknowledged).Append(_log.Last.Index).OrderDescending().ElementAt(_rules.Majority - 1);
+    public bool HasLostQuorum(TimeSpan now) => now >= QuorumEnds;
+
+    /// <summary>The highest index that a majority has saved. A coordinator that removes itself does not count (thesis section 4.2.2).</summary>
+    public long SavedByMajority =>
+        Voters.Select(f => f.Acknowledged).Append(_quorum.HasSelf ? _log.Last.Index : 0).OrderDescending().ElementAt(_quorum.Majority - 1);
+
+    /// <summary>The voter with the longest log.</summary>
+    public NodeId Successor => Voters.MaxBy(f => f.Acknowledged)!.Node;
+
+    /// <summary>The followers that have acknowledged this index, and answered within an election timeout.</summary>
+    public IEnumerable<NodeId> CaughtUp(long index, TimeSpan now) =>
+        _followers.Where(f => f.Acknowledged >= index && now < f.Heard + _rules.ElectionTimeout).Select(f => f.Node);
+
+    /// <summary>Replicates to these members from now on.</summary>
+    public void Track(IEnumerable<NodeId> members, TimeSpan now)
+    {
+        NodeId[] others = [.. members.Where(m => m != _rules.Self)];
+        _followers.RemoveAll(f => !others.Contains(f.Node));
+        foreach (var node in others.Where(node => !Tracks(node)))
+        {
+            _followers.Add(new FollowerProgress(node, _log.Last.Index + 1, now));
+        }
+    }
+
+    public bool Tracks(NodeId member) => _followers.Exists(f => f.Node == member);
 
     /// <summary>A sign of life to all, which also finds out what was lost on its way.</summary>
     public void BeatIfDue(TimeSpan now)
@@ -118,7 +143,7 @@ internal sealed class Replication
     /// </summary>
     private FollowerProgress Speaking(NodeId from, DiskId? disk)
     {
-        int index = Array.FindIndex(_followers, f => f.Node == from);
+        int index = _followers.FindIndex(f => f.Node == from);
         var follower = _followers[index];
         if (follower.Disk is not null && follower.Disk != disk)
         {

@@ -34,6 +34,7 @@ public static class Agreements
             Agreement.RoundCommitted m => new V1.Agreement { RoundCommitted = ToWire(m) },
             Agreement.DiskAdmitted m => new V1.Agreement { DiskAdmitted = new V1.MemberDisk { Member = Field.Of(m.Member), Disk = m.Disk.Value } },
             Agreement.Noted m => new V1.Agreement { Noted = ByteString.CopyFrom(m.Content.Span) },
+            Agreement.Reconfigured m => new V1.Agreement { Reconfigured = Configurations.ToWire(m.Configuration) },
             _ => throw new ArgumentException($"No message for {value.Agreement.GetType().Name}.", nameof(value)),
         },
     };
@@ -48,7 +49,10 @@ public static class Agreements
     /// <summary>What a log comes to.</summary>
     public static V1.ConsensusSnapshot ToWire(ConsensusSnapshot value) => new()
     {
-        Last = ToWire(value.Last), LastTerm = value.LastTerm.Value, LastRound = value.LastRound.Value, CommittedRounds = (uint)value.CommittedRounds,
+        Last = value.Configuration is null ? ToWire(value.Last) : null,
+        ConfiguredLast = value.Configuration is null ? null : ToWire(value.Last),
+        Configuration = value.Configuration is { } configuration ? Configurations.ToWire(configuration) : null,
+        LastTerm = value.LastTerm.Value, LastRound = value.LastRound.Value, CommittedRounds = (uint)value.CommittedRounds,
         Leaders = value.Leaders is { } leaders ? Records.ToWire(leaders, default) : null, Round = value.Round is { } round ? ToWire(round) : null,
         Disks = { ToWire(value.Disks) }, Content = Field.Of(value.Content),
     };
@@ -67,11 +71,13 @@ public static class Agreements
 
     /// <summary>What a log comes to.</summary>
     public static ConsensusSnapshot FromWire(V1.ConsensusSnapshot value) => new(
-        FromWire(value.Last, "snapshot.last"), Field.Term(value.LastTerm, "snapshot.last_term"), Field.Round(value.LastRound, "snapshot.last_round"),
+        FromWire(value.Configuration is null ? value.Last : value.ConfiguredLast, "snapshot.last"),
+        Field.Term(value.LastTerm, "snapshot.last_term"), Field.Round(value.LastRound, "snapshot.last_round"),
         Field.Int(value.CommittedRounds, "snapshot.committed_rounds", int.MaxValue - 1), value.Leaders is { } leaders ? Seated(leaders) : null,
         value.Round is { } round ? FromWire(round) : null)
     {
         Disks = FromWire(value.Disks, "snapshot.disks"), Content = Field.Bytes(value.Content, "snapshot.content", WireLimits.MaxSnapshotContent),
+        Configuration = value.Configuration is { } configuration ? Configurations.FromWire(configuration) : null,
     };
 
     private static Agreement FromWire(V1.Agreement value) => value.AgreementCase switch
@@ -85,6 +91,7 @@ public static class Agreements
         V1.Agreement.AgreementOneofCase.RoundCommitted => FromWire(value.RoundCommitted),
         V1.Agreement.AgreementOneofCase.DiskAdmitted => FromWire(value.DiskAdmitted),
         V1.Agreement.AgreementOneofCase.Noted => new Agreement.Noted(Field.Bytes(value.Noted, "agreement.noted", Agreement.Noted.MaxBytes)),
+        V1.Agreement.AgreementOneofCase.Reconfigured => new Agreement.Reconfigured(Configurations.FromWire(value.Reconfigured)),
         _ => throw new WireFormatException($"A log entry of kind {value.AgreementCase} is not expected here."),
     };
 

@@ -29,6 +29,7 @@ public static class ConsensusMessages
             ConsensusMessage.InstallSnapshot m => new Frame { InstallSnapshot = Agreements.ToWire(m.Snapshot) },
             ConsensusMessage.InstallReply m => new Frame { InstallReply = new V1.InstallReply { Index = (ulong)m.Index } },
             ConsensusMessage.Learned m => new Frame { AppendReply = new V1.AppendReply { Learned = (ulong)m.Index, Hint = new V1.LogPosition() } },
+            ConsensusMessage.TimeoutNow => new Frame { TimeoutNow = true },
             ConsensusMessage.Inquiry m => new Frame { PreVoteReply = new V1.VoteReply { Inquiry = new V1.Inquiry { Number = m.Number } } },
             ConsensusMessage.Account m => new Frame
             {
@@ -76,6 +77,7 @@ public static class ConsensusMessages
                 Agreements.FromWire(frame.AppendReply.Hint, "append_reply.hint")),
             Frame.FrameOneofCase.InstallSnapshot => new ConsensusMessage.InstallSnapshot(ballot, Agreements.FromWire(frame.InstallSnapshot)),
             Frame.FrameOneofCase.InstallReply => new ConsensusMessage.InstallReply(ballot, Field.Index(frame.InstallReply.Index, "install_reply.index")),
+            Frame.FrameOneofCase.TimeoutNow => new ConsensusMessage.TimeoutNow(ballot),
             _ => throw new WireFormatException($"A consensus frame of kind {frame.FrameCase} is not expected here."),
         };
     }

@@ -17,11 +17,11 @@ internal sealed class ConsensusCluster
     {
         (Scenario, Trace) = (scenario, trace);
         _randomness = Randomness.For(scenario.Seed, "consensus proposals");
-        Nodes = [.. Enumerable.Range(0, scenario.Members).Select(i => new NodeId(Hash256.Of([(byte)i])))];
+        Operators = new ConsensusOperators(scenario.Seed, scenario.Members, scenario.Has(ConsensusFaults.MembershipChanges));
         _network = new ConsensusNetwork(scenario, Events, Tally);
-        _hosts = [.. Enumerable.Range(0, scenario.Members).Select(i => new ConsensusHost(this, i))];
-        Promises = new ConsensusPromises(_hosts);
-        _troubles = new ConsensusTroubles(scenario, Events, Tally, _hosts, _network, (scenario.Members - 1) / 2);
+        _hosts = [.. Enumerable.Range(0, Nodes.Length).Select(i => new ConsensusHost(this, i))];
+        Promises = new ConsensusPromises(_hosts, Operators, Tally);
+        _troubles = new ConsensusTroubles(scenario, Events, Tally, _hosts, _network, Operators.MostLost);
     }
 
     public ConsensusScenario Scenario { get; }
@@ -34,7 +34,9 @@ internal sealed class ConsensusCluster
 
     public ConsensusPromises Promises { get; }
 
-    public ImmutableArray<NodeId> Nodes { get; }
+    public ConsensusOperators Operators { get; }
+
+    public ImmutableArray<NodeId> Nodes => Operators.Nodes;
 
     public bool MayCrash => Scenario.Has(ConsensusFaults.Crashes) && !_troubles.Over;
 
@@ -68,6 +70,12 @@ internal sealed class ConsensusCluster
         Array.ForEach(_hosts, h => Events.After(first.UpTo(Scenario.Trouble / 4), h.Start));
         _troubles.Begin();
         Propose();
+        if (Operators.Changes)
+        {
+            Publish();
+            Steer();
+        }
+
         ulong proposedInTrouble = ulong.MaxValue;
         while (!HaveAllApplied(proposedInTrouble))
         {
@@ -75,6 +83,11 @@ internal sealed class ConsensusCluster
             if (_troubles.Over && proposedInTrouble == ulong.MaxValue)
             {
                 proposedInTrouble = _proposed;
+                if (Operators.Changes)
+                {
+                    // The last list replaces any member that is gone for good.
+                    Operators.Publish([.. _hosts.Where(h => !h.IsGone).Select(h => Node(h.Number))]);
+                }
             }
 
             Promise.Require(Events.Now < Scenario.Trouble + Patience, $"R7: nothing is agreed by all in {Patience.TotalSeconds} s without faults");
@@ -83,7 +96,32 @@ internal sealed class ConsensusCluster
         Tally.Count("agreements", Promises.Committed.Count);
     }
 
-    private bool HaveAllApplied(ulong more) => _troubles.Over && Array.TrueForAll(_hosts, h => h.IsGone || h.Applied.Round?.Round.Value > more);
+    private bool HaveAllApplied(ulong more) =>
+        _troubles.Over && Operators.Newest.Members.Select(m => _hosts[Nodes.IndexOf(m)])
+            .All(h => h.IsGone || (h.Applied.Round?.Round.Value > more && (!Operators.Changes || HasNewestMembers(h))));
+
+    private bool HasNewestMembers(ConsensusHost host) =>
+        host.Applied.Configuration is { } applied && applied.Target == Operators.Newest
+        && applied.Voters.ToHashSet().SetEquals(applied.Target.Members);
+
+    private void Publish()
+    {
+        if (!_troubles.Over)
+        {
+            Operators.Publish(Nodes);
+            Events.After(_randomness.BetweenMs(100, 2000), Publish);
+        }
+    }
+
+    private void Steer()
+    {
+        foreach (var host in _hosts.Where(h => h.Matters))
+        {
+            host.Steer(Operators.AnyVersion());
+        }
+
+        Events.After(_randomness.BetweenMs(5, 120), Steer);
+    }
 
     /// <summary>To whoever it may be, and mostly to one that believes to coordinate.</summary>
     private void Propose()

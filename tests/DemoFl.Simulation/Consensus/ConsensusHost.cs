@@ -1,7 +1,7 @@
 namespace DemoFl.Simulation;
 
 /// <summary>An institution's process: does what its machine wants, in order, and may die at any point of it.</summary>
-internal sealed class ConsensusHost : ITroubled
+internal sealed partial class ConsensusHost : ITroubled
 {
     private readonly ConsensusCluster _cluster;
     private readonly SplitMix64 _randomness;
@@ -34,6 +34,9 @@ internal sealed class ConsensusHost : ITroubled
     /// <summary>By what its disk says.</summary>
     public bool IsWhole => Disk.Saved.State.Disks?.Of(_cluster.Node(Number)) == Disk.Saved.Disk && !Restores.IsUndetected(Disk);
 
+    /// <summary>No member depends on a spare server before its first admission.</summary>
+    bool ITroubled.IsWhole => IsWhole || (!_hasLostDisk && Number >= _cluster.Operators.Founders.Length);
+
     public ConsensusRestores Restores { get; } = new();
 
     public bool IsEmptied => _hasLostDisk && !IsWhole;
@@ -48,8 +51,7 @@ internal sealed class ConsensusHost : ITroubled
     {
         if (Machine is null && !IsGone)
         {
-            var rules = new ConsensusRules(
-                _cluster.Node(Number), _cluster.Nodes, ConsensusScenario.ElectionTimeout, ConsensusScenario.Heartbeat, _cluster.Scenario.Limits);
+            var rules = _cluster.Operators.RulesOf(_cluster.Node(Number), _cluster.Scenario.Limits);
             Machine = new ConsensusMachine(rules, Disk.Saved.Progress, _randomness.Next(), _clock.Now);
             Applied = Disk.Saved.Snapshot;
             _alarm.Set(Machine.NextDeadline);
@@ -134,63 +136,6 @@ internal sealed class ConsensusHost : ITroubled
         {
             act();
         }
-    }
-
-    /// <param name="input">For the machine.</param>
-    /// <param name="seen">This member's progress as the sender of a message has seen it.</param>
-    public void Take(ConsensusInput input, LogPosition seen = default) => WhenAwake(() =>
-    {
-        if (input is ConsensusInput.Received && Restores.IsUndetected(Disk)
-            && new LogPosition(Disk.Saved.Last, Disk.Saved.State.Ballot).IsUpToDateWith(seen))
-        {
-            return;
-        }
-
-        if (input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } m
-            && Machine!.Unproven(request).Select(e => e.Agreement).OfType<Agreement.RoundCommitted>().FirstOrDefault(r => !Models.Has(r)) is { } missing)
-        {
-            Fetch(missing, m);
-            return;
-        }
-
-        if (input is ConsensusInput.Propose { Agreement: Agreement.RoundCommitted made })
-        {
-            Models.Keep(made);
-        }
-
-        Step(input);
-        if (Machine is { IsWaitingForFiles: true })
-        {
-            MakeUp();
-        }
-    });
-
-    /// <summary>The last model, from whoever has it: nobody, if a later round has been committed meanwhile.</summary>
-    private void MakeUp()
-    {
-        if (Applied.Round is not { } last || Models.Has(last))
-        {
-            Step(new ConsensusInput.FilesSaved());
-        }
-        else
-        {
-            _cluster.AskForModel(Number, _randomness.Pick(_cluster.Nodes), last, () => Models.Keep(last));
-        }
-    }
-
-    /// <summary>Who names a round that may not be committed yet has its model. The message waits for it, or is dropped and comes again.</summary>
-    private void Fetch(Agreement.RoundCommitted round, ConsensusInput.Received message)
-    {
-        _cluster.Tally.Count("models fetched");
-        _cluster.Trace.Note(_cluster.Events.Now, $"{Number}", $"lacks the model of round {round.Round}");
-        _cluster.AskForModel(Number, message.From, round, () =>
-        {
-            Models.Keep(round);
-            if (_randomness.OneIn(2))
-            {
-                Take(message);
-            }
-        });
     }
 
     private void Step(ConsensusInput input)

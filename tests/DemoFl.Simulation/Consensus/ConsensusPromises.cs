@@ -4,9 +4,9 @@ namespace DemoFl.Simulation;
 /// What Raft promises (figure 3), checked with everybody's eyes after every step. R1: at most one winner of a ballot. R2: logs that have the same position are
 /// the same up to it. R3: a coordinator has all that was committed in earlier ballots. R4: everybody applies the same in the same order. R5: what is committed stays on the
 /// disks of a majority, but for those that were lost. R6: what is said is saved. R7 (of the cluster): once faults stop, it goes on. R8: whoever is elected gets the model that was committed
-/// last from somebody in any majority.
+/// last from somebody in any majority. Majorities are those of the last committed configuration.
 /// </summary>
-internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts)
+internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts, ConsensusOperators operators, Tally tally)
 {
     private readonly Dictionary<Ballot, int> _winners = [];
     private readonly Dictionary<(DiskId Voter, Ballot Ballot), NodeId> _votes = [];
@@ -14,8 +14,9 @@ internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts)
     private readonly List<LogEntry> _committed = [];
     private readonly List<Ballot> _committedIn = [];
     private readonly List<ConsensusSnapshot> _state = [ConsensusSnapshot.Empty];
+    private ConsensusHost[] _voters = [.. hosts.Take(operators.Founders.Length)];
 
-    private int Majority => (hosts.Count / 2) + 1;
+    private int Majority => (_voters.Length / 2) + 1;
 
     /// <summary>What is agreed, in order.</summary>
     public IReadOnlyList<LogEntry> Committed => _committed;
@@ -54,6 +55,9 @@ internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts)
             case ConsensusMessage.VoteReply { Granted: true } m:
                 OnVote(host, m.Ballot, to);
                 break;
+            case ConsensusMessage.TimeoutNow:
+                tally.Count("handovers");
+                break;
             case ConsensusMessage.VoteRequest m:
                 OnVote(host, m.Ballot, state.Vote ?? to);
                 break;
@@ -73,6 +77,13 @@ internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts)
             Promise.Require(ReferenceEquals(host.Disk.At(entry.Index), entry), $"R6: {host.Number} applies {entry.Index} without having saved it");
             _committed.Add(entry);
             _committedIn.Add(host.Disk.Saved.State.Ballot);
+            if (entry.Agreement is Agreement.Reconfigured { Configuration: var next })
+            {
+                operators.RequireSuccessor(_state[^1].Configuration, next);
+                tally.Count(next.Voters.Count > _voters.Length ? "voters added" : next.Voters.Count < _voters.Length ? "voters removed" : "lists");
+                _voters = [.. next.Voters.Select(v => hosts[operators.Nodes.IndexOf(v)])];
+            }
+
             _state.Add(_state[^1].With(entry));
             AfterStep();
         }
@@ -93,14 +104,16 @@ internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts)
     {
         if (_committed.Count > 0)
         {
-            int holders = hosts.Count(h => h.IsEmptied || Holds(h, _committed.Count));
-            Promise.Require(holders >= Majority, $"R5: entry {_committed.Count} is committed and on {holders} of {hosts.Count} disks");
+            // A majority of the next configuration may have committed it. That meets every majority of this one, but need not be one.
+            int holders = _voters.Count(h => h.IsEmptied || Holds(h, _committed.Count));
+            int needed = operators.Changes ? _voters.Length - Majority + 1 : Majority;
+            Promise.Require(holders >= needed, $"R5: entry {_committed.Count} is committed and on {holders} of {_voters.Length} disks");
         }
 
         if (_state[^1].Round is { } last)
         {
-            int lacking = hosts.Count(h => !h.IsEmptied && !h.Models.Has(last));
-            Promise.Require(lacking < Majority, $"R8: {lacking} of {hosts.Count} lack the model of round {last.Round}, which is committed");
+            int lacking = _voters.Count(h => !h.IsEmptied && !h.Models.Has(last));
+            Promise.Require(lacking < Majority, $"R8: {lacking} of {_voters.Length} lack the model of round {last.Round}, which is committed");
         }
     }
 

@@ -30,6 +30,9 @@ internal enum ConsensusFaults
 
     /// <summary>A process dies and comes back with an older copy of its disk.</summary>
     RestoredDisks = 256,
+
+    /// <summary>Operators add, remove and replace members, and each member has another version of their list.</summary>
+    MembershipChanges = 512,
 }
 
 /// <summary>One cluster's life, drawn from its seed.</summary>
@@ -56,8 +59,9 @@ internal sealed record ConsensusScenario(
         var draw = Randomness.For(seed, "consensus");
         var limits = new[] { Tight, Tight with { LogEntries = 1000 }, new ConsensusLimits(EntriesPerMessage: 4, LogEntries: 12), ConsensusLimits.Default };
         var restores = Randomness.For(seed, "restored disks").OneIn(4) ? ConsensusFaults.RestoredDisks : ConsensusFaults.None;
+        var changes = Randomness.For(seed, "membership changes").OneIn(4) ? ConsensusFaults.MembershipChanges : ConsensusFaults.None;
         return new ConsensusScenario(
-            seed, draw.Pick(Sizes), (ConsensusFaults)draw.Below(256) | restores, draw.Pick(limits), draw.BetweenMs(30, 400),
+            seed, draw.Pick(Sizes), (ConsensusFaults)draw.Below(256) | restores | changes, draw.Pick(limits), draw.BetweenMs(30, 400),
             draw.BetweenMs(100, 1200), draw.Pick([15, 40, 150]), draw.BetweenMs(3000, 7000))
         {
             LatestWord = TimeSpan.FromSeconds(4),

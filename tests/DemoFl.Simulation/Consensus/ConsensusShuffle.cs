@@ -14,6 +14,7 @@ internal sealed class ConsensusShuffle
     private readonly SplitMix64 _randomness;
     private readonly Trace _trace;
     private readonly Tally _tally;
+    private readonly ConsensusOperators _operators;
     private readonly ConsensusRules[] _rules;
     private readonly ConsensusMachine[] _machines;
     private readonly SavedConsensus[] _disks;
@@ -25,17 +26,14 @@ internal sealed class ConsensusShuffle
     private readonly int _patience;
     private ImmutableArray<int> _awake;
 
-    public ConsensusShuffle(ulong seed, Trace trace, Tally tally)
+    public ConsensusShuffle(ulong seed, bool changesMembers, Trace trace, Tally tally)
     {
         (_randomness, _trace, _tally) = (Randomness.For(seed, "consensus shuffle"), trace, tally);
         _patience = _randomness.Pick([10, 25, 60]);
-        int members = _randomness.Pick([3, 3, 5]);
-        ImmutableArray<NodeId> nodes = [.. Enumerable.Range(0, members).Select(i => new NodeId(Hash256.Of([(byte)i])))];
+        _operators = new ConsensusOperators(seed, _randomness.Pick([3, 3, changesMembers ? 4 : 5]), changesMembers);
+        var (nodes, members) = (_operators.Nodes, _operators.Nodes.Length);
         var limits = new ConsensusLimits(EntriesPerMessage: _randomness.Pick([1, 64]), LogEntries: _randomness.Pick([8, 1000]));
-        _rules =
-        [
-            .. nodes.Select(n => new ConsensusRules(n, nodes, ConsensusScenario.ElectionTimeout, ConsensusScenario.Heartbeat, limits)),
-        ];
+        _rules = [.. nodes.Select(n => _operators.RulesOf(n, limits))];
         (_disks, _hasLostDisk, _clocks) = ([.. nodes.Select(_ => EmptyDisk())], new bool[members], new TimeSpan[members]);
         _machines = [.. Enumerable.Range(0, members).Select(Life)];
         _awake = [.. Enumerable.Range(0, members)];
@@ -85,7 +83,7 @@ internal sealed class ConsensusShuffle
         }
         else if (
             Enumerable.Range(0, _machines.Length).Count(m => m == member || (_hasLostDisk[m] && !_machines[m].Counts))
-            <= (_machines.Length - 1) / 2
+            <= _operators.MostLost
         )
         {
             _trace.Note(_clocks[member], $"{member}", "has lost its disk");
@@ -110,6 +108,16 @@ internal sealed class ConsensusShuffle
             // Partition the member with an unreplicated entry. Figure 8 of the Raft paper needs two of these.
             _awake = [.. Enumerable.Range(0, _machines.Length).Where(m => m != member)];
             _inFlight.RemoveAll(w => w.From == member);
+        }
+
+        if (_operators.Changes && input is not ConsensusInput.Steer && _machines[member].Role == ConsensusRole.Coordinator)
+        {
+            if (_randomness.OneIn(40))
+            {
+                _operators.Publish(_operators.Nodes);
+            }
+
+            Step(member, new ConsensusInput.Steer(_operators.AnyVersion(), new(_operators.Nodes)));
         }
 
         if (_machines[member].IsWaitingForFiles)
@@ -138,7 +146,12 @@ internal sealed class ConsensusShuffle
                 break;
             case ConsensusEffect.Apply m when m.Entry.Index == _committed.Count + 1:
                 _committed.Add((m.Entry, _disks[member].State.Ballot));
-                _tally.Count(m.Entry.Agreement is Agreement.DiskAdmitted ? "disks admitted in any order" : "agreements in any order");
+                _tally.Count(m.Entry.Agreement switch
+                {
+                    Agreement.DiskAdmitted => "disks admitted in any order",
+                    Agreement.Reconfigured => "configurations in any order",
+                    _ => "agreements in any order",
+                });
                 break;
             case ConsensusEffect.Apply m:
                 Promise.Require(

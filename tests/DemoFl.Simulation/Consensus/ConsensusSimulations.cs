@@ -30,7 +30,7 @@ public static class ConsensusSimulations
         try
         {
             cluster.Run();
-            new ConsensusShuffle(scenario.Seed, trace, cluster.Tally).Run();
+            new ConsensusShuffle(scenario.Seed, cluster.Operators.Changes, trace, cluster.Tally).Run();
         }
 #pragma warning disable CA1031 // Whatever a machine throws breaks a promise: none may throw.
         catch (Exception e)

@@ -1,0 +1,50 @@
+namespace DemoFl.Protocol;
+
+/// <summary>
+/// Chooses a coordinator's next configuration, for one Raft term. A target is committed first, so that a successor resumes the change. Then
+/// its new members are added, and the others removed, one at a time: any majorities of two successive configurations overlap (thesis 4.1).
+/// </summary>
+internal sealed class MembershipPlanner(NodeId self, ReplicatedLog log, Quorum quorum, Replication replication)
+{
+    /// <summary>The commit index at the previous call. A member that has reached it keeps up with the log (thesis 4.2.1).</summary>
+    private long _goal = long.MaxValue;
+
+    /// <summary>The configuration to append now, or null.</summary>
+    public Configuration? Next(ConsensusInput.Steer input, TimeSpan now)
+    {
+        long goal = _goal;
+        _goal = log.Committed;
+
+        // Without an entry of its own term, a predecessor's uncommitted change may still come back, and differ from this one by two members.
+        if (log.IsReconfiguring || log.BallotAt(log.Committed) != replication.Ballot || !input.HaveFiles.Contains(self))
+        {
+            return null;
+        }
+
+        var ready = replication.CaughtUp(Math.Max(goal, log.ConfigurationIndex), now).Append(self).Intersect(input.HaveFiles).ToHashSet();
+
+        // A configuration without a ready majority would stall the log.
+        return Candidates(input.Target, ready).FirstOrDefault(c => c.Voters.Count(ready.Contains) >= Quorum.MajorityOf(c.Voters.Count));
+    }
+
+    private IEnumerable<Configuration> Candidates(MembershipTarget? offered, HashSet<NodeId> ready)
+    {
+        var (current, voters) = (log.Configuration, quorum.Voters);
+        long number = (current?.Number ?? 0) + 1;
+        if (offered is not null && offered.Version > (current?.Target.Version ?? 0))
+        {
+            return [new Configuration(number, new(voters), offered)];
+        }
+
+        if (current?.Target is not { } target)
+        {
+            return [];
+        }
+
+        // Additions come first, so that a replacement never lowers the number of copies. Failed members leave first, the coordinator last.
+        var changed = target.Members.Except(voters).ToArray() is { Length: > 0 } joining
+            ? joining.Where(ready.Contains).Select(member => voters.Append(member))
+            : voters.Except(target.Members).OrderBy(m => (m == self, ready.Contains(m))).Select(member => voters.Where(v => v != member));
+        return changed.Select(next => new Configuration(number, new(next), target));
+    }
+}
