@@ -28,6 +28,9 @@ public sealed class AdminToken
         _hash = HashOf(token);
     }
 
+    /// <summary>The SHA-256 of the token's UTF-8 bytes, by which the other servers of a cluster recognise it.</summary>
+    public ReadOnlyMemory<byte> Sha256 => _hash;
+
     /// <summary>The token in a file, which is made with mode 0600 and 256 random bits if there is none. Space around the token is no part of it.</summary>
     /// <exception cref="IdentityFileException">The file cannot be read or written, others can read it, or it holds no token of <see cref="MinLength"/>.</exception>
     public static AdminToken LoadOrCreate(string path)

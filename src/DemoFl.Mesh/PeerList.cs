@@ -14,6 +14,9 @@ public sealed partial record PeerList(string Run, ImmutableArray<Peer> Members)
     /// <summary>The fewest of whom one may be away while the others agree.</summary>
     public const int MinMembers = 3;
 
+    /// <summary>The version of a cluster's server list, from 1. A higher one changes the membership. Institutions ignore it.</summary>
+    internal ulong Version { get; init; } = 1;
+
     /// <summary>
     /// What institutions compare to know that they mean the same run and the same members: their names and keys, in any order. Addresses may
     /// differ from place to place, behind an address translation for one, and do not count.

@@ -17,6 +17,18 @@ public sealed class OlderMembersTests
         }
     }
 
+    /// <summary>A release that ignored the configuration would count the founders' majority.</summary>
+    [Fact]
+    public void Snapshot_WithAConfiguration_LacksThePositionThatEarlierReleasesRequire()
+    {
+        var members = new ValueList<NodeId>([new NodeId(Hash256.Of([1]))]);
+        var entry = new LogEntry(1, new Ballot(2), new Agreement.Reconfigured(new(1, members, new MembershipTarget(2, members, new([7])))));
+        var wire = Agreements.ToWire(ConsensusSnapshot.Empty.With(entry));
+        Assert.Null(wire.Last);
+        Assert.Equal(entry, Agreements.FromWire(Agreements.ToWire(entry)));
+        Assert.Equal(ConsensusSnapshot.Empty.With(entry), Agreements.FromWire(wire) with { Content = default });
+    }
+
     /// <summary>Release 1 coordinators count every matching follower towards the majority.</summary>
     [Fact]
     public void Learned_ToRelease1_AcknowledgesNothing()

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DemoFl.Hosting.Processes;
 using DemoFl.Jobs;
-using DemoFl.Relay.Cluster;
 
 namespace DemoFl.Cli.Commands;
 
@@ -11,7 +10,11 @@ internal static class ServerCommand
     private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
     private static readonly Option<string[]> Set = SharedOptions.Set();
     private static readonly Option<bool> Service = new("--service") { Description = "Run as a service: accept jobs from `demofl job` and run them in order, until stopped." };
-    private static readonly Option<FileInfo?> Cluster = new("--cluster") { Description = "Join a high-availability cluster: the peers file of all servers (see `demofl keys peers`). --key identifies this server." };
+    private static readonly Option<FileInfo?> Cluster = new("--cluster")
+    {
+        Description = "Join a high-availability cluster: a signed roster, or the peers file of all servers (see `demofl keys peers`). "
+            + "--key identifies this server. A higher version of the file changes the servers without a restart.",
+    };
     private static readonly Option<int?> ClusterPort = new("--cluster-port") { Description = "With --cluster: port for the other servers; 0 picks a free one. Default: the port in the peers file." };
     private static readonly Option<bool> BeginWithMajority = SharedOptions.BeginWithMajority();
     private static readonly Option<int?> KeepJobs = new("--keep-jobs")
@@ -76,9 +79,9 @@ internal static class ServerCommand
         {
             var settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs), IsLocalRun = parsed.GetValue(LocalRun) };
             ready = ready with { Settings = settings };
-            var servers = cluster is null ? null : new ClusterSettings
+            var servers = cluster is null ? null : ServerListFile.Follow(cluster.FullName, ready.Settings) with
             {
-                Server = ready.Settings, Servers = PeersFile.Read(cluster.FullName), Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),
+                Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),
             };
             return servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
                 : service ? JobHost.RunAsync(ready)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using DemoFl.Identity;
 using DemoFl.Institution;
 using DemoFl.Jobs;
@@ -8,10 +9,10 @@ namespace DemoFl.Hosting;
 /// <summary>The file by which institutions know each other: the name of their run, and a line for each with its name, address and key.</summary>
 internal static class PeersFile
 {
-    private const string RunKey = "run", MembersKey = "institutions";
+    private const string RunKey = "run", MembersKey = "institutions", VersionKey = "version";
 
     private static readonly string[] Keys = [RunKey, MembersKey];
-    private static readonly SettingsFile Yaml = new("peers file", "keys peers", Keys);
+    private static readonly SettingsFile Yaml = new("peers file", "keys peers", [.. Keys, VersionKey]);
 
     /// <summary>Whether a text has one of the keys, right or wrong otherwise.</summary>
     public static bool IsLike(string text) => text.Split('\n').Any(line => Array.Exists(Keys, key => line.StartsWith($"{key}:", StringComparison.Ordinal)));
@@ -29,19 +30,31 @@ internal static class PeersFile
 
         string run = entries.FirstOrDefault(e => e.Key == RunKey) is { } name ? RunOf(name, errors) : "";
         var members = entries.FirstOrDefault(e => e.Key == MembersKey) is { } list ? MembersOf(list, errors) : [];
+        ulong version = entries.FirstOrDefault(e => e.Key == VersionKey) is { } number ? VersionOf(number, errors) : 1;
         return errors.Count == 0
-            ? new PeerList(run, members)
+            ? new PeerList(run, members) { Version = version }
             : throw new SettingsException([.. errors.OrderBy(e => e.Place?.Line)]);
     }
 
     /// <summary>The list as a file that <see cref="Read"/> takes.</summary>
     public static string Format(PeerList list) => $"""
         # Who trains together without a server. Every institution has this file; only the addresses may differ from place to place.
-        {RunKey}: {list.Run}
+        {RunKey}: {list.Run}{(list.Version > 1 ? $"\n{VersionKey}: {list.Version}" : "")}
         {MembersKey}:
         {string.Join('\n', list.Members.Select(m => $"  - {m.Name} {m.Address.OriginalString} {Convert.ToBase64String(m.PublicKey.Span)}"))}
 
         """;
+
+    private static ulong VersionOf(SettingEntry entry, List<SettingError> errors)
+    {
+        if (entry is { Texts: [var text], IsList: false } && uint.TryParse(text, CultureInfo.InvariantCulture, out uint version) && version > 0)
+        {
+            return version;
+        }
+
+        errors.Add(new SettingError(entry.Place, $"{VersionKey} is an integer from 1."));
+        return 1;
+    }
 
     private static string RunOf(SettingEntry entry, List<SettingError> errors)
     {

@@ -15,7 +15,7 @@ internal static class ClusterHost
     public static Task<int> RunAsync(ReadyServer ready, ClusterSettings cluster, JobValues? values) => HostLoop.RunAsync(ready, async _ =>
         {
             var server = await StartAsync(ready, cluster, values);
-            var (name, count) = (cluster.Self!.Name, cluster.Servers.Members.Length);
+            var (name, count) = (cluster.Self!.Name, server.Voters);
             return new HostedServer(server, server.Address, server.Pages)
             {
                 Facts = new JsonObject { ["cluster"] = server.ClusterAddress.ToString(), ["name"] = name },
@@ -59,7 +59,7 @@ internal static class ClusterHost
             await server.StopAsync(HostLoop.RoundPatience);
         }
 
-        return task is null
+        return task is null || server.IsRemoved
             ? null
             : new RunEnd(task, succeeded, reason, server.NewestCheckpoint)
             {

@@ -21,6 +21,12 @@ internal sealed class ClusterEventLines(EventLines lines) : IClusterObserver
             case ClusterEvent.Reaches m:
                 lines.Write("reaches", new JsonObject { ["servers"] = new JsonArray([.. m.Servers.Select(n => (JsonNode)n)]) });
                 break;
+            case ClusterEvent.Members m:
+                lines.Write("members", new JsonObject { ["servers"] = new JsonArray([.. m.Servers.Select(n => (JsonNode)n)]) });
+                break;
+            case ClusterEvent.Removed:
+                lines.Write("removed", []);
+                break;
             case ClusterEvent.WaitsToCount:
                 lines.Write("waitsToCount", []);
                 break;

@@ -21,6 +21,8 @@ internal sealed class ClusterLines(TextWriter output, NodeNames names, int other
             ClusterEvent.Follows m => Follow(m),
             ClusterEvent.RoundAgreed m when !_coordinates => $"round {m.Round}: {m.Parties} parties",
             ClusterEvent.Reaches m => _reached.Changed(m.Servers),
+            ClusterEvent.Members m => Count(m),
+            ClusterEvent.Removed => "this server was removed from the cluster, and stops",
             ClusterEvent.WaitsToCount =>
                 "this folder is new: waiting for all other servers to connect, or to admit this one. If no run ever existed and some cannot connect, start with --begin-with-majority",
             ClusterEvent.Counts when _wasRolledBack => RollbackLog.Readmitted,
@@ -35,6 +37,12 @@ internal sealed class ClusterLines(TextWriter output, NodeNames names, int other
     public void On(CoordinatorEvent happened) => _run.On(happened);
 
     public void On(RoundReport report) => _run.On(report);
+
+    private string Count(ClusterEvent.Members m)
+    {
+        _reached.Others = m.Servers.Count - 1;
+        return $"the voting servers are {string.Join(", ", m.Servers)}";
+    }
 
     private string Follow(ClusterEvent.Follows m)
     {

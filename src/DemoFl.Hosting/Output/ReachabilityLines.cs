@@ -6,13 +6,16 @@ internal sealed class ReachabilityLines(int others)
 {
     private IReadOnlyList<string> _reached = [];
 
+    /// <summary>The number of other peers, which a cluster can change.</summary>
+    public int Others { get; set; } = others;
+
     /// <summary>Updates the reachable peers and returns a line to print, or null.</summary>
     public string? Changed(IReadOnlyList<string> reached)
     {
         string[] lost = [.. _reached.Except(reached)];
         _reached = reached;
-        return lost.Length > 0 ? $"{string.Join(", ", lost)} cannot be reached; {reached.Count} of {others} can"
-            : reached.Count == others ? $"all {others} others are reachable"
+        return lost.Length > 0 ? $"{string.Join(", ", lost)} cannot be reached; {reached.Count} of {Others} can"
+            : reached.Count == Others ? $"all {Others} others are reachable"
             : null;
     }
 }

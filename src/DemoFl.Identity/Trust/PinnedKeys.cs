@@ -5,15 +5,21 @@ namespace DemoFl.Identity;
 
 /// <summary>
 /// Judges TLS certificates by their key alone, as RFC 7250 does with raw public keys: names, dates and issuers say nothing here, since whoever
-/// finishes the handshake has the private key. Immutable, hence thread-safe.
+/// finishes the handshake has the private key. Thread-safe.
 /// </summary>
 public sealed class PinnedKeys
 {
-    private readonly Dictionary<string, ReadOnlyMemory<byte>> _keys;
+    private volatile Dictionary<string, ReadOnlyMemory<byte>> _keys;
 
     /// <param name="publicKeys">The keys that are let in, encoded (<see cref="IdentityPublicKey"/>).</param>
     /// <exception cref="ArgumentException">One is not a public key in the accepted encoding, or is there twice.</exception>
-    public PinnedKeys(IEnumerable<ReadOnlyMemory<byte>> publicKeys) => _keys = publicKeys.ToDictionary(
+    public PinnedKeys(IEnumerable<ReadOnlyMemory<byte>> publicKeys) => _keys = Index(publicKeys);
+
+    /// <summary>Admits these keys from now on, and no others.</summary>
+    /// <exception cref="ArgumentException">As for the constructor; nothing has changed.</exception>
+    public void Replace(IEnumerable<ReadOnlyMemory<byte>> publicKeys) => _keys = Index(publicKeys);
+
+    private static Dictionary<string, ReadOnlyMemory<byte>> Index(IEnumerable<ReadOnlyMemory<byte>> publicKeys) => publicKeys.ToDictionary(
         key => IdentityPublicKey.IsValid(key.Span)
             ? Convert.ToHexString(key.Span)
             : throw new ArgumentException("Not a P-256 public key in the accepted encoding.", nameof(publicKeys)),

@@ -121,6 +121,13 @@ public sealed class ConsensusJournal : IDisposable
         WriteAnew();
     }
 
+    /// <summary>Replaces the run id and the founders of a cluster, atomically and durably.</summary>
+    internal void Refound(RunId run, Google.Protobuf.ByteString founders)
+    {
+        (_created.RunCreated.Run, _created.RunCreated.Founders) = (Field.Of(run), founders);
+        WriteAnew();
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _journal.Dispose();
 

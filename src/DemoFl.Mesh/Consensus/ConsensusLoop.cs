@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using DemoFl.Mesh.Links;
 using DemoFl.Wire;
 
@@ -8,7 +7,7 @@ namespace DemoFl.Mesh.Consensus;
 /// The one mailbox and the one loop around an institution's consensus. Whatever the machine wants saved is on the disk before anything that follows it; and it sees
 /// no round's commit whose model is not safe here, because to answer would be to say that it is.
 /// </summary>
-public sealed class ConsensusLoop(
+public sealed partial class ConsensusLoop(
     ConsensusRules rules, ConsensusProgress progress, ConsensusJournal journal, PeerNetwork others, IAgreedFiles? files, TimeProvider clock)
 {
     private const int MailCapacity = 16_384;
@@ -17,7 +16,7 @@ public sealed class ConsensusLoop(
     private static readonly TimeSpan SilentWait = TimeSpan.FromSeconds(10);
 
     private readonly LoopInbox<object> _inbox = new(new ConsensusInput.Tick(), MailCapacity, clock) { MailFirst = true };
-    private readonly ConsensusMachine _machine = new(rules, progress, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), TimeSpan.Zero);
+    private ConsensusMachine _machine = NewMachine(rules, progress, TimeSpan.Zero);
     private readonly List<ConsensusEffect> _effects = [];
     private readonly List<Agreement.RoundCommitted> _rounds = [];
     private readonly Dictionary<long, Proposal> _proposed = [];
@@ -64,7 +63,7 @@ public sealed class ConsensusLoop(
         }
         else if (Coordinator is { } other)
         {
-            others.LinkTo(other).TryTell(new V1.Word { Note = Field.Of(note) });
+            others.Tell(other, new V1.Word { Note = Field.Of(note) });
         }
     }
 
@@ -82,6 +81,7 @@ public sealed class ConsensusLoop(
             while (true)
             {
                 Take(await NextAsync(stop));
+                PublishMembership();
             }
         }
         finally
@@ -104,14 +104,15 @@ public sealed class ConsensusLoop(
         return item;
     }
 
-    private void Take(object item)
+    /// <summary>Steps the machine; false if the input waits for files.</summary>
+    private bool Deliver(object item)
     {
         if (files is not null && item is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } received && _machine.Unproven(request) is var entries
             && !files.Has(entries))
         {
             // Handed over once all is here; a message may be late.
             files.Fetch(entries, received.From, () => _inbox.PostAsync(received));
-            return;
+            return false;
         }
 
         Step(item is Proposal proposal ? Proposed(proposal) : (ConsensusInput)item);
@@ -141,6 +142,8 @@ public sealed class ConsensusLoop(
         {
             _standing = standing;
         }
+
+        return true;
     }
 
     private void SayWhetherItCounts()

@@ -22,4 +22,7 @@ public interface IAgreedFiles
 
     /// <summary>Whether all files needed to resume the run are stored durably here. If not, they are being fetched.</summary>
     bool HasLast(ConsensusSnapshot agreed);
+
+    /// <summary>Likewise for the files of all applied entries, which a member needs before it acknowledges a membership change.</summary>
+    bool HasAll(ConsensusSnapshot agreed) => HasLast(agreed);
 }

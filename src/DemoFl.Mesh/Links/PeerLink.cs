@@ -43,6 +43,11 @@ public sealed class PeerLink(
 
     public NodeId Id { get; } = peer.Id;
 
+    internal Peer Peer => peer;
+
+    /// <summary>Supplies the greeting, where that can change.</summary>
+    internal Func<Greeting>? Greet { get; init; }
+
     public Uri Address => peer.Address;
 
     public ServerConnection Connection => connection;
@@ -76,10 +81,16 @@ public sealed class PeerLink(
     public AsyncClientStreamingCall<Passage, SendReceipt> Carry(CancellationToken cancellation) =>
         new V1.Institution.InstitutionClient(new GuardedInvoker(Connection.Bulk)).Carry(cancellationToken: cancellation);
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Stops calling. The connection stays usable for calls that are under way.</summary>
+    internal async Task StopAsync()
     {
         await _stop.CancelAsync();
         await _running;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
         Connection.Dispose();
         _stop.Dispose();
     }
@@ -91,7 +102,7 @@ public sealed class PeerLink(
             try
             {
                 using var call = new V1.Institution.InstitutionClient(new GuardedInvoker(Connection.Control)).Speak(cancellationToken: _stop.Token);
-                await call.RequestStream.SayInTimeAsync(new Word { Greeting = greeting }, _stop.Token);
+                await call.RequestStream.SayInTimeAsync(new Word { Greeting = Greet?.Invoke() ?? greeting }, _stop.Token);
                 await call.ResponseStream.MoveNextInTimeAsync(_stop.Token);
                 await TalkAsync(call);
             }

@@ -9,7 +9,7 @@ namespace DemoFl.Mesh.Links;
 /// <summary>
 /// All ways from this institution to the others: directly, and where a way is cut, by way of one that both reach. Thread-safe.
 /// </summary>
-public sealed class PeerNetwork : IAsyncDisposable
+public sealed partial class PeerNetwork : IAsyncDisposable
 {
     private static readonly TimeSpan LookAround = TimeSpan.FromMilliseconds(50);
 
@@ -18,7 +18,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, (long Agreed, long Lacked, bool Counts)> _agreements = new();
     private readonly ConcurrentDictionary<NodeId, bool> _finishedOthers = new();
     private readonly ConcurrentDictionary<NodeId, bool> _resumeJobs = new();
-    private readonly Dictionary<NodeId, PeerLink> _links;
+    private readonly Func<Peer, PeerLink> _open;
     private readonly EnvelopeQueue _queue;
     private readonly NodeMailbox _mailbox;
     private readonly TimeSpan _patience;
@@ -27,6 +27,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     private readonly Action<IReadOnlyList<NodeId>> _changed;
     private readonly Lock _gate = new();
     private IReadOnlyList<NodeId> _lastReached = [];
+    private volatile Dictionary<NodeId, PeerLink> _links;
     private ITimer? _rounds;
     private volatile bool _finished;
 
@@ -44,7 +45,8 @@ public sealed class PeerNetwork : IAsyncDisposable
         (_self, _changed, _mailbox, _patience, _clock) = (self, changed, mailbox, patience, clock);
         _queue = new EnvelopeQueue(
             p => WayTo(Field.Node(p.To, "passage.to"), mayDetour: p.From == Field.Of(self))?.TryTell(new Word { Passage = p }) == true, Refuse, patience, clock);
-        _links = peers.ToDictionary(p => p.Id, p => open(p, Standing, OnChange));
+        _open = peer => open(peer, Standing, OnChange);
+        _links = peers.ToDictionary(p => p.Id, _open);
     }
 
     /// <summary>Raised again and again for one that neither hears nor is heard, however alive its connections look.</summary>
@@ -59,6 +61,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <summary>Begins to call them.</summary>
     public void Start()
     {
+        using var changing = _changing.EnterScope();
         _rounds = _clock.CreateTimer(_ => LookAfter(), null, _patience / 4, _patience / 4);
         foreach (var link in _links.Values)
         {
@@ -75,7 +78,9 @@ public sealed class PeerNetwork : IAsyncDisposable
     /// <summary>Whether one of them has not said yet that it needs nothing more.</summary>
     public bool Unfinished => _links.Keys.Any(id => !_finishedOthers.ContainsKey(id));
 
-    public PeerLink LinkTo(NodeId peer) => _links[peer];
+    /// <exception cref="RpcException">Unavailable: the peer has left the cluster.</exception>
+    public PeerLink LinkTo(NodeId peer) =>
+        _links.GetValueOrDefault(peer) ?? throw new RpcException(new Status(StatusCode.Unavailable, $"{peer} is no longer a member."));
 
     /// <summary>What another said last of how it stands; null before it has said anything.</summary>
     public PeerSign? SignOf(NodeId peer) =>
@@ -85,7 +90,7 @@ public sealed class PeerNetwork : IAsyncDisposable
     internal bool? ResumesJobs(NodeId peer) => _resumeJobs.TryGetValue(peer, out bool resumes) ? resumes : null;
 
     /// <summary>Tells another institution's consensus. May be lost, and is not sent by way of others: who coordinates must reach a majority itself.</summary>
-    public void Tell(NodeId peer, ConsensusFrame message) => _links[peer].TryTell(new Word { Consensus = message });
+    public void Tell(NodeId peer, ConsensusFrame message) => Tell(peer, new Word { Consensus = message });
 
     /// <summary>Tells all others that are reached directly. May be lost.</summary>
     public void TellAll(Word word)
@@ -145,6 +150,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         long agreed = (long)Math.Min(standing.Agreed, long.MaxValue);
         _agreements[peer] = (agreed, Math.Max(0, (Agreement?.Invoke().Agreed ?? 0) - agreed), standing.Counts);
         _lastHeard[peer] = _clock.GetTimestamp();
+        _views[peer] = standing.View;
         _resumeJobs[peer] = standing.ResumesJobs;
         _reaches[peer] = [.. Field.List(standing.Reaches, "standing.reaches", ConsensusRules.MaxMembers, id => Field.Node(id, "standing.reaches"))];
         if (standing.Finished)
@@ -174,7 +180,8 @@ public sealed class PeerNetwork : IAsyncDisposable
             await _rounds.DisposeAsync();
         }
 
-        await Task.WhenAll(_links.Values.Select(l => l.DisposeAsync().AsTask()));
+        await Task.WhenAll(_retired.Select(r => r.Stopped));
+        await Task.WhenAll(_links.Values.Concat(_retired.Select(r => r.Link)).Select(l => l.DisposeAsync().AsTask()));
     }
 
     /// <summary>The direct way, or that to an institution which reaches it; null where there is none now.</summary>
@@ -197,7 +204,7 @@ public sealed class PeerNetwork : IAsyncDisposable
         return new Standing
         {
             Reaches = { Reached.Select(Field.Of) }, Finished = _finished, Agreed = (ulong)agreed, Counts = counts,
-            ResumesJobs = !PosesAsRelease3,
+            ResumesJobs = !PosesAsRelease3, View = PosesAsRelease3 ? null : View,
         };
     }
 

@@ -40,7 +40,11 @@ public sealed partial class ConsensusMachine
 
     private void OnSteer(ConsensusInput.Steer input, TimeSpan now)
     {
-        if (_rules.IsReconfigurable && _planner?.Next(input, now) is { } next)
+        if (_planner?.Successor(now) is { } successor)
+        {
+            HandOver(successor, now);
+        }
+        else if (_rules.IsReconfigurable && _planner?.Next(input, now) is { } next)
         {
             _log.Append(Ballot, new Agreement.Reconfigured(next));
             TrackMembers(now);
@@ -57,9 +61,14 @@ public sealed partial class ConsensusMachine
         TrackMembers(now);
         if (_replication is not null && !_quorum.HasSelf && !_log.IsReconfiguring)
         {
-            Tell(_replication.Successor, new ConsensusMessage.TimeoutNow(Ballot));
-            StepDown(now);
-            _election.Withdraw();
+            HandOver(_replication.Furthest, now);
         }
+    }
+
+    private void HandOver(NodeId successor, TimeSpan now)
+    {
+        Tell(successor, new ConsensusMessage.TimeoutNow(Ballot));
+        StepDown(now);
+        _election.Withdraw();
     }
 }

@@ -27,6 +27,15 @@ internal sealed class MembershipPlanner(NodeId self, ReplicatedLog log, Quorum q
         return Candidates(input.Target, ready).FirstOrDefault(c => c.Voters.Count(ready.Contains) >= Quorum.MajorityOf(c.Voters.Count));
     }
 
+    /// <summary>
+    /// A wanted voter with the whole log, if this coordinator is not wanted; otherwise null. It hands over without waiting for its removal,
+    /// because nodes stop trusting a server as soon as their roster lacks it.
+    /// </summary>
+    public NodeId? Successor(TimeSpan now) =>
+        log.Configuration is { Target.Members: var wanted } && !wanted.Contains(self) && !log.IsReconfiguring
+            ? replication.CaughtUp(log.Last.Index, now).Intersect(quorum.Voters).Intersect(wanted).Cast<NodeId?>().FirstOrDefault()
+            : null;
+
     private IEnumerable<Configuration> Candidates(MembershipTarget? offered, HashSet<NodeId> ready)
     {
         var (current, voters) = (log.Configuration, quorum.Voters);

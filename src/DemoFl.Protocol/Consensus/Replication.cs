@@ -43,7 +43,7 @@ internal sealed class Replication
         Voters.Select(f => f.Acknowledged).Append(_quorum.HasSelf ? _log.Last.Index : 0).OrderDescending().ElementAt(_quorum.Majority - 1);
 
     /// <summary>The voter with the longest log.</summary>
-    public NodeId Successor => Voters.MaxBy(f => f.Acknowledged)!.Node;
+    public NodeId Furthest => Voters.MaxBy(f => f.Acknowledged)!.Node;
 
     /// <summary>The followers that have acknowledged this index, and answered within an election timeout.</summary>
     public IEnumerable<NodeId> CaughtUp(long index, TimeSpan now) =>

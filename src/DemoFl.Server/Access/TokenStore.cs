@@ -17,6 +17,7 @@ internal sealed class TokenStore
     private readonly string _path;
     private readonly bool _isReplicated;
     private volatile Entry[] _entries;
+    private volatile Entry[] _adminTokens = [];
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public TokenStore(ServerSettings settings)
@@ -38,7 +39,7 @@ internal sealed class TokenStore
     public (AccessToken Token, CancellationToken Revoked)? Find(string token)
     {
         var hash = TokenRules.HashOf(token);
-        var found = Array.Find(_entries, e => CryptographicOperations.FixedTimeEquals(e.Token.Sha256.Span, hash.Span));
+        var found = _entries.Concat(_adminTokens).FirstOrDefault(e => CryptographicOperations.FixedTimeEquals(e.Token.Sha256.Span, hash.Span));
         return found is null ? null : (found.Token, found.Revocation.Token);
     }
 
@@ -80,14 +81,24 @@ internal sealed class TokenStore
             var formatter = new JsonFormatter(JsonFormatter.Settings.Default.WithIndentation());
             byte[] json = Encoding.UTF8.GetBytes(JsonChecksum.Add(formatter.Format(new AccessTokenList { Tokens = { tokens } })) + "\n");
             DurableFile.Write(_path, file => file.Write(json), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-            var before = _entries;
-            _entries = [.. tokens.Select(t => Array.Find(before, e => e.Token.Equals(t)) ?? new Entry(t, new()))];
-            foreach (var revoked in before.Except(_entries))
-            {
-                // The callbacks run on the thread pool, not under the lock or in the consensus loop.
-                _ = revoked.Revocation.CancelAsync();
-            }
+            _entries = Renew(_entries, tokens);
         }
+    }
+
+    /// <summary>Accepts the admin tokens with these hashes, which belong to the cluster's servers, and no earlier ones.</summary>
+    public void ShareAdminTokens(IEnumerable<ByteString> hashes) =>
+        _adminTokens = Renew(_adminTokens, hashes.Select(h => new AccessToken { Name = Caller.Admin, Role = AccessRole.Administrator, Sha256 = h }));
+
+    private static Entry[] Renew(Entry[] before, IEnumerable<AccessToken> tokens)
+    {
+        Entry[] entries = [.. tokens.Select(t => Array.Find(before, e => e.Token.Equals(t)) ?? new Entry(t, new()))];
+        foreach (var revoked in before.Except(entries))
+        {
+            // The callbacks run on the thread pool, not under the lock or in the consensus loop.
+            _ = revoked.Revocation.CancelAsync();
+        }
+
+        return entries;
     }
 
     private List<AccessToken> Read(string path)

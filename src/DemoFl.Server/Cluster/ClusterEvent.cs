@@ -13,6 +13,12 @@ public abstract record ClusterEvent
     /// <summary>A round is committed here and on a majority.</summary>
     public sealed record RoundAgreed(Round Round, int Parties) : ClusterEvent;
 
+    /// <summary>The committed voters are now these servers.</summary>
+    internal sealed record Members(IReadOnlyList<string> Servers) : ClusterEvent;
+
+    /// <summary>This server is no longer a member, and stops.</summary>
+    internal sealed record Removed : ClusterEvent;
+
     /// <summary>The set of reachable servers changed; carries their names.</summary>
     public sealed record Reaches(IReadOnlyList<string> Servers) : ClusterEvent;
 

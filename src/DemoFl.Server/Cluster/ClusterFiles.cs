@@ -47,6 +47,11 @@ internal sealed class ClusterFiles(
 
     public bool HasLast(ConsensusSnapshot agreed) => FetchLast();
 
+    public bool HasAll(ConsensusSnapshot agreed) => HasAll();
+
+    /// <summary>Whether the files of the run and of all jobs are present; starts fetching any that are missing.</summary>
+    public bool HasAll() => FetchLast() && work.IsCaughtUp;
+
     /// <summary>Whether the files needed to resume are present; starts fetching any that are missing.</summary>
     public bool FetchLast() => Fetch(Last);
 

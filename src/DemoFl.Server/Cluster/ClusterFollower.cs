@@ -12,6 +12,7 @@ namespace DemoFl.Relay.Cluster;
 internal sealed class ClusterFollower : IAgreementListener, IDisposable
 {
     private readonly ClusterSettings _settings;
+    private readonly ClusterOrigin _origin;
     private readonly IClusterWork _work;
     private readonly ClusterFiles _files;
     private readonly ReplicatedFacts _facts;
@@ -31,8 +32,9 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <exception cref="InvalidDataException">The folder holds another run.</exception>
     public ClusterFollower(
         ClusterSettings settings,
+        ClusterOrigin origin,
+        ClusterMembers members,
         IClusterWork work,
-        ConsensusProgress progress,
         ClusterFiles files,
         ReplicatedFacts facts,
         CoordinatorHost coordinatorHost,
@@ -49,7 +51,8 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
             observer,
             logger
         );
-        _shared = ReplicatedRun.Read(progress.Snapshot.Content, settings.Servers.Members.Length);
+        (_origin, Members, var progress) = (origin, members, origin.Log.Progress);
+        _shared = ReplicatedRun.Read(progress.Snapshot.Content, origin.Founders.Members.Length);
         _last = Math.Max(progress.Snapshot.Last.Index, progress.Committed);
         _lastAtStart = progress.Snapshot.Last.Index + progress.Entries.Length;
         var unsettled = new List<LargeFile>();
@@ -71,6 +74,10 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
         Resume();
         _files.Fetch(unsettled);
     }
+
+    public ClusterMembers Members { get; }
+
+    public AdminTokens AdminTokens => _shared.AdminTokens;
 
     /// <summary>An operator has ended the run.</summary>
     public bool IsStopped => _ended is { Stopped: true };
@@ -177,7 +184,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
 
     public void Skipped(ConsensusSnapshot to)
     {
-        (_shared, _last) = (ReplicatedRun.Read(to.Content, _settings.Servers.Members.Length), to.Last.Index);
+        (_shared, _last) = (ReplicatedRun.Read(to.Content, _origin.Founders.Members.Length), to.Last.Index);
         Resume();
     }
 
@@ -187,7 +194,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
 
     public void RolledBack(ConsensusEffect.RolledBack rollback)
     {
-        string witness = _settings.Servers.NameOf(rollback.Witness);
+        string witness = Members.NameOf(rollback.Witness);
         RollbackLog.Warn(_logger, rollback.Stored, rollback.Acknowledged, witness);
         _observer.On(new ClusterEvent.RolledBack(witness, rollback.Stored, rollback.Acknowledged));
     }
@@ -195,7 +202,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     public void Follows(NodeId coordinator)
     {
         bool isSelf = coordinator == _settings.Self!.Id;
-        string name = _settings.Servers.NameOf(coordinator);
+        string name = Members.NameOf(coordinator);
         _coordinatorHost.Follows(isSelf ? null : name);
         Log.Follows(_logger, name);
         _observer.On(new ClusterEvent.Follows(name, isSelf));

@@ -106,6 +106,8 @@ internal sealed class ClusterJobQueue : IClusterWork
 
     public JobEntry? Recall(uint number) => Store.Find(number) is { } job && JobStore.IsOver(job) ? JobCatalog.Shared(job) : null;
 
+    public bool IsCaughtUp => _catchUp.IsDone;
+
     public Task CatchUpAsync(CancellationToken stop) => _catchUp.RunAsync(stop);
 
     public Arrival Bring()

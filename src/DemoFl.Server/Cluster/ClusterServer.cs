@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
@@ -10,8 +9,6 @@ using DemoFl.Relay.Telemetry;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Cluster;
@@ -21,7 +18,7 @@ namespace DemoFl.Relay.Cluster;
 /// journal by consensus, and the elected one coordinates (DESIGN section 8). <see cref="Completion"/> ends with the run. Disposal stops
 /// this server; the others continue while they form a majority.
 /// </summary>
-public sealed class ClusterServer : IAsyncDisposable
+public sealed partial class ClusterServer : IAsyncDisposable
 {
     private const int MissedBeats = 4;
 
@@ -34,19 +31,23 @@ public sealed class ClusterServer : IAsyncDisposable
     private readonly IClusterWork _work;
     private readonly TimeProvider _clock;
     private readonly PeerHost _host;
-    private readonly ConsensusJournal _journal;
+    private readonly ClusterOrigin _origin;
+    private readonly ClusterMembers _members;
     private readonly ConsensusLoop _loop;
     private readonly ClusterFiles _files;
     private readonly Listener _listener;
     private readonly CoordinatorHost _coordinatorHost;
     private readonly ReplicatedFacts _facts;
+    private readonly IClusterObserver _observer;
     private readonly ILogger _logger;
     private ClusterFollower _follower = null!;
+    private ClusterUpkeep _upkeep = null!;
     private ClusterBootstrap? _arrival;
     private ClusterMeter? _meter;
 
     private ClusterServer(
         ClusterSettings settings,
+        ClusterMembers members,
         IClusterWork work,
         IClusterObserver observer,
         Listener listener,
@@ -54,21 +55,11 @@ public sealed class ClusterServer : IAsyncDisposable
         TimeProvider clock
     )
     {
-        (_settings, _work, _listener, _clock) = (settings, work, listener, clock);
+        (_settings, _members, _work, _observer, _listener, _clock) = (settings, members, work, observer, listener, clock);
         _logger = listener.Loggers.CreateLogger<ClusterServer>();
-        var (purpose, folder) = (work.Purpose, Path.Combine(settings.Server.Folder, "cluster"));
+        string folder = Path.Combine(settings.Server.Folder, "cluster");
         Directory.CreateDirectory(folder);
-        var run = new RunId(
-            BinaryPrimitives.ReadUInt128BigEndian(
-                new CanonicalWriter("servers").Hash(settings.Servers.Digest).Text(purpose.Text).Hash(purpose.Start).ToHash().ToArray()
-            )
-        );
-        var greeting = new Greeting
-        {
-            Run = Field.Of(run),
-            Peers = Field.Of(settings.Servers.Digest),
-            Job = purpose.Text,
-        };
+        _origin = new ClusterOrigin(settings, work.Purpose, folder);
         var place = new PeerPlace
         {
             Peers = settings.Servers,
@@ -87,33 +78,22 @@ public sealed class ClusterServer : IAsyncDisposable
             }
         }
 
-        _host = new PeerHost(place, greeting, Reached, loggers);
+        _host = new PeerHost(place, _origin.Greeting, Reached, loggers) { Greet = _origin.Greet };
         _host.Others.PosesAsRelease3 = settings.PosesAsRelease3;
-        (_journal, var progress) = ConsensusJournal.OpenOrCreate(
-            Intact(Path.Combine(folder, "agreement")),
-            new RunCreated
-            {
-                SchemaVersion = Journal.SchemaVersion,
-                Run = Field.Of(run),
-                Job = purpose.Text,
-                ModelHash = Field.Of(purpose.Start),
-                Clip = purpose.Clip,
-            }
-        );
         _files = new ClusterFiles(work, new StagedFiles(settings.Server.Folder), _host.Others, _fatal, _logger, _stop.Token);
-        var members = settings.Servers.Members;
         var rules = new ConsensusRules(
             settings.Self!.Id,
-            [.. members.Select(m => m.Id)],
+            [settings.Self.Id],
             settings.Heartbeat * MissedBeats,
             settings.Heartbeat,
             Limits
         )
         {
             BeginsWithMajority = settings.BeginsWithMajority,
-            Fold = (content, notes) => ReplicatedRun.Fold(members.Length, content, notes),
-        };
-        _loop = new ConsensusLoop(rules, progress, _journal, _host.Others, _files, clock);
+            Fold = (content, notes) => ReplicatedRun.Fold(_origin.Founders.Members.Length, content, notes),
+        }.FoundedBy(_origin.Founders.Members.Select(m => m.Id));
+        _loop = new ConsensusLoop(rules, _origin.Log.Progress, _origin.Log, _host.Others, _files, clock);
+        _origin.Attach(_loop, _host.Others);
         _facts = new ReplicatedFacts(settings.Server, AgreeAsync, listener.Tokens);
         _coordinatorHost = new CoordinatorHost(settings.Server, _files, _facts, AgreeAsync, _fatal, listener, clock);
     }
@@ -133,6 +113,12 @@ public sealed class ClusterServer : IAsyncDisposable
     /// <summary>Whether an operator stopped the run. Restarted servers resume it.</summary>
     public bool IsStopped => _follower.IsStopped;
 
+    /// <summary>Whether this server has ended because the cluster removed it.</summary>
+    internal bool IsRemoved { get; private set; }
+
+    /// <summary>The number of voters in the committed membership.</summary>
+    internal int Voters => _members.Current.Voters.Count;
+
     /// <summary>The run's id, the same at every server; null before it has begun.</summary>
     public RunId? Run => _follower.Progress?.Run;
 
@@ -141,55 +127,6 @@ public sealed class ClusterServer : IAsyncDisposable
 
     /// <summary>The best committed model and its round, or null before the first evaluation.</summary>
     public (string Path, Round Round)? Best => _follower.Copy?.Folder.Best is { Path: { } path, Round: { } round } ? (path, round) : null;
-
-    /// <summary>Listens for nodes and the other servers, and resumes from the state in the folder.</summary>
-    /// <exception cref="ArgumentException">The settings are wrong; one line each.</exception>
-    /// <exception cref="IOException">The folder or a port is not usable; the message says which and what to do.</exception>
-    /// <exception cref="InvalidDataException">The folder's run is corrupt, is a different run, or belongs to another job.</exception>
-    public static Task<ClusterServer> StartAsync(
-        ClusterSettings settings,
-        Job job,
-        IClusterObserver observer,
-        Action<ILoggingBuilder> logging,
-        TimeProvider? clock = null
-    )
-    {
-        Require(settings);
-        var time = clock ?? TimeProvider.System;
-        return StartAsync(settings, new OneRun(settings.Server, job, observer, time), observer, logging, time);
-    }
-
-    /// <summary>Starts a cluster server that accepts jobs from operators and runs until stopped.</summary>
-    /// <exception cref="ArgumentException">The settings are wrong; one line each.</exception>
-    /// <exception cref="IOException">The folder or a port is not usable; the message says which and what to do.</exception>
-    /// <exception cref="InvalidDataException">The folder's jobs are corrupt or differ from the other servers' jobs.</exception>
-    public static Task<ClusterServer> ServeAsync(
-        ClusterSettings settings,
-        IJobDesk desk,
-        IClusterObserver observer,
-        Action<ILoggingBuilder> logging,
-        TimeProvider? clock = null
-    )
-    {
-        Require(settings);
-        if (settings.Server.AdminToken is null)
-        {
-            throw new ArgumentException("A server that takes jobs needs an admin token.", nameof(settings));
-        }
-
-        var time = clock ?? TimeProvider.System;
-        var jobs = new ClusterJobQueue(settings, desk, time);
-        return StartAsync(
-            settings,
-            jobs,
-            observer,
-            logging,
-            time,
-            services =>
-                services.AddSingleton(provider => new JobsService(jobs.Store, desk, provider.GetRequiredService<KeepAlives>(), time)),
-            web => web.MapGrpcService<JobsService>()
-        );
-    }
 
     /// <summary>Hands the run over to the other servers, allowing a round that is open here the given time to finish.</summary>
     public async Task StopAsync(TimeSpan patience = default)
@@ -209,76 +146,22 @@ public sealed class ClusterServer : IAsyncDisposable
         await _listener.DisposeAsync();
         _meter?.Dispose();
         _follower?.Dispose();
-        _journal.Dispose();
+        _origin.Dispose();
         _stop.Dispose();
     }
 
-    /// <summary>Returns the path of the consensus log. A member that repaired its own could vote twice in a Raft term.</summary>
-    /// <exception cref="InvalidDataException">The log is damaged.</exception>
-    private static string Intact(string log)
-    {
-        try
-        {
-            if (File.Exists(log))
-            {
-                Journal.Peek(log);
-            }
-
-            return log;
-        }
-        catch (InvalidDataException e)
-        {
-            throw new InvalidDataException(
-                $"{e.Message} Start this server with its key and an otherwise empty folder, and it copies the state from the others.",
-                e
-            );
-        }
-    }
-
-    private static void Require(ClusterSettings settings)
-    {
-        if (settings.Errors() is { Count: > 0 } errors)
-        {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings));
-        }
-    }
-
-    private static async Task<ClusterServer> StartAsync(
-        ClusterSettings settings,
-        IClusterWork work,
-        IClusterObserver observer,
-        Action<ILoggingBuilder> logging,
-        TimeProvider clock,
-        Action<IServiceCollection>? services = null,
-        Action<WebApplication>? map = null
-    )
-    {
-        PrivateFolder.Create(settings.Server.Folder);
-        var serving = settings.Server with { Colleagues = [.. settings.Servers.Members.Select(m => m.PublicKey)] };
-        var listener = await Listener.StartAsync(serving, Path.Combine(serving.Folder, RunFiles.Audit), logging, clock, services, map);
-        ClusterServer? server = null;
-        try
-        {
-            server = new ClusterServer(settings with { Server = serving }, work, observer, listener, LoggerFactory.Create(logging), clock);
-            server.Resume(observer);
-            await server.BeginAsync(logging);
-            return server;
-        }
-        catch
-        {
-            await (server?.DisposeAsync() ?? listener.DisposeAsync());
-            throw;
-        }
-    }
-
     /// <summary>Restores state from the folder; throws if that state is incompatible.</summary>
-    private void Resume(IClusterObserver observer)
+    private void Resume()
     {
-        _follower = new ClusterFollower(_settings, _work, _journal.Progress, _files, _facts, _coordinatorHost, observer, _logger);
+        _follower = new ClusterFollower(_settings, _origin, _members, _work, _files, _facts, _coordinatorHost, _observer, _logger);
         _arrival = _follower.HasBegun ? null : new ClusterBootstrap(_settings, new(_work.Bring()) { Tokens = { _listener.Tokens.All } });
         _listener.Tokens.Replicator = new TokenReplicator(_settings.Self!.Id, _loop, _follower, _listener);
         _work.Meet(_loop, _host.Others, _follower, _files, _listener);
-        var watch = new ClusterWatch(_settings, _loop, _host.Others, _follower, _clock);
+        var steering = new MembershipSteering(_settings, _origin, _members, _host, _loop, _observer);
+        var adminTokens = new SharedAdminTokens(_settings, _members, _host.Others, _follower);
+        _upkeep = new ClusterUpkeep(_settings, steering, adminTokens, _loop, _host.Others, _follower, _files, _listener.Tokens, _logger);
+        _upkeep.Update();
+        var watch = new ClusterWatch(_settings, _loop, _host.Others, _follower, _upkeep, _clock);
         (_host.Others.Agreement, _listener.Current.Servers, _meter) = (
             () => (_loop.Standing.Agreed, _loop.Standing.Counts),
             watch,
@@ -294,6 +177,7 @@ public sealed class ClusterServer : IAsyncDisposable
                 new AgreementService(keys, greeting, _host.Others, _loop, Propose, _files.Supply, _stop.Token, _work.ObjectionTo)
                 {
                     FinishedJob = _work.Recall,
+                    Origin = _origin,
                 },
             logging
         );
@@ -307,22 +191,30 @@ public sealed class ClusterServer : IAsyncDisposable
         var arriving = _arrival?.TellAsync(_loop, _follower, _clock, ending.Token) ?? Task.CompletedTask;
         var catching = _work.CatchUpAsync(ending.Token);
         _host.Others.Start();
+        var staying = _upkeep.RunAsync(_clock, ending.Token);
         try
         {
-            var first = await Task.WhenAny(agreeing, _fatal.Task, _follower.Outcome);
+            var first = await Task.WhenAny(agreeing, staying, _fatal.Task, _follower.Outcome);
             if (first == _fatal.Task)
             {
                 throw new IOException($"The run cannot continue here: {(await _fatal.Task).Message}", await _fatal.Task);
             }
 
             await first;
+            if (first == staying)
+            {
+                IsRemoved = true;
+                _observer.On(new ClusterEvent.Removed());
+                return (false, "This server was removed from the cluster");
+            }
+
             await FarewellAsync();
             return await _follower.Outcome;
         }
         finally
         {
             await ending.CancelAsync();
-            await Task.WhenAll(agreeing, arriving, catching, _follower.FinishAsync())
+            await Task.WhenAll(agreeing, arriving, catching, staying, _follower.FinishAsync())
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

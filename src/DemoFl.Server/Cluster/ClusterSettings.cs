@@ -11,6 +11,15 @@ public sealed record ClusterSettings
     /// <summary>All servers, with the addresses at which they reach each other.</summary>
     public required PeerList Servers { get; init; }
 
+    /// <summary>
+    /// Returns the newest version of the list, or throws <see cref="InvalidDataException"/> with the reason that it is unusable. Called
+    /// every two heartbeats. Null if the list never changes.
+    /// </summary>
+    internal Func<PeerList>? Newest { get; init; }
+
+    /// <summary>Whether the list comes from a signed roster, so that no plain list may replace it.</summary>
+    internal bool FollowsRoster { get; init; }
+
     /// <summary>The port for the other servers; the one in the list by default, 0 for a free one.</summary>
     public int? Port { get; init; }
 

@@ -12,6 +12,7 @@ internal sealed class ClusterWatch(
     ConsensusLoop loop,
     PeerNetwork others,
     ClusterFollower follower,
+    ClusterUpkeep upkeep,
     TimeProvider clock
 )
 {
@@ -29,13 +30,21 @@ internal sealed class ClusterWatch(
     private long _led = clock.GetTimestamp();
     private long _expected;
 
-    /// <summary>All servers, in the order of their list.</summary>
+    /// <summary>The committed voters and the servers that join them, in the order of their list.</summary>
     public IReadOnlyList<ServerRow> Look()
     {
         var own = loop.Standing;
         long newest = Newest(own);
-        return [.. settings.Servers.Members.Select(m => RowOf(m.Id, m.Name, own, newest))];
+        var servers = follower.Members.Current;
+        return
+        [
+            .. servers.All.Select(m => RowOf(m.Id, m.Name, own, newest) with { Joins = servers.Joining.Contains(m), Leaves = servers.Leaving.Contains(m) }),
+        ];
     }
+
+    /// <summary>The advice on the voters' health and on a membership change, or null.</summary>
+    public string? AdviceFor(IReadOnlyList<ServerRow> servers) =>
+        $"{upkeep.Advice} {ClusterAdvice.For([.. servers.Where(s => !s.Joins)])}".Trim() is { Length: > 0 } advice ? advice : null;
 
     /// <summary>
     /// The reason that this server is not ready, or null: it has no quorum, is not a voter, or lacks entries that were committed at the
@@ -91,12 +100,12 @@ internal sealed class ClusterWatch(
                 Words = s.Words,
             })
         );
-        status.Advice = ClusterAdvice.For(servers) ?? "";
+        status.Advice = AdviceFor(servers) ?? "";
         return status;
     }
 
     private long Newest(MemberStanding own) =>
-        settings.Servers.Members.Select(m => others.SignOf(m.Id)?.Agreed ?? 0).Append(own.Agreed).Max();
+        others.Peers.Select(m => others.SignOf(m.Id)?.Agreed ?? 0).Append(own.Agreed).Max();
 
     private ServerRow RowOf(NodeId server, string name, MemberStanding own, long newest)
     {
@@ -111,7 +120,7 @@ internal sealed class ClusterWatch(
             name,
             Self: false,
             coordinates,
-            others.LinkTo(server).IsUp,
+            others.Reaches(server),
             sign?.Counts ?? false,
             sign?.Lacked ?? newest,
             (sign?.Silence ?? clock.GetElapsedTime(_began)).TotalSeconds

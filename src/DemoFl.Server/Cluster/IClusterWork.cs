@@ -55,6 +55,9 @@ internal interface IClusterWork
     /// <summary>The reason that this server cannot run a job, or null.</summary>
     string? ObjectionTo(JobSubmission job);
 
+    /// <summary>Whether this server has all committed jobs with their files, as far as the cluster still has them.</summary>
+    bool IsCaughtUp { get; }
+
     /// <summary>Keeps fetching the jobs and files that this server has missed.</summary>
     Task CatchUpAsync(CancellationToken stop);
 }

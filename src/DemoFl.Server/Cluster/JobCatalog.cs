@@ -130,7 +130,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
         if (known is not null && known.SubmittedUnixMs != job.SubmittedUnixMs)
         {
             throw new InvalidDataException(
-                $"{known.Folder} differs from the cluster's job with this number. Start this one with an empty folder to follow them."
+                $"{known.Folder} differs from the cluster's job with this number. Keep this server's folder, and start it with a new one."
             );
         }
 

@@ -26,23 +26,32 @@ internal sealed class JobCatchUp(
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private const int MaxDoublings = 7;
 
+    /// <summary>A file that a majority fails to supply this often is lost, and must not hold up membership changes for ever.</summary>
+    private const int PassesUntilLost = 5;
+
     /// <summary>The job records and suspended runs' files that need no further look.</summary>
     private readonly HashSet<JobEntry> _complete = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<LargeFile> _resumable = [];
+    private volatile Task? _doneUntil;
+
+    /// <summary>Whether nothing is left to fetch since the last committed change of the jobs. Thread-safe.</summary>
+    public bool IsDone => _doneUntil is { IsCompleted: false };
 
     public async Task RunAsync(CancellationToken stop)
     {
         await Task.Yield();
-        for (int failures = 0; ; stop.ThrowIfCancellationRequested())
+        for (int failures = 0, refusals = 0; ; stop.ThrowIfCancellationRequested())
         {
-            var change = catalog.Change;
+            var (change, reachesMajority) = (catalog.Change, others.Reached.Count * 2 >= others.Count);
             if (await PassAsync(stop))
             {
-                failures = 0;
+                (failures, refusals, _doneUntil) = (0, 0, change);
                 await change.WaitAsync(stop);
             }
             else
             {
+                refusals = reachesMajority ? refusals + 1 : 0;
+                _doneUntil = refusals >= PassesUntilLost ? change : null;
                 await Task.WhenAny(change, Task.Delay(FirstRetry * (1 << Math.Min(failures++, MaxDoublings)), clock, stop));
             }
         }

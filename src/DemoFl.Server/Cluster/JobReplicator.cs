@@ -23,7 +23,7 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
     private static readonly TimeSpan Takeover = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(20);
 
-    public bool HasEarlierServer => settings.Servers.Members.Any(server => IsEarlier(server.Id));
+    public bool HasEarlierServer => _group?.Others.Peers.Any(server => IsEarlier(server.Id)) == true;
 
     public async Task RequireCoordinatorAsync(CancellationToken cancellation)
     {
@@ -72,8 +72,7 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
 
     /// <summary>A server of an earlier release keeps the job as ended, and drops its journal from the snapshots that it sends.</summary>
     public string? ObjectionToResuming() =>
-        settings
-            .Servers.Members.Where(server => server.Id != settings.Self!.Id)
+        _group!.Follower.Members.Current.Voters.Where(server => server.Id != settings.Self!.Id)
             .Select(server =>
                 _group!.Others.ResumesJobs(server.Id) switch
                 {
@@ -100,7 +99,7 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
             var client = new V1.Institution.InstitutionClient(new GuardedInvoker(_group!.Others.LinkTo(server).Connection.Control));
             var answer = await client.ConsiderAsync(job, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
             string release = IsEarlier(server) ? " runs an earlier release, and until it is upgraded" : "";
-            return answer.Reason.Length == 0 ? null : $"{settings.Servers.NameOf(server)}{release} cannot run this job: {answer.Reason}";
+            return answer.Reason.Length == 0 ? null : $"{_group.Follower.Members.NameOf(server)}{release} cannot run this job: {answer.Reason}";
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {

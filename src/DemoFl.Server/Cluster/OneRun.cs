@@ -75,6 +75,8 @@ internal sealed class OneRun(ServerSettings settings, Job job, IRunObserver obse
 
     public string ObjectionTo(JobSubmission job) => "this server holds a single run";
 
+    public bool IsCaughtUp => true;
+
     public Task CatchUpAsync(CancellationToken stop) => Task.CompletedTask;
 
     /// <summary>The first journal record of a new run.</summary>

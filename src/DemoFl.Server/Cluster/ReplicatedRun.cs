@@ -51,6 +51,9 @@ internal sealed class ReplicatedRun
     /// <summary>The named access tokens.</summary>
     public IReadOnlyList<AccessToken> Tokens { get; private set; } = [];
 
+    /// <summary>The hashes of the servers' admin tokens, where they differ.</summary>
+    public AdminTokens AdminTokens { get; private set; } = new();
+
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _arrivals.Count;
 
@@ -58,7 +61,7 @@ internal sealed class ReplicatedRun
         _facts.Values.Where(f => f.FactCase is RunFact.FactOneofCase.Removed or RunFact.FactOneofCase.Held);
 
     /// <param name="content">Output of <see cref="Write"/>; empty before bootstrap.</param>
-    /// <param name="servers">The cluster size.</param>
+    /// <param name="servers">The number of founders.</param>
     /// <exception cref="InvalidDataException">The content is malformed.</exception>
     public static ReplicatedRun Read(ReadOnlyMemory<byte> content, int servers)
     {
@@ -81,7 +84,7 @@ internal sealed class ReplicatedRun
             run._jobs[job.Job.Number] = job;
         }
 
-        run.Tokens = state.Tokens;
+        (run.Tokens, run.AdminTokens) = (state.Tokens, state.AdminTokens ?? new());
         run.HasBegun = state.HasBegun;
         run.Begin(state.Run, state.Of);
         return run;
@@ -124,6 +127,9 @@ internal sealed class ReplicatedRun
             case ClusterNote.NoteOneofCase.Tokens when HasBegun:
                 Tokens = TokenRules.Apply(Tokens, note.Tokens);
                 break;
+            case ClusterNote.NoteOneofCase.AdminTokens:
+                AdminTokens = note.AdminTokens;
+                break;
             case ClusterNote.NoteOneofCase.Fact:
                 _facts[KeyOf(note.Fact)] = note.Fact;
                 break;
@@ -148,6 +154,7 @@ internal sealed class ReplicatedRun
             Run = { _records },
             Facts = { _facts.Values },
             Tokens = { Tokens },
+            AdminTokens = AdminTokens.Tokens.Count > 0 ? AdminTokens : null,
             HasBegun = HasBegun,
             Of = Job,
             Jobs = { _jobs.Values },

@@ -10,6 +10,12 @@ namespace DemoFl.Relay.Cluster;
 /// <param name="Silent">Seconds since its last message, or since the reporting server started.</param>
 internal sealed record ServerRow(string Name, bool Self, bool Coordinates, bool Reached, bool Counts, long Behind, double Silent)
 {
+    /// <summary>Whether the server is wanted, but not a voter yet.</summary>
+    internal bool Joins { get; init; }
+
+    /// <summary>Whether the server is a voter, but no longer wanted.</summary>
+    internal bool Leaves { get; init; }
+
     /// <summary>A human-readable summary.</summary>
     public string Words =>
         string.Join(
@@ -17,6 +23,8 @@ internal sealed record ServerRow(string Name, bool Self, bool Coordinates, bool 
             new[]
             {
                 Coordinates ? "coordinates" : null,
+                Joins ? "joins" : null,
+                Leaves ? "leaves" : null,
                 Reached ? null : $"unreachable for {ClusterAdvice.Time(Silent)}",
                 Reached && !Counts ? "waits to be admitted" : null,
                 Reached && Behind > 0 ? $"{Behind} {(Behind == 1 ? "entry" : "entries")} behind" : null,

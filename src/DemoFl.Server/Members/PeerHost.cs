@@ -18,6 +18,7 @@ public sealed class PeerHost : IAsyncDisposable
     private readonly Greeting _greeting;
     private readonly ILoggerFactory _loggers;
     private readonly OwnCertificate _certificate;
+    private readonly PinnedKeys _keys;
     private Listener? _listener;
 
     /// <param name="place">This peer's identity and endpoint.</param>
@@ -33,11 +34,12 @@ public sealed class PeerHost : IAsyncDisposable
             place.Peers.Members.First(m => m.PublicKey.Span.SequenceEqual(place.Key.PublicKey.Span))
         );
         _certificate = new OwnCertificate(place.Key.CertifySelf(Self.Name, TimeProvider.System.GetUtcNow()));
+        _keys = new PinnedKeys(place.Peers.Members.Select(m => m.PublicKey));
         Others = new PeerNetwork(
             Self.Id,
             place.Peers.Members.Where(m => m != Self),
             Link,
-            reached => reaches?.Invoke([.. reached.Select(place.Peers.NameOf).Order(StringComparer.Ordinal)]),
+            reached => reaches?.Invoke([.. Others!.Peers.Where(p => reached.Contains(p.Id)).Select(p => p.Name).Order(StringComparer.Ordinal)]),
             new NodeMailbox(),
             2 * PeerLink.MissedBeats * place.Heartbeat,
             TimeProvider.System
@@ -53,6 +55,19 @@ public sealed class PeerHost : IAsyncDisposable
     /// <summary>The listener for the other peers.</summary>
     public Listener Listener => _listener!;
 
+    /// <summary>Supplies the greeting, where that can change; set before the links start.</summary>
+    internal Func<Greeting>? Greet { get; set; }
+
+    /// <summary>Calls and admits these peers from now on, and no others.</summary>
+    internal void Change(IReadOnlyList<Peer> others)
+    {
+        if (!others.Select(p => (p.Id, p.Address)).SequenceEqual(Others.Peers.Select(p => (p.Id, p.Address))))
+        {
+            Others.Change(others);
+            _keys.Replace(others.Append(Self).Select(p => p.PublicKey));
+        }
+    }
+
     /// <summary>Begins to listen.</summary>
     /// <param name="serve">Creates the service that peers call.</param>
     /// <param name="logging">Configures logging.</param>
@@ -60,20 +75,19 @@ public sealed class PeerHost : IAsyncDisposable
     public async Task ListenAsync<T>(Func<PinnedKeys, Greeting, T> serve, Action<ILoggingBuilder> logging)
         where T : PeerService
     {
-        var keys = new PinnedKeys(_place.Peers.Members.Select(m => m.PublicKey));
         var settings = new ServerSettings
         {
             Address = _place.Address,
             Port = _place.Port,
             HttpPort = _place.HttpPort,
             Chain = _certificate,
-            ClientKeys = keys,
+            ClientKeys = _keys,
             Key = _place.Key,
             Name = Self.Name,
             Trust = new RosterTrust(_place.Peers.Roster),
             Folder = _place.Folder,
         };
-        var service = serve(keys, _greeting);
+        var service = serve(_keys, _greeting);
         _listener = await Listener.StartAsync(
             settings,
             Path.Combine(_place.Folder, RunFiles.Audit),
@@ -110,5 +124,8 @@ public sealed class PeerHost : IAsyncDisposable
             _place.Heartbeat,
             TimeProvider.System,
             _loggers.CreateLogger<PeerLink>()
-        );
+        )
+        {
+            Greet = () => Greet?.Invoke() ?? _greeting,
+        };
 }

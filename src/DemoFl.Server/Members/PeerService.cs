@@ -2,6 +2,7 @@ using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
 using DemoFl.Mesh.Links;
 using DemoFl.Protocol;
+using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Services;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -51,6 +52,9 @@ public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwor
             }
         });
 
+    /// <summary>A server's cluster, whose membership can change; null for institutions.</summary>
+    internal ClusterOrigin? Origin { get; init; }
+
     /// <summary>Connections to the other peers.</summary>
     protected PeerNetwork Others => others;
 
@@ -86,7 +90,8 @@ public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwor
             throw new WireFormatException("A peer's first message must be its greeting.");
         }
 
-        if (Difference(met) is { } difference)
+        var own = Origin is null ? greeting : await Origin.MeetAsync(met);
+        if (Difference(met, own) is { } difference)
         {
             throw new RpcException(new Status(StatusCode.FailedPrecondition, difference));
         }
@@ -94,6 +99,11 @@ public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwor
         await heard.WriteInTimeAsync(new Heard(), cancellation);
         for (ulong count = 1; await words.MoveNextInTimeAsync(cancellation); count++)
         {
+            if (Origin is not null && (!others.Has(caller) || Origin.Greeting.Peers != own.Peers))
+            {
+                throw new RpcException(new Status(StatusCode.Unavailable, "The cluster's membership has changed."));
+            }
+
             if (words.Current.WordCase == Word.WordOneofCase.Standing)
             {
                 others.Heard(caller, words.Current.Standing);
@@ -107,7 +117,7 @@ public abstract class PeerService(PinnedKeys keys, Greeting greeting, PeerNetwor
     }
 
     /// <summary>Describes how the caller's greeting differs from ours; null if they match.</summary>
-    private string? Difference(Greeting met) =>
+    private static string? Difference(Greeting met, Greeting greeting) =>
         met.Peers != greeting.Peers ? "it has another list of institutions, or another name for the run; all need the same peers file"
         : met.Job != greeting.Job ? $"it trains another job; there: {greeting.Job}; here: {met.Job}"
         : met.Run != greeting.Run ? "it starts from another model"

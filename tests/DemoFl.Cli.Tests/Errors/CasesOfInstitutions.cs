@@ -12,6 +12,9 @@ internal static class CasesOfInstitutions
             f => Show(f, "run: spring", ""),
         ["{file}:{line}: run is '{name}'; allowed: {rule}."] =
             f => Show(f, "spring", "Spring"),
+        ["{file}:{line}: version is an integer from 1."] =
+            f => Show(f, "run: spring", "run: spring\nversion: new"),
+        ["--version is at least 1."] = f => ["keys", "peers", "--run", "spring", "--version", "0", "--out", f["p"], "a.pub"],
         ["{file}:{line}: institutions is a list of lines '- NAME https://HOST:PORT KEY'."] =
             f => Show(f, "  - ", "  "),
         ["{file}:{line}: an institution is written as 'NAME https://HOST:PORT KEY'."] =
@@ -53,7 +56,7 @@ internal static class CasesOfInstitutions
         ["{file} is damaged. Remove it, and this server takes the tokens from the cluster's log."] =
             f => Member(f, "access-tokens.json"),
         ["{file} is not a DemoFl journal, or its first bytes are damaged. "
-            + "Start this server with its key and an otherwise empty folder, and it copies the state from the others."] =
+            + "Keep this folder. Start this server with its key and a new folder, and it copies the state from the others."] =
             f => Member(f, "cluster/agreement"),
     };
 

@@ -45,6 +45,33 @@ public sealed class ClusterTokenTests
             (await Task.WhenAll(cluster.Servers.Where(s => s.IsUp).Select(s => CallAsync(s.Address!, call)))).Min();
     }
 
+    [Fact]
+    public async Task AdminTokens_ThatDiffer_AllWorkUntilTheyAreReplaced()
+    {
+        await using var cluster = ServerCluster.Taking(3, new StubDesk());
+        string[] tokens = [.. Enumerable.Range(0, 3).Select(i => $"{ServerCluster.OperatorsToken} {i}")];
+        for (int i = 0; i < 3; i++)
+        {
+            await StartAsync(i, tokens[i]);
+        }
+
+        // Only the coordinator answers OK, the lowest code.
+        foreach (string token in tokens)
+        {
+            await UntilAsync(StatusCode.OK, async () => (await Task.WhenAll(cluster.Servers.Select(s => SignInAsync(s, token)))).Min());
+        }
+
+        await cluster.Servers[2].StopAsync();
+        await StartAsync(2, tokens[0]);
+        await Task.WhenAll(cluster.Servers.Select(s => UntilAsync(StatusCode.Unauthenticated, () => SignInAsync(s, tokens[2]))));
+
+        Task StartAsync(int server, string token)
+        {
+            cluster.With = settings => settings with { AdminToken = new Identity.AdminToken(token) };
+            return cluster.StartAsync(server);
+        }
+    }
+
     private static AccessToken Viewer(string name) =>
         new()
         {

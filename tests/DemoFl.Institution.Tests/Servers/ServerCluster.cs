@@ -24,6 +24,7 @@ internal sealed class ServerCluster : IAsyncDisposable
     private readonly IdentityKey[] _keys;
     private readonly List<ServerConnection> _connections = [];
     private readonly List<Member> _nodes = [];
+    private readonly System.Collections.Concurrent.ConcurrentDictionary<int, PeerList> _lists = new();
 
     private ServerCluster(int servers, Job job, IJobDesk? desk = null)
     {
@@ -102,6 +103,17 @@ internal sealed class ServerCluster : IAsyncDisposable
     }
 
     public Task StartAllAsync() => Task.WhenAll(Enumerable.Range(0, Servers.Count).Select(StartAsync));
+
+    /// <summary>Gives some servers a version of the list, in place of the one with all servers.</summary>
+    public void List(ulong version, int[] members, params int[] servers)
+    {
+        foreach (int server in servers)
+        {
+            // A list is passed on, so its owner's address must lead to it, too.
+            Peer PeerOf(int i) => new($"s{i}", Streets.AddressOf(i == server ? (i + 1) % _keys.Length : server, i), _keys[i].PublicKey);
+            _lists[server] = new PeerList("test", [.. members.Select(PeerOf)]) { Version = version };
+        }
+    }
 
     /// <summary>Starts or restarts a server.</summary>
     public async Task StartAsync(int server) => Streets.Lead(server, await Servers[server].StartAsync());
@@ -196,7 +208,9 @@ internal sealed class ServerCluster : IAsyncDisposable
         new()
         {
             Server = With(Alone(server) with { Port = self.Address?.Port ?? ReservedPorts.ForRestarts() }),
-            Servers = new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i}", Streets.AddressOf(server, i), key.PublicKey))]),
+            Servers = _lists.GetValueOrDefault(server)
+                ?? new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i}", Streets.AddressOf(server, i), key.PublicKey))]),
+            Newest = _lists.ContainsKey(server) ? () => _lists[server] : null,
             Port = 0,
             PosesAsRelease3 = PosesAsRelease3,
             Heartbeat = TimeSpan.FromMilliseconds(200),

@@ -291,7 +291,7 @@ public sealed class ServiceClusterTests
         }
     }
 
-    private static Task<JobEntry> SubmitAsync(ServerCluster cluster, int server, string name, int rounds, string? file = null) =>
+    internal static Task<JobEntry> SubmitAsync(ServerCluster cluster, int server, string name, int rounds, string? file = null) =>
         SubmitAsync(cluster, cluster.Servers[server].Address!, name, rounds, file);
 
     private static Task<JobEntry> SubmitAsync(ServerCluster cluster, Uri server, string name, int rounds, string? file = null)

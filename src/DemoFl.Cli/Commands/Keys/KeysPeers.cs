@@ -16,6 +16,10 @@ internal static class KeysPeers
         };
         var run = new Option<string>("--run") { HelpName = "NAME", Description = $"The run's name: {NodeName.Rule}.", Required = true };
         var file = new Option<string>("--out") { Description = "Peers file to create; must not exist.", HelpName = "FILE", Required = true };
+        var version = new Option<uint?>("--version")
+        {
+            HelpName = "N", Description = "The version of a cluster's server list. A higher one adds, removes or replaces servers. Default: 1.",
+        };
         var json = Facts.JsonOption();
         var command = new Command("peers", """
             Create a peers file with the address and key of each institution that trains without a server. Every institution gets
@@ -32,12 +36,17 @@ internal static class KeysPeers
                 - a https://a.example:7070 MFkwEwYHKoZIzj0C...
                 - b https://b.example:7070 MFkwEwYHKoZIzj0C...
                 - c https://c.example:7070 MFkwEwYHKoZIzj0C...
-            """) { institutions, run, file, json };
+            """) { institutions, run, version, file, json };
         command.SetRefusingAction((parsed, _) =>
         {
             var path = parsed.GetRequiredValue(file);
             KeyFiles.RequireAbsent("Name a new file by --out, or move this one away.", path);
-            var list = new PeerList(parsed.GetRequiredValue(run), [.. parsed.GetRequiredValue(institutions).Select(PeerOf)]);
+            if (parsed.GetValue(version) == 0)
+                throw new CliException("--version is at least 1.");
+            var list = new PeerList(parsed.GetRequiredValue(run), [.. parsed.GetRequiredValue(institutions).Select(PeerOf)])
+            {
+                Version = parsed.GetValue(version) ?? 1,
+            };
             if (list.Errors() is { Count: > 0 } errors)
                 throw new CliException(string.Join(Environment.NewLine, errors.Select(TextTable.Printable)));
             WholeFile.Write(path, stream => stream.Write(Encoding.UTF8.GetBytes(PeersFile.Format(list))));

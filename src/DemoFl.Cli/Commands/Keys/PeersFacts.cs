@@ -19,6 +19,7 @@ internal static class PeersFacts
     public static void Write(PeerList list, TextWriter output)
     {
         output.WriteLine($"run     {list.Run}");
+        if (list.Version > 1) output.WriteLine($"version {list.Version}");
         output.WriteLine($"digest  {list.Digest}");
         var table = new TextTable("short id", "address", "id");
         foreach (var peer in list.Members) table.Add(ShortIdOf(peer), peer.Address.OriginalString, IdOf(peer));

@@ -1,0 +1,158 @@
+using System.Buffers.Binary;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Institution;
+using DemoFl.Mesh.Consensus;
+using DemoFl.Mesh.Links;
+using DemoFl.Protocol;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>
+/// A cluster's founders: its first server list, which identifies it for ever and is its membership until the log changes that. They are
+/// stored with the consensus log. A server with an empty folder assumes its own list, until a caller from a running cluster names another.
+/// Thread-safe.
+/// </summary>
+internal sealed class ClusterOrigin : IDisposable
+{
+    private readonly ClusterIdentity _purpose;
+    private volatile Founding _founding;
+    private ConsensusLoop _loop = null!;
+    private PeerNetwork _others = null!;
+
+    /// <summary>Opens the consensus log in a server's <c>cluster</c> folder, or creates it.</summary>
+    /// <exception cref="InvalidDataException">The log is damaged, or belongs to another cluster or job.</exception>
+    public ClusterOrigin(ClusterSettings settings, ClusterIdentity purpose, string folder)
+    {
+        _purpose = purpose;
+        string path = Path.Combine(folder, "agreement");
+        var (listed, stored) = (FoundingOf(settings.Servers), Peek(path));
+        bool isSameWork = stored is not null && stored.Job == purpose.Text && stored.ModelHash == Field.Of(purpose.Start);
+        _founding = isSameWork && !stored!.Founders.IsEmpty ? FoundingOf(ServerLists.Parse(stored.Founders.Span)) : listed;
+        if (isSameWork && stored!.Run != _founding.Greeting.Run)
+        {
+            throw new InvalidDataException(
+                $"{path} was written by an earlier release, with another server list than that of --cluster. "
+                    + "Start this server once with its previous list; then change the servers by a list with a higher version."
+            );
+        }
+
+        (Log, var progress) = ConsensusJournal.OpenOrCreate(
+            path,
+            new RunCreated
+            {
+                SchemaVersion = Journal.SchemaVersion,
+                Run = _founding.Greeting.Run,
+                Job = purpose.Text,
+                ModelHash = Field.Of(purpose.Start),
+                Clip = purpose.Clip,
+                Founders = _founding.Servers.ToWire().ToByteString(),
+            }
+        );
+        try
+        {
+            if (stored is not null && (stored.Founders.IsEmpty || LoggedMembership.Of(progress, settings.Self!.Id).IsBlank))
+            {
+                Store(listed);
+            }
+
+            if (Founders.Run != settings.Servers.Run)
+            {
+                throw new InvalidDataException(
+                    $"{path} belongs to the cluster '{Founders.Run}', and the server list of --cluster names '{settings.Servers.Run}'. "
+                        + $"Give this server a list with the name '{Founders.Run}'."
+                );
+            }
+        }
+        catch
+        {
+            Log.Dispose();
+            throw;
+        }
+    }
+
+    public ConsensusJournal Log { get; }
+
+    public PeerList Founders => _founding.Servers;
+
+    /// <summary>The part of the greeting that all servers must share. It is the same as in releases without membership change.</summary>
+    public Greeting Greeting => _founding.Greeting;
+
+    /// <summary>Attaches the cluster's components. Called once, before the links start.</summary>
+    public void Attach(ConsensusLoop loop, PeerNetwork others) => (_loop, _others) = (loop, others);
+
+    /// <summary>The greeting for a call to another server.</summary>
+    public Greeting Greet()
+    {
+        // In this order: once a server is not blank, its founders are final.
+        var (isBlank, founding) = (_loop.Membership.IsBlank, _founding);
+        return isBlank
+            ? new Greeting(founding.Greeting) { Joins = founding.Servers.Run }
+            : new Greeting(founding.Greeting) { Founders = founding.Servers.ToWire() };
+    }
+
+    /// <summary>Adopts a caller's founders if this server is blank. Returns the greeting that the caller's must match.</summary>
+    /// <exception cref="RpcException">Unavailable: one of the two servers is new, and the caller should try again.</exception>
+    public async Task<Greeting> MeetAsync(Greeting met)
+    {
+        var (isBlank, own) = (_loop.Membership.IsBlank, _founding);
+        if (met.Peers == own.Greeting.Peers || (isBlank ? met.Founders?.Name : met.Joins) != own.Servers.Run)
+        {
+            return own.Greeting;
+        }
+
+        if (isBlank)
+        {
+            var theirs = FoundingOf(ServerLists.FromWire(met.Founders!));
+            await _loop.RefoundAsync(theirs.Servers.Members.Select(m => m.Id), () => Adopt(theirs));
+        }
+
+        throw new RpcException(new Status(StatusCode.Unavailable, "The new server has yet to learn the cluster's members."));
+    }
+
+    public void Dispose() => Log.Dispose();
+
+    /// <summary>The log's first record, or null without a log. A member that repaired its own log could vote twice in a Raft term.</summary>
+    /// <exception cref="InvalidDataException">The log is damaged.</exception>
+    private static RunCreated? Peek(string path)
+    {
+        try
+        {
+            return File.Exists(path) ? Journal.CreationIn(Journal.Peek(path).Records, path) : null;
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InvalidDataException(
+                $"{e.Message} Keep this folder. Start this server with its key and a new folder, and it copies the state from the others.",
+                e
+            );
+        }
+    }
+
+    private void Adopt(Founding founding)
+    {
+        if (founding.Greeting.Peers != Greeting.Peers)
+        {
+            Store(founding);
+            _others.Reconnect();
+        }
+    }
+
+    private void Store(Founding founding)
+    {
+        Log.Refound(Field.Run(founding.Greeting.Run, "run"), founding.Servers.ToWire().ToByteString());
+        _founding = founding;
+    }
+
+    private Founding FoundingOf(PeerList servers)
+    {
+        var hash = new CanonicalWriter("servers").Hash(servers.Digest).Text(_purpose.Text).Hash(_purpose.Start).ToHash();
+        var run = new RunId(BinaryPrimitives.ReadUInt128BigEndian(hash.ToArray()));
+        return new Founding(servers, new Greeting { Run = Field.Of(run), Peers = Field.Of(servers.Digest), Job = _purpose.Text });
+    }
+
+    private sealed record Founding(PeerList Servers, Greeting Greeting);
+}

@@ -1,0 +1,179 @@
+using DemoFl.Institution;
+using DemoFl.Mesh.Consensus;
+using DemoFl.Mesh.Links;
+using DemoFl.Protocol;
+using DemoFl.Relay.Members;
+using DemoFl.V1;
+using DemoFl.Wire;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>
+/// Keeps a server's links in step with the membership in its log, and lets a coordinator move that membership to the newest server list.
+/// One call at a time; the properties are readable from any thread.
+/// </summary>
+internal sealed class MembershipSteering(
+    ClusterSettings settings,
+    ClusterOrigin origin,
+    ClusterMembers members,
+    PeerHost host,
+    ConsensusLoop loop,
+    IClusterObserver observer
+)
+{
+    private readonly NodeId _self = settings.Self!.Id;
+    private readonly MembershipRules _rules = new(settings.Self!.Id, host.Others);
+    private PeerList _listed = settings.Servers;
+    private string? _listError;
+
+    /// <summary>The newest version of its own list that has named this server.</summary>
+    private ulong _listedIn = settings.Servers.Version;
+    private (Configuration? Configuration, PeerList Founders)? _shown;
+
+    /// <summary>The state of a change, or the reason that this server's list is not followed; null if there is nothing to say.</summary>
+    public string? Advice { get; private set; }
+
+    /// <summary>Whether the committed membership has dropped this server.</summary>
+    public bool IsRemoved { get; private set; }
+
+    private PeerNetwork Others => host.Others;
+
+    /// <summary>Reads the list and the log again, and changes the links. Returns the target that may be proposed, or null.</summary>
+    public MembershipTarget? Update()
+    {
+        Reload();
+        var (committed, latest, _) = loop.Membership;
+        Show(committed);
+        var current = members.Current;
+        var pending = latest is null || ReferenceEquals(latest, committed) ? current : CommittedServers.Of(latest);
+
+        // A server that lags may not know the coordinator's key yet, and learns it from any peer that is ahead.
+        var views = Others.Peers.Select(p => Others.ViewOf(p.Id)).OfType<ServerView>().ToArray();
+        var ahead = views
+            .Where(v => v.Configuration?.Number > (ulong)(committed?.Number ?? 0))
+            .SelectMany(v => Readable(() => ServerLists.ServersOf(Configurations.FromWire(v.Configuration))) ?? [])
+            .ToArray();
+        Connect([.. current.All, .. pending.All, .. ahead, .. _listed.Version > current.Version ? _listed.Members : []]);
+        IsRemoved = IsDroppedBy([View(), .. views]);
+
+        var newest = Newest(views, pending.Version);
+        string? objection = newest is null ? null : _rules.ObjectionTo(newest, pending.Voters, isFirst: latest is null);
+        Advice = AdviceFor(current, newest, objection);
+        return newest is null || objection is not null ? null : MembershipRules.TargetOf(newest, pending.Voters);
+    }
+
+    /// <summary>This server's part of the view that it sends to its peers.</summary>
+    public ServerView View() =>
+        new()
+        {
+            Configuration = loop.Membership.Latest is { } latest ? Configurations.ToWire(latest) : null,
+            Listed = !settings.FollowsRoster && _listed.Version > members.Current.Version ? _listed.ToWire() : null,
+            Version = _shown?.Configuration is null ? 0 : members.Current.Version,
+            Members = { members.Current.All.Select(m => Field.Of(m.Id)) },
+        };
+
+    /// <summary>Within one version, a server that has left never returns. An older version may predate this server's joining.</summary>
+    private bool IsDroppedBy(ServerView[] views) =>
+        views.Max(v => v.Version) is var newest
+        && newest > _listedIn
+        && views.Any(v => v.Version == newest && !v.Members.Contains(Field.Of(_self)));
+
+    private static T? Readable<T>(Func<T> read)
+        where T : class
+    {
+        try
+        {
+            return read();
+        }
+        catch (WireFormatException)
+        {
+            return null;
+        }
+    }
+
+    private string? AdviceFor(CommittedServers current, PeerList? newest, string? objection)
+    {
+        if (_listError is not null)
+        {
+            return $"This server's new list is ignored: {_listError}";
+        }
+
+        if (objection is not null)
+        {
+            return $"Version {newest!.Version} of the server list waits: {objection}.";
+        }
+
+        if (_rules.ProgressOf(current) is { } progress)
+        {
+            return $"The servers are changing to version {current.Version} of their list: {progress}.";
+        }
+
+        bool differs = !_listed.Members.Select(m => m.Id).ToHashSet().SetEquals(current.Wanted.Select(m => m.Id));
+        return differs && _listed.Version == current.Version
+            ? $"This server's list has other members than the cluster, but the same version, {current.Version}, so it is ignored. "
+                + $"To change the servers, make the list with `demofl keys peers --version {current.Version + 1}`."
+            : null;
+    }
+
+    private void Reload()
+    {
+        try
+        {
+            var read = settings.Newest?.Invoke() ?? _listed;
+            if (!ReferenceEquals(read, _listed) && read.Errors() is [var error, ..])
+            {
+                throw new InvalidDataException(error);
+            }
+
+            if (read.Run != _listed.Run)
+            {
+                throw new InvalidDataException($"it names the cluster '{read.Run}', and this is '{_listed.Run}'.");
+            }
+
+            (_listed, _listError) = (read, null);
+            _listedIn = read.Members.Any(m => m.Id == _self) ? Math.Max(_listedIn, read.Version) : _listedIn;
+        }
+        catch (InvalidDataException e)
+        {
+            _listError = e.Message;
+        }
+    }
+
+    private void Show(Configuration? committed)
+    {
+        var (before, founders) = (_shown, origin.Founders);
+        if (before is var (configuration, list) && ReferenceEquals(configuration, committed) && ReferenceEquals(list, founders))
+        {
+            return;
+        }
+
+        var previous = members.Current;
+        (_shown, members.Current) = ((committed, founders), committed is null ? CommittedServers.Of(founders) : CommittedServers.Of(committed));
+        members.Learn(founders.Members);
+        if (!previous.Voters.Select(m => m.Id).ToHashSet().SetEquals(members.Current.Voters.Select(m => m.Id)))
+        {
+            observer.On(new ClusterEvent.Members([.. members.Current.Voters.Select(m => m.Name)]));
+        }
+    }
+
+    /// <summary>An address in this server's own list wins, because addresses may differ from place to place.</summary>
+    private void Connect(Peer[] servers)
+    {
+        Peer[] peers =
+        [
+            .. servers.DistinctBy(m => m.Id).Where(m => m.Id != _self).Select(m => _listed.Members.FirstOrDefault(own => own.Id == m.Id) ?? m),
+        ];
+        members.Learn(peers);
+        host.Change(peers);
+    }
+
+    /// <summary>The newest list above a version, or null. A server that follows a signed roster takes no plain list from its peers.</summary>
+    private PeerList? Newest(ServerView[] views, ulong above) =>
+        views
+            .Where(v => !settings.FollowsRoster && v.Listed?.Version > above && v.Listed.Name == _listed.Run)
+            .Select(v => Readable(() => ServerLists.FromWire(v.Listed)))
+            .Where(list => list?.Errors() is [])
+            .Prepend(_listed.Version > above ? _listed : null)
+            .OfType<PeerList>()
+            .MaxBy(list => list.Version);
+}

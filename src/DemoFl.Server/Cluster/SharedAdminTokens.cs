@@ -1,0 +1,58 @@
+using DemoFl.Mesh.Links;
+using DemoFl.Protocol;
+using DemoFl.V1;
+using DemoFl.Wire;
+using Google.Protobuf;
+
+namespace DemoFl.Relay.Cluster;
+
+/// <summary>
+/// Makes each server's admin token valid on all servers. Its hash is logged only if the tokens differ, so that a token which all servers had
+/// ends with their restart, even if one of them is down. Thread-safe.
+/// </summary>
+internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers members, PeerNetwork others, ClusterFollower follower)
+{
+    private readonly NodeId _self = settings.Self!.Id;
+
+    /// <summary>The hash of this server's token; empty without one.</summary>
+    public ByteString Own { get; } = Field.Of(settings.Server.AdminToken?.Sha256 ?? default);
+
+    /// <summary>The committed hashes of the other servers that are still members.</summary>
+    public IEnumerable<ByteString> Accepted =>
+        from server in members.Current.All
+        where server.Id != _self
+        let hash = CommittedOf(server.Id)
+        where hash is { IsEmpty: false }
+        select hash;
+
+    /// <summary>A warning while differing tokens cannot be shared, or null.</summary>
+    public string? Advice =>
+        EarlierServer is { } name && Wanted() is not null
+            ? $"The servers' admin tokens differ, and cannot be shared until {name} is upgraded. Give all servers the same token file."
+            : null;
+
+    private string? EarlierServer => members.Current.All.FirstOrDefault(m => others.HasFixedMembership(m.Id))?.Name;
+
+    /// <summary>The entry that a coordinator should propose now, or null.</summary>
+    public ClusterNote? Change() => EarlierServer is null && Wanted() is { } tokens ? new ClusterNote { AdminTokens = tokens } : null;
+
+    /// <summary>The tokens that should be committed; null if they are.</summary>
+    private AdminTokens? Wanted()
+    {
+        ServerToken[] known =
+        [
+            .. from server in members.Current.All
+            let hash = server.Id == _self ? Own : AnnouncedBy(server.Id) ?? CommittedOf(server.Id)
+            where hash is { IsEmpty: false }
+            select new ServerToken { Server = Field.Of(server.Id), Sha256 = hash },
+        ];
+        bool differ = known.DistinctBy(t => t.Sha256).Count() > 1;
+        var wanted = new AdminTokens { Tokens = { differ ? known.OrderBy(t => t.Server.ToBase64(), StringComparer.Ordinal) : [] } };
+        return wanted.Equals(follower.AdminTokens) ? null : wanted;
+    }
+
+    private ByteString? AnnouncedBy(NodeId server) =>
+        others.Reaches(server) && others.ViewOf(server)?.AdminToken is { Length: 0 or Hash256.Size } hash ? hash : null;
+
+    private ByteString? CommittedOf(NodeId server) => follower.AdminTokens.Tokens.FirstOrDefault(t => t.Server == Field.Of(server))?.Sha256;
+}

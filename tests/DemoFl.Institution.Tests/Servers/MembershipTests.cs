@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using DemoFl.Relay.Cluster;
+using DemoFl.V1;
+using static DemoFl.Institution.Tests.Servers.ServiceClusterTests;
+
+namespace DemoFl.Institution.Tests.Servers;
+
+/// <summary>A cluster's servers are added, removed and replaced while it runs.</summary>
+public sealed class MembershipTests
+{
+    private static readonly int[] Founders = [0, 1, 2];
+
+    [Fact]
+    public async Task NewerList_OnAFollowerDuringAJob_ReplacesTheCoordinatorAndKeepsJobsAndRounds()
+    {
+        await using var cluster = await FoundAsync(servers: 5);
+        int coordinator = await CoordinatorAsync(cluster);
+        int[] wanted = [(coordinator + 1) % 3, 3, 4];
+        cluster.List(2, wanted, 3, 4);
+        await Task.WhenAll(cluster.StartAsync(3), cluster.StartAsync(4));
+        await SubmitAsync(cluster, coordinator, "short", rounds: 1);
+        cluster.Join(3);
+        await UntilAsync(() => StateOf(cluster.Servers[coordinator].Folder, 1) == JobState.Succeeded);
+        await SubmitAsync(cluster, coordinator, "long", rounds: 100_000);
+        cluster.Join(3);
+        await cluster.Servers[coordinator].AgreesOnAsync(3);
+
+        cluster.List(2, wanted, wanted[0]);
+        foreach (var removed in Founders.Except(wanted).Select(i => cluster.Servers[i]))
+        {
+            await removed.Events.WhenAsync<ClusterEvent.Removed>(_ => true);
+            await removed.StopAsync();
+        }
+
+        // Only the two new servers are left, and they are a majority.
+        ulong reached = cluster.Servers[wanted[0]].Events.All.OfType<ClusterEvent.RoundAgreed>().Last().Round.Value;
+        await cluster.Servers[wanted[0]].StopAsync();
+        Assert.All([3, 4], i => Assert.True(File.Exists(Path.Combine(cluster.Servers[i].Folder, "jobs/0001/checkpoints/round-000001.safetensors"))));
+        await cluster.Servers[3].AgreesOnAsync(reached + 3);
+    }
+
+    [Fact]
+    public async Task NewerList_WithoutALostServer_ReplacesItAndOutlastsOlderFiles()
+    {
+        await using var cluster = await FoundAsync(servers: 4);
+        await SubmitAsync(cluster, await CoordinatorAsync(cluster), "job", rounds: 1);
+        await cluster.Servers[2].StopAsync();
+
+        cluster.List(1, [0, 1, 3], 0);
+        await AdvisesAsync(cluster, 0, "but the same version, 1, so it is ignored");
+        cluster.List(2, [0, 1, 3], 0, 3);
+        await AdvisesAsync(cluster, 1, "changing to version 2 of their list: s3 cannot be reached");
+        await cluster.StartAsync(3);
+        await Task.WhenAll(VotersAsync(cluster, 0, "s0 s1 s3"), VotersAsync(cluster, 1, "s0 s1 s3"), VotersAsync(cluster, 3, "s0 s1 s3"));
+
+        // Under the first list, s1 alone would be no majority.
+        await Task.WhenAll(cluster.Servers.Select(s => s.StopAsync()));
+        await Task.WhenAll(cluster.StartAsync(1), cluster.StartAsync(3));
+        await SubmitToAnyAsync(cluster, 1, 3);
+        await UntilAsync(() => StateOf(cluster.Servers[3].Folder, 2) != JobState.Unspecified);
+        Assert.NotEqual(JobState.Unspecified, StateOf(cluster.Servers[3].Folder, 1));
+    }
+
+    [Fact]
+    public async Task NewerList_WhileAServerRunsAnEarlierRelease_WaitsUntilThatOneStops()
+    {
+        await using var cluster = ServerCluster.Taking(4, new StubDesk());
+        cluster.List(1, Founders, Founders);
+        await Task.WhenAll(cluster.StartAsync(0), cluster.StartAsync(1));
+        cluster.PosesAsRelease3 = true;
+        await cluster.StartAsync(2);
+        cluster.PosesAsRelease3 = false;
+        await CoordinatorAsync(cluster);
+
+        cluster.List(2, [0, 1, 2, 3], 0);
+        await AdvisesAsync(cluster, 1, "Version 2 of the server list waits: s2 runs an earlier release, which cannot change the membership. Upgrade it.");
+        cluster.List(3, [0, 1, 3], 0, 3);
+        await cluster.StartAsync(3);
+        await AdvisesAsync(cluster, 1, "Upgrade it, or stop it.");
+        Assert.Empty(cluster.Servers[1].Events.All.OfType<ClusterEvent.Members>());
+
+        await cluster.Servers[2].StopAsync();
+        await VotersAsync(cluster, 1, "s0 s1 s3");
+    }
+
+    private static async Task<ServerCluster> FoundAsync(int servers)
+    {
+        var cluster = ServerCluster.Taking(servers, new StubDesk());
+        cluster.List(1, Founders, Founders);
+        await Task.WhenAll(Founders.Select(cluster.StartAsync));
+        return cluster;
+    }
+
+    private static async Task SubmitToAnyAsync(ServerCluster cluster, params int[] servers)
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        for (int i = 0; ; i++)
+        {
+            try
+            {
+                await SubmitAsync(cluster, servers[i % servers.Length], "later", rounds: 1);
+                return;
+            }
+            catch (Grpc.Core.RpcException e) when (e.StatusCode == Grpc.Core.StatusCode.Unavailable)
+            {
+                await Task.Delay(100, late.Token);
+            }
+        }
+    }
+
+    /// <summary>Waits until a server has applied the removal that leaves these voters.</summary>
+    private static Task VotersAsync(ServerCluster cluster, int server, string names) =>
+        cluster.Servers[server].Events.WhenAsync<ClusterEvent.Members>(m => string.Join(' ', m.Servers.Order(StringComparer.Ordinal)) == names);
+
+    private static async Task AdvisesAsync(ServerCluster cluster, int server, string advice)
+    {
+        using var late = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var pages = new HttpClient();
+        var frame = new Uri(cluster.Servers[server].Server.Pages!, "console.json");
+        while (!$"{JsonNode.Parse(await pages.GetStringAsync(frame, late.Token))!["advice"]}".Contains(advice, StringComparison.Ordinal))
+        {
+            await Task.Delay(50, late.Token);
+        }
+    }
+}
