@@ -55,7 +55,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             await CheckAsync("token", "ask the organiser whether the federation file lists you, with your newest request.", async () =>
             {
                 await StatusCommand.Server.StatusAsync(_parsed, cancellation);
-                return "the server admits this user";
+                return Finding.Ok("token", "the server admits this user");
             });
         }
 
@@ -102,7 +102,9 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             {
                 using var catalog = new DatasetCatalog(data! with { Specs = new Dictionary<string, string> { [name] = spec } }, owner!, ["doctor"]);
                 await catalog.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, cancellation);
-                return spec;
+                return DataSettings.IsTrainer(spec) || Learning.Datasets.PlaceOf(spec) is not null
+                    ? Finding.Ok("data", spec)
+                    : Finding.Warn("data", $"{spec} is synthetic.", "name your own data with the key data.");
             });
         }
 
@@ -220,11 +222,11 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         }
     }
 
-    private async Task CheckAsync(string name, string fix, Func<Task<string>> check)
+    private async Task CheckAsync(string name, string fix, Func<Task<Finding>> check)
     {
         try
         {
-            _findings.Add(Finding.Ok(name, await check()));
+            _findings.Add(await check());
         }
         catch (Exception e) when (e is CliException || Refusals.IsExpected(e))
         {

@@ -28,11 +28,18 @@ internal sealed record Kit(int Format, string Name, string Roster, byte[] Author
     /// <exception cref="CliException">The file is missing, malformed or changed.</exception>
     public static Kit Load(string path) => KitFormat.Load<Kit>(path, "kit", kit => kit.IsValid());
 
+    /// <summary>The encoded key of the certificate; empty without one.</summary>
+    public byte[] TlsKey()
+    {
+        using var certificate = Certificate.Length == 0 ? null : X509CertificateLoader.LoadCertificate(Certificate);
+        return certificate?.PublicKey.ExportSubjectPublicKeyInfo() ?? [];
+    }
+
     private bool IsValid()
     {
         using var authority = X509CertificateLoader.LoadCertificate(Authority);
-        using var certificate = Certificate.Length == 0 ? null : X509CertificateLoader.LoadCertificate(Certificate);
         return Format == KitFormat.Version
+            && TlsKey().Length is 0 or IdentityPublicKey.Size
             && NodeName.IsValid(Name)
             && Identity.Signature.Verify(SignedRoster.Parse(Roster).Organiser.Span, Domain, Statement(), Signature);
     }

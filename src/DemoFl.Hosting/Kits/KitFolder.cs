@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
@@ -118,7 +117,6 @@ internal sealed class KitFolder
     /// <summary>The kind under which the roster lists this folder's secrets; null if it does not.</summary>
     private ParticipantKind? KindIn(Kit kit, RosterContent roster)
     {
-        using var certificate = kit.Certificate.Length == 0 ? null : X509CertificateLoader.LoadCertificate(kit.Certificate);
         var (entry, person) = (roster.Members.Find(_name), roster.People.FirstOrDefault(p => p.Name == _name));
         return entry switch
         {
@@ -126,8 +124,7 @@ internal sealed class KitFolder
             null => null,
             _ when !Holds(KeyPath, entry.PublicKey.Span) => null,
             { IsServer: false } => ParticipantKind.Site,
-            _ when roster.Servers.Any(s => s.Name == _name) && Holds(TlsKeyPath, certificate?.PublicKey.ExportSubjectPublicKeyInfo()) =>
-                ParticipantKind.Server,
+            _ when roster.Servers.Any(s => s.Name == _name) && Holds(TlsKeyPath, kit.TlsKey()) => ParticipantKind.Server,
             _ => null,
         };
     }

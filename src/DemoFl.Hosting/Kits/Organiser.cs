@@ -125,16 +125,23 @@ internal sealed class Organiser
         var (before, after) = (MembersOf(previous), MembersOf(_content));
         return
         [
-            .. _requests.Select(request => new MemberChange(request.Kind, request.Name, Of((request.Kind, request.Name)), request.Fingerprint())),
+            .. _requests.Select(request => new MemberChange(request.Kind, request.Name, Of(request), request.Fingerprint())),
             .. before.Keys.Except(after.Keys).Select(member => new MemberChange(member.Kind, member.Name, "removed", "")),
         ];
 
-        string Of((ParticipantKind, string) member) =>
-            before.TryGetValue(member, out var old) switch
+        string Of(KitRequest request)
+        {
+            var member = (request.Kind, request.Name);
+            return before.TryGetValue(member, out var old) switch
             {
                 false => "added",
-                _ when old.Key != after[member].Key => "new key",
+                _ when old.Key != after[member].Key || HasNewTlsKey(request) => "new key",
                 _ => old == after[member] ? "" : "changed",
             };
+        }
     }
+
+    /// <summary>The roster has no TLS keys, but a new one needs the organiser's attention as much as a new identity.</summary>
+    private bool HasNewTlsKey(KitRequest request) =>
+        request.TlsKey is { } key && File.Exists(KitOf(request.Name)) && !Kit.Load(KitOf(request.Name)).TlsKey().SequenceEqual(key);
 }

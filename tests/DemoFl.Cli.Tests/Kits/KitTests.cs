@@ -51,10 +51,13 @@ public sealed class KitTests : ConfiguredTests
         File.WriteAllText(Federation, File.ReadAllText(Federation).Replace(", east", "").Replace("analyst", "viewer"));
         File.Delete(Folder["north", "keys", "north.key"]);
         await RequestAsync("site", "north");
+        Assert.Equal("", $"{(await RunAsync("kit", "issue", Federation, "--dry-run"))["members"]![0]!["change"]}");
+        File.Delete(Folder["s1", "keys", "s1-tls.key"]);
+        await RequestAsync("server", "s1");
 
         var planned = await RunAsync("kit", "issue", Federation, "--dry-run");
 
-        Assert.Equal(["", "new key", "changed", "removed"], planned["members"]!.AsArray().Select(m => m!.AsObject().Text("change")));
+        Assert.Equal(["new key", "new key", "changed", "removed"], planned["members"]!.AsArray().Select(m => m!.AsObject().Text("change")));
         Assert.Equal(1, Roster.Version);
         Assert.Equal(2, (await IssueAsync()).Number("version"));
         Assert.True(Roster.Revokes(east.PublicKey.Span));
