@@ -35,13 +35,13 @@ internal sealed class MembershipChanges : IScenario
         await group.ChangeAsync(servers, sites, cancellation);
         await RoundsAsync($"added {sites[4]}", parties: 5);
 
-        string removed = NameOfLeader(group);
+        string removed = group.Events.All.Last(e => e.Kind == "slotTaken").Source;
         sites = [.. sites.Except([removed])];
         await group.ChangeAsync(servers, sites, cancellation);
         await RoundsAsync($"removed {removed}", parties: 4);
         int callsAtRemoval = asked[removed];
 
-        string replaced = group.Events.All.Last(e => e.IsCommit).Source;
+        string replaced = group.Events.All.Last(e => e.Kind == "follows").Text("coordinator");
         servers = [.. servers.Except([replaced]), "s4"];
         await group.ChangeAsync(servers, sites, cancellation);
         int exitCode = await group.Of(replaced).Completion.WaitAsync(workshop.Patience, cancellation);
@@ -62,7 +62,7 @@ internal sealed class MembershipChanges : IScenario
         await group.KillAsync([.. servers[1..], removed]);
         audit.Look(group.JobFolderOf);
         audit.Compare(group.Events.All);
-        var commits = group.Events.All.Where(e => e.IsCommit).ToArray();
+        var commits = group.Events.All.Where(IsCommit).ToArray();
         var findings = new Findings();
         findings.Require(audit.Wrong.Count == 0 && audit.Rounds > 0, $"{audit}");
         findings.Require(asked[removed] == callsAtRemoval, $"{removed} trained {asked[removed] - callsAtRemoval} times after its removal");
@@ -78,19 +78,15 @@ internal sealed class MembershipChanges : IScenario
             long began = Stopwatch.GetTimestamp();
             var first = await group.Events.WaitAsync(
                 group.Events.Now,
-                e => e.IsCommit && (int?)e.Line["intersection"] == parties,
+                e => IsCommit(e) && (int?)e.Line["parties"] == parties,
                 $"{change}: a round of {parties} sites is committed",
                 cancellation
             );
             workshop.Tell($"  {change}: round {first.Round} of {parties} sites after {Seconds.Of(Stopwatch.GetElapsedTime(began))}");
-            await group.CommitAsync(first.Index, cancellation, first.Round!.Value + RoundsToWatch);
+            await group.Events.WaitAsync(first.Index, e => IsCommit(e) && e.Round >= first.Round + RoundsToWatch, "the job continues", cancellation);
             audit.Look(group.JobFolderOf);
         }
     }
 
-    private static string NameOfLeader(ProcessConsortium group)
-    {
-        var roster = Identity.Roster.Load(Path.Combine(group.HomeOf("office"), "organiser", "roster.txt"));
-        return roster.Entries.First(e => $"{new Protocol.NodeId(Protocol.Hash256.Of(e.PublicKey.Span))}" == group.Leaders[0]).Name;
-    }
+    private static bool IsCommit(ChaosEvent happened) => happened.Kind == "roundAgreed";
 }
