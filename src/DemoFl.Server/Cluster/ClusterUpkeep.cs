@@ -33,7 +33,7 @@ internal sealed partial class ClusterUpkeep(
         while (!steering.IsRemoved)
         {
             var (target, self) = (Update(), settings.Self!.Id);
-            if (loop.Standing.Coordinator == self && follower.HasBegun)
+            if (loop.Standing.Coordinator == self && follower.HasBegun && !settings.PosesAsRelease3)
             {
                 // The loop checks this server's own files.
                 var haveFiles = others.Reached.Where(peer => others.ViewOf(peer) is { HasFiles: true }).Append(self);
