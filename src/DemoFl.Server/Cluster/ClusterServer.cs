@@ -178,6 +178,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
                 {
                     FinishedJob = _work.Recall,
                     Origin = _origin,
+                    HearRoster = _listener.Members.Hear,
                 },
             logging
         );
@@ -192,6 +193,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
         var catching = _work.CatchUpAsync(ending.Token);
         _host.Others.Start();
         var staying = _upkeep.RunAsync(_clock, ending.Token);
+        using var rosters = new RosterGossip(_settings.Server.Rosters, _host.Others, _clock);
         try
         {
             var first = await Task.WhenAny(agreeing, staying, _fatal.Task, _follower.Outcome);
