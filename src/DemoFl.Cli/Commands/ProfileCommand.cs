@@ -39,11 +39,13 @@ internal static class ProfileCommand
     private static Command With(Command command, Action<ParseResult> change)
     {
         command.Add(Json);
-        command.SetRefusingAction((parsed, _) =>
-        {
-            change(parsed);
-            List(parsed);
-        });
+        command.SetRefusingAction(
+            (parsed, _) =>
+            {
+                change(parsed);
+                List(parsed);
+            }
+        );
         return command;
     }
 
@@ -78,7 +80,12 @@ internal static class ProfileCommand
     private static void List(ParseResult parsed)
     {
         (string Name, string File, bool IsDefault)[] all = [.. Profiles.Names.Select(n => (n, Profiles.PathOf(n), n == Profiles.Default))];
-        var facts = all.Select(p => new JsonObject { ["name"] = p.Name, ["file"] = p.File, ["default"] = p.IsDefault });
+        var facts = all.Select(p => new JsonObject
+        {
+            ["name"] = p.Name,
+            ["file"] = p.File,
+            ["default"] = p.IsDefault,
+        });
         Facts.Write(parsed, Json, new JsonObject { ["profiles"] = new JsonArray([.. facts]) }, output =>
         {
             var table = new TextTable("profile", "default", "file");

@@ -65,7 +65,9 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     /// <summary>The command that knows most of the file's keys.</summary>
     private static string KindOf(string path) =>
         new[] { NodeCommand.Create(), ServerCommand.Create(), InstitutionCommand.Create() }
-            .MaxBy(c => new SettingsFile("configuration file", "doctor", ConfigOption.KeysOf(c).Select(key => key.Name)).Read(path, []).Count)!
+            .MaxBy(c =>
+                new SettingsFile("configuration file", "doctor", ConfigOption.KeysOf(c).Select(key => key.Name)).Read(path, []).Count
+            )!
             .Name;
 
     private void Parse(params string[] args)
@@ -78,7 +80,8 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     }
 
     /// <summary>An option's value; the default of its type if the command has no such option.</summary>
-    private T? Value<T>(string option) => _parsed.CommandResult.Command.Options.Any(o => o.Name == option) ? _parsed.GetValue<T>(option) : default;
+    private T? Value<T>(string option) =>
+        _parsed.CommandResult.Command.Options.Any(o => o.Name == option) ? _parsed.GetValue<T>(option) : default;
 
     private string? PathOf(string option) => Value<FileInfo>(option)?.FullName;
 
@@ -100,7 +103,14 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         {
             await CheckAsync("data", "correct the key data, dataset or trainer; a trainer must be running.", async () =>
             {
-                using var catalog = new DatasetCatalog(data! with { Specs = new Dictionary<string, string> { [name] = spec } }, owner!, ["doctor"]);
+                using var catalog = new DatasetCatalog(
+                    data! with
+                    {
+                        Specs = new Dictionary<string, string> { [name] = spec },
+                    },
+                    owner!,
+                    ["doctor"]
+                );
                 await catalog.OpenAsync(isForOneJob: false, NullLoggerFactory.Instance, cancellation);
                 return DataSettings.IsTrainer(spec) || Learning.Datasets.PlaceOf(spec) is not null
                     ? Finding.Ok("data", spec)
@@ -117,7 +127,8 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
     private async Task CheckServerAsync(string folder)
     {
-        string run = Value<DirectoryInfo>("--folder")!.FullName, keyPath = PathOf("--key") ?? Path.Combine(run, "server.key");
+        string run = Value<DirectoryInfo>("--folder")!.FullName,
+            keyPath = PathOf("--key") ?? Path.Combine(run, "server.key");
         var roster = CheckMembership(keyPath, run, name: null);
 
         // A server has no option for its own CA, but a kit puts it beside the configuration.
@@ -195,7 +206,12 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             var authorities = authority is null ? null : PemFiles.LoadCertificates(authority);
             using var own = certificate is null ? null : PemFiles.LoadOwnCertificate(certificate, key ?? certificate);
             var proxy = Value<ServerProxy>("--proxy") ?? ServerProxy.FromEnvironment;
-            var connections = Array.ConvertAll(servers, s => new ServerConnection(s, null) { Authorities = authorities, Own = own, Proxy = proxy });
+            var connections = Array.ConvertAll(servers, s => new ServerConnection(s, null)
+            {
+                Authorities = authorities,
+                Own = own,
+                Proxy = proxy,
+            });
             var findings = await ServerChecks.RunAsync(connections, needsOne, cancellation);
             Array.ForEach(connections, connection => connection.Dispose());
             _findings.AddRange(findings);

@@ -45,12 +45,17 @@ internal sealed class ConfigFile
     {
         var flags = parse(args);
         var command = flags.CommandResult.Command;
-        if (flags.Action is { ClearsParseErrors: true } || command.Options.OfType<FileOfOptions>().SingleOrDefault()?.Open(flags) is not { } file)
+        if (
+            flags.Action is { ClearsParseErrors: true }
+            || command.Options.OfType<FileOfOptions>().SingleOrDefault()?.Open(flags) is not { } file
+        )
         {
             return flags;
         }
 
-        var used = file._entries.SelectMany(e => e.Key.NotOverridden(e.Values, flags).Select(value => (e.Key, e.Place, Value: value))).ToArray();
+        var used = file
+            ._entries.SelectMany(e => e.Key.NotOverridden(e.Values, flags).Select(value => (e.Key, e.Place, Value: value)))
+            .ToArray();
         int end = args.TakeWhile(arg => arg != "--").Count();
         var parsed = parse([.. args[..end], .. used.Select(u => u.Key.Word(u.Value)), .. args[end..]]);
         SettingError[] errors =

@@ -84,8 +84,9 @@ internal sealed class ConfigKey(Symbol symbol)
             { IsPrimitive: true } => "integer",
 
             // Such as N|all and [ADDRESS:]PORT.
-            _ when symbol is Option { HelpName: { } form } && (form.StartsWith("N|", StringComparison.Ordinal) || form.EndsWith(
-                "PORT", StringComparison.Ordinal)) => JsonOutput.ArrayOf(["string", "integer"]),
+            _ when symbol is Option { HelpName: { } form }
+                    && (form.StartsWith("N|", StringComparison.Ordinal) || form.EndsWith("PORT", StringComparison.Ordinal)) =>
+                JsonOutput.ArrayOf(["string", "integer"]),
             _ => "string",
         };
 

@@ -14,7 +14,8 @@ internal sealed class ProfileOption : FileOfOptions
         : base("--profile")
     {
         HelpName = "NAME|none";
-        Description = $"Take the server and credentials from this profile (see `demofl profile`). Default: {Variable}, or else the "
+        Description =
+            $"Take the server and credentials from this profile (see `demofl profile`). Default: {Variable}, or else the "
             + "default profile; none with --server.";
     }
 
@@ -32,7 +33,6 @@ internal sealed class ProfileOption : FileOfOptions
             return null;
         }
 
-        return Profiles.Read(name, options)
-            .Keep(key => options.Contains(key.Symbol) && (!hasServer || Public.Contains(key.Name)));
+        return Profiles.Read(name, options).Keep(key => options.Contains(key.Symbol) && (!hasServer || Public.Contains(key.Name)));
     }
 }

@@ -11,9 +11,15 @@ namespace DemoFl.Hosting.Kits;
 /// <summary>The organiser's list of servers, sites and people.</summary>
 internal sealed class FederationFile
 {
-    private const string NameKey = "name", ServersKey = "servers", SitesKey = "sites", PeopleKey = "people";
-    private const string HostKey = "host", PortKey = "port", ClusterPortKey = "cluster-port";
-    private const int DefaultPort = 7070, DefaultClusterPort = 7071;
+    private const string NameKey = "name",
+        ServersKey = "servers",
+        SitesKey = "sites",
+        PeopleKey = "people";
+    private const string HostKey = "host",
+        PortKey = "port",
+        ClusterPortKey = "cluster-port";
+    private const int DefaultPort = 7070,
+        DefaultClusterPort = 7071;
 
     private static readonly SettingsFile Yaml = new("federation file", "kit issue", [NameKey, ServersKey, SitesKey, PeopleKey]);
     private static readonly KnownKeys ServerKeys = new([HostKey, PortKey, ClusterPortKey]);
@@ -181,9 +187,15 @@ internal sealed class FederationFile
         Uri? UrlOf(string key, int preset)
         {
             string host = values.GetValueOrDefault(HostKey, "").ToLowerInvariant();
-            return Uri.CheckHostName(host) != UriHostNameType.Unknown
+            return
+                Uri.CheckHostName(host) != UriHostNameType.Unknown
                 && host.All(char.IsAscii)
-                && ushort.TryParse(values.GetValueOrDefault(key, $"{preset}"), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+                && ushort.TryParse(
+                    values.GetValueOrDefault(key, $"{preset}"),
+                    NumberStyles.None,
+                    CultureInfo.InvariantCulture,
+                    out var port
+                )
                 && port > 0
                 && (IPAddress.TryParse(host, out var ip) ? $"{new IPEndPoint(ip, port)}" : $"{host}:{port}") is var address
                 && _addresses.Add(address)

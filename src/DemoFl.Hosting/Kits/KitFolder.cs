@@ -16,7 +16,8 @@ internal sealed record Installation(ParticipantKind Kind, SignedRoster Roster, I
 /// <summary>A participant's folder: private keys under <c>keys</c>, and the files of an installed kit.</summary>
 internal sealed class KitFolder
 {
-    private readonly string _folder, _name;
+    private readonly string _folder,
+        _name;
 
     /// <exception cref="CliException">The name is invalid.</exception>
     public KitFolder(string folder, string name)
@@ -67,12 +68,18 @@ internal sealed class KitFolder
     public Installation Install(Kit kit, Func<string, string> profileOf)
     {
         var roster = SignedRoster.Parse(kit.Roster);
-        var kind = KindIn(kit, roster.Content) ?? throw new CliException(
-            $"This kit was not made for the keys of '{_name}' in {_folder}. "
-                + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request."
-        );
+        var kind = KindIn(kit, roster.Content)
+            ?? throw new CliException(
+                $"This kit was not made for the keys of '{_name}' in {_folder}. "
+                    + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request."
+            );
         string rosterPath = Path.Combine(_folder, "roster.txt");
-        if (File.Exists(rosterPath) && SignedRoster.Load(rosterPath) is var old && !old.IsSameAs(roster) && old.RefusalOf(roster) is { } why)
+        if (
+            File.Exists(rosterPath)
+            && SignedRoster.Load(rosterPath) is var old
+            && !old.IsSameAs(roster)
+            && old.RefusalOf(roster) is { } why
+        )
         {
             throw new CliException($"This kit cannot replace the one installed in {_folder}. {why} Ask the organiser for the newest kit.");
         }
@@ -91,7 +98,11 @@ internal sealed class KitFolder
                 files[$"demofl-{_name}.service"] = KitTemplates.Unit("node", _name, _folder);
                 break;
             default:
-                files[profileOf(roster.Content.Federation)] = KitTemplates.Profile(roster.Content, Path.Combine(_folder, "ca.crt"), TokenPath);
+                files[profileOf(roster.Content.Federation)] = KitTemplates.Profile(
+                    roster.Content,
+                    Path.Combine(_folder, "ca.crt"),
+                    TokenPath
+                );
                 break;
         }
 
@@ -134,7 +145,8 @@ internal sealed class KitFolder
     {
         string record = InKeys(".installed");
         HashSet<string> installed = File.Exists(record) ? [.. File.ReadAllLines(record)] : [];
-        List<string> written = [], kept = [];
+        List<string> written = [],
+            kept = [];
         foreach (var (name, text) in files)
         {
             string path = Path.Combine(_folder, name);

@@ -24,19 +24,19 @@ internal static class KitTemplates
 
     public static string Node(string name) =>
         $"""
-        # Options of `demofl node`. Paths are relative to this file. The servers' addresses are in the roster.
-        name: "{name}"
-        data: data.csv        # your table; or replace this line with `trainer: unix:trainer.sock`
-        policy: policy.yaml
-        keys: keys
-        roster: roster.txt
-        tls-ca: ca.crt
-        stay: true
-        # require-approval: true   # join a job only after `demofl approve`
-        # approve-roster: true     # trust new members only after `demofl approve`
-        # proxy: http://proxy.example:3128
+            # Options of `demofl node`. Paths are relative to this file. The servers' addresses are in the roster.
+            name: "{name}"
+            data: data.csv        # your table; or replace this line with `trainer: unix:trainer.sock`
+            policy: policy.yaml
+            keys: keys
+            roster: roster.txt
+            tls-ca: ca.crt
+            stay: true
+            # require-approval: true   # join a job only after `demofl approve`
+            # approve-roster: true     # trust new members only after `demofl approve`
+            # proxy: http://proxy.example:3128
 
-        """;
+            """;
 
     public static string Server(RosterServer server)
     {
@@ -57,7 +57,9 @@ internal static class KitTemplates
             tls-key: keys/{server.Name}-tls.key
             tls-cert: {server.Name}-tls.crt
             roster: roster.txt
-            {(server.PeerUrl is null ? "" : "cluster: roster.txt\n")}# http-port: 8080     # the console and metrics; keep this port on the operator's network
+            {(
+                server.PeerUrl is null ? "" : "cluster: roster.txt\n"
+            )}# http-port: 8080     # the console and metrics; keep this port on the operator's network
             # http-tls: true
 
             """;
@@ -97,7 +99,15 @@ internal static class KitTemplates
     /// <summary>One word, as systemd.syntax(7) and systemd.unit(5) escape it.</summary>
     private static string Quote(string word)
     {
-        var escaped = word.Select(c => c switch { '\\' or '"' => $"\\{c}", '%' => "%%", < ' ' => $"\\x{(int)c:x2}", _ => $"{c}" });
+        var escaped = word.Select(c =>
+            c switch
+            {
+                '\\' or '"' => $"\\{c}",
+                '%' => "%%",
+                < ' ' => $"\\x{(int)c:x2}",
+                _ => $"{c}",
+            }
+        );
         return $"\"{string.Concat(escaped)}\"";
     }
 }

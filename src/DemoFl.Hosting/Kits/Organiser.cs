@@ -32,10 +32,16 @@ internal sealed class Organiser
         _content = new RosterContent(_file.Name, members.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)))
         {
             Servers = _file.Servers,
-            People = [.. _requests.Where(r => r.TokenHash is not null).Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!))],
+            People =
+            [
+                .. _requests.Where(r => r.TokenHash is not null).Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!)),
+            ],
         };
         Previous = File.Exists(RosterPath) ? SignedRoster.Load(RosterPath) : null;
-        if (Previous?.Content is { Servers.Count: > 1 } old && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer))
+        if (
+            Previous?.Content is { Servers.Count: > 1 } old
+            && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer)
+        )
         {
             throw new CliException("This change would replace every server at once, and lose their jobs. Replace one server at a time.");
         }

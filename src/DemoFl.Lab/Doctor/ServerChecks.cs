@@ -14,7 +14,8 @@ internal static class ServerChecks
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     /// <summary>A new certificate is backdated by five minutes, so a larger difference can make it invalid.</summary>
-    private static readonly TimeSpan NotableSkew = TimeSpan.FromMinutes(1), HarmfulSkew = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan NotableSkew = TimeSpan.FromMinutes(1),
+        HarmfulSkew = TimeSpan.FromMinutes(5);
 
     /// <summary>Probes all servers at once.</summary>
     /// <param name="servers">The connections, which the caller disposes.</param>
@@ -24,7 +25,10 @@ internal static class ServerChecks
     {
         var probes = await Task.WhenAll(servers.Select(server => ProbeAsync(server, cancellation)));
         var down = needsOne && probes.All(probe => probe.IsDown) ? Verdict.Fail : Verdict.Warn;
-        return [.. probes.SelectMany(probe => probe.Findings.Select(f => probe.IsDown && f.Fix is not null ? f with { Verdict = down } : f))];
+        return
+        [
+            .. probes.SelectMany(probe => probe.Findings.Select(f => probe.IsDown && f.Fix is not null ? f with { Verdict = down } : f)),
+        ];
     }
 
     /// <summary>Compares this machine's time with a server's.</summary>
@@ -51,9 +55,10 @@ internal static class ServerChecks
             var options = new CallOptions(deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
             using var call = new Health.HealthClient(new GuardedInvoker(connection.Control)).CheckAsync(new HealthCheckRequest(), options);
             await call;
-            var tls = server.Scheme == Uri.UriSchemeHttps
-                ? Finding.Ok("tls", $"{server.Authority} answers with a trusted certificate")
-                : Finding.Warn("tls", $"{server.Authority} answers without TLS.", "give the server a certificate, and use https://.");
+            var tls =
+                server.Scheme == Uri.UriSchemeHttps
+                    ? Finding.Ok("tls", $"{server.Authority} answers with a trusted certificate")
+                    : Finding.Warn("tls", $"{server.Authority} answers without TLS.", "give the server a certificate, and use https://.");
             return DateTimeOffset.TryParse((await call.ResponseHeadersAsync).GetValue("date"), CultureInfo.InvariantCulture, out var time)
                 ? (false, [route, tls, Clock(server, DateTimeOffset.UtcNow - time)])
                 : (false, [route, tls]);

@@ -54,7 +54,8 @@ internal sealed class ProcessConsortium(Workshop workshop, FederationPlan plan) 
     /// <summary>Starts a server or site, also a removed one, from the kit that it installed.</summary>
     public ChaosProcess Start(string name)
     {
-        string server = Path.Combine(HomeOf(name), "server.yaml"), node = Path.Combine(HomeOf(name), "node.yaml");
+        string server = Path.Combine(HomeOf(name), "server.yaml"),
+            node = Path.Combine(HomeOf(name), "node.yaml");
         if (File.Exists(server))
         {
             return Begin(name, ["server", "--config", server, "--json", "--exit-with-input"]);
@@ -77,7 +78,10 @@ internal sealed class ProcessConsortium(Workshop workshop, FederationPlan plan) 
     }
 
     protected override Launch LaunchOf(string name) =>
-        new() { Environment = new Dictionary<string, string> { ["XDG_CONFIG_HOME"] = HomeOf(Person), ["DEMOFL_PROFILE"] = "" } };
+        new()
+        {
+            Environment = new Dictionary<string, string> { ["XDG_CONFIG_HOME"] = HomeOf(Person), ["DEMOFL_PROFILE"] = "" },
+        };
 
     private async Task RequestAsync(string kind, string name, CancellationToken cancellation)
     {

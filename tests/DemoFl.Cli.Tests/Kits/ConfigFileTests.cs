@@ -31,7 +31,10 @@ public sealed class ConfigFileTests : ConfiguredTests
     [Fact]
     public void Apply_Flags_OverrideKeysAndSingleNamesOfMaps()
     {
-        string file = Folder.Write("s.yaml", "job: j.yaml\nport: 1\nhttp-port: 2\nresume: true\ninsecure: true\nset: {rounds: 3, epsilon: 1}");
+        string file = Folder.Write(
+            "s.yaml",
+            "job: j.yaml\nport: 1\nhttp-port: 2\nresume: true\ninsecure: true\nset: {rounds: 3, epsilon: 1}"
+        );
 
         var parsed = Parse("server", "--config", file, "--port", "9", "--insecure", "false", "--set", "rounds=4");
 
@@ -73,8 +76,17 @@ public sealed class ConfigFileTests : ConfiguredTests
     public async Task Invoke_WrongFileOrProfile_SaysTheTablesWords()
     {
         await RefusesAsync("{file}:{line}: {key} needs {form}.", "node", "--config", Folder.Write("n.yaml", "stay: 1"));
-        await RefusesAsync("'{name}' cannot name a profile. Begin with a letter or digit, then also use . _ - or @.", "status", "--profile=../x");
-        await RefusesAsync("There is no profile {name} ({file}). See `demofl profile list`, or give --profile none.", "profile", "use", "x");
+        await RefusesAsync(
+            "'{name}' cannot name a profile. Begin with a letter or digit, then also use . _ - or @.",
+            "status",
+            "--profile=../x"
+        );
+        await RefusesAsync(
+            "There is no profile {name} ({file}). See `demofl profile list`, or give --profile none.",
+            "profile",
+            "use",
+            "x"
+        );
         Profiles.Write(Profiles.PathOf("x"), "token-file: t");
         await RefusesAsync("The profile {file} names no server. Add 'server: URL'.", "job", "list", "--profile", "x");
     }
@@ -97,7 +109,10 @@ public sealed class ConfigFileTests : ConfiguredTests
 
         var parsed = Parse(line.Split(' '));
 
-        Assert.Equal(expected, $"{parsed.GetValue<Uri[]>("--server")?.FirstOrDefault()?.Host} {parsed.GetValue<FileInfo>("--token-file")?.Name}");
+        Assert.Equal(
+            expected,
+            $"{parsed.GetValue<Uri[]>("--server")?.FirstOrDefault()?.Host} {parsed.GetValue<FileInfo>("--token-file")?.Name}"
+        );
     }
 
     [Fact]

@@ -10,11 +10,17 @@ public sealed class KitTests : ConfiguredTests
     private const string OtherKeys =
         "This kit was not made for the keys of '{name}' in {folder}. "
         + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request.";
-    private const string NoSuccessor = "This kit cannot replace the one installed in {folder}. {reason} Ask the organiser for the newest kit.";
+    private const string NoSuccessor =
+        "This kit cannot replace the one installed in {folder}. {reason} Ask the organiser for the newest kit.";
 
     private static readonly (string Kind, string Name)[] Everyone =
     [
-        ("server", "s1"), ("server", "s2"), ("server", "s3"), ("site", "north"), ("site", "east"), ("person", "ada"),
+        ("server", "s1"),
+        ("server", "s2"),
+        ("server", "s3"),
+        ("site", "north"),
+        ("site", "east"),
+        ("person", "ada"),
     ];
 
     private string Federation => Folder["federation.yaml"];
@@ -74,7 +80,11 @@ public sealed class KitTests : ConfiguredTests
 
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync("kit", "issue", Federation);
 
-        ErrorTable.AssertSays("No server has the new roster, so it is not in force. Run this again when a server is up. {reason}", exitCode, error);
+        ErrorTable.AssertSays(
+            "No server has the new roster, so it is not in force. Run this again when a server is up. {reason}",
+            exitCode,
+            error
+        );
     }
 
     [Fact]
@@ -110,8 +120,12 @@ public sealed class KitTests : ConfiguredTests
         string otherBytes = $"{JsonNode.Parse(File.ReadAllText(Folder["kits", "s1.kit"]))!["certificate"]}";
         string[] changed =
         [
-            first[..^20], "null", first.Replace("\"north\"", "\"../north\""), first.Replace("\"north\"", "\"east\""),
-            first.Replace($"{JsonNode.Parse(first)!["authority"]}", otherBytes), first.Replace("node east", "node west"),
+            first[..^20],
+            "null",
+            first.Replace("\"north\"", "\"../north\""),
+            first.Replace("\"north\"", "\"east\""),
+            first.Replace($"{JsonNode.Parse(first)!["authority"]}", otherBytes),
+            first.Replace("node east", "node west"),
         ];
         foreach (string text in changed)
         {
@@ -159,10 +173,15 @@ public sealed class KitTests : ConfiguredTests
             ("host: c", "host: c, port: 65536", Unusable),
             ("east", "west", "There is no {kind} {file}. Put the file there, or correct the name."),
             (
-                "east]\npeople:\n  ada", "ada]\npeople:\n  east",
+                "east]\npeople:\n  ada",
+                "ada]\npeople:\n  east",
                 "{file} is the request of the {kind} '{name}', and the file lists the {kind} '{name}'. Correct the file, or ask for another request."
             ),
-            (Cluster, "s4: {host: d}", "This change would replace every server at once, and lose their jobs. Replace one server at a time."),
+            (
+                Cluster,
+                "s4: {host: d}",
+                "This change would replace every server at once, and lose their jobs. Replace one server at a time."
+            ),
         ];
         await RequestAsync("server", "s4");
         foreach (var (old, text, message) in cases)
@@ -187,9 +206,13 @@ public sealed class KitTests : ConfiguredTests
 
         string[] unit = File.ReadAllLines(Folder["a \"b\" 5%$", "demofl-north.service"]);
         string start = Assert.Single(unit, line => line.StartsWith("ExecStart=", StringComparison.Ordinal));
-        Assert.EndsWith($"""
+        Assert.EndsWith(
+            $"""
             "node" "--config" "{Folder.Path}/a \"b\" 5%%$$/node.yaml"
-            """, start, StringComparison.Ordinal);
+            """,
+            start,
+            StringComparison.Ordinal
+        );
         Assert.Contains("ProtectSystem=strict", unit);
     }
 
@@ -217,7 +240,10 @@ public sealed class KitTests : ConfiguredTests
         {
             var (exitCode, output, _) = await ConsoleRun.InvokeAsync("doctor", "--config", Folder["north", "node.yaml"], "--json");
             Assert.Equal(ExitCode.Failed, exitCode);
-            return [.. JsonNode.Parse(output)!["findings"]!.AsArray().Where(f => $"{f!["verdict"]}" == "fail").Select(f => $"{f!["name"]}")];
+            return
+            [
+                .. JsonNode.Parse(output)!["findings"]!.AsArray().Where(f => $"{f!["verdict"]}" == "fail").Select(f => $"{f!["name"]}"),
+            ];
         }
     }
 
@@ -226,7 +252,11 @@ public sealed class KitTests : ConfiguredTests
     [InlineData(-60, "warn  clock     60 s behind")]
     [InlineData(300, "fail  clock     300 s ahead")]
     public void Clock_Skew_WarnsThenFails(int seconds, string expected) =>
-        Assert.StartsWith(expected, $"{Lab.Doctor.ServerChecks.Clock(new("https://a"), TimeSpan.FromSeconds(seconds))}", StringComparison.Ordinal);
+        Assert.StartsWith(
+            expected,
+            $"{Lab.Doctor.ServerChecks.Clock(new("https://a"), TimeSpan.FromSeconds(seconds))}",
+            StringComparison.Ordinal
+        );
 
     private async Task<JsonObject> FoundAsync(string servers = "s1: {host: localhost, port: 1}")
     {
@@ -248,5 +278,6 @@ public sealed class KitTests : ConfiguredTests
 
     private Task<JsonObject> IssueAsync() => RunAsync("kit", "issue", Federation, "--no-publish");
 
-    private Task<JsonObject> InstallAsync(string name) => RunAsync("kit", "install", Folder["kits", $"{name}.kit"], "--folder", Folder[name]);
+    private Task<JsonObject> InstallAsync(string name) =>
+        RunAsync("kit", "install", Folder["kits", $"{name}.kit"], "--folder", Folder[name]);
 }

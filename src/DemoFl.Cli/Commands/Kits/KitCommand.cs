@@ -108,7 +108,8 @@ internal static class KitCommand
                 done.Kind switch
                 {
                     ParticipantKind.Server => "Start with: demofl server --config server.yaml",
-                    ParticipantKind.Site => "Name your data in node.yaml, review policy.yaml, and start with: demofl node --config node.yaml",
+                    ParticipantKind.Site =>
+                        "Name your data in node.yaml, review policy.yaml, and start with: demofl node --config node.yaml",
                     _ => $"Try: demofl job list{(Profiles.Default == profile ? "" : $" --profile {profile}")}",
                 }
             );

@@ -10,8 +10,14 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl kit issue</c>: the organiser's one command.</summary>
 internal static class KitIssue
 {
-    private static readonly Argument<string> Federation = new("FILE") { Description = "The federation file, with each NAME.request beside it." };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show the changes and the requests' fingerprints." };
+    private static readonly Argument<string> Federation = new("FILE")
+    {
+        Description = "The federation file, with each NAME.request beside it.",
+    };
+    private static readonly Option<bool> DryRun = new("--dry-run")
+    {
+        Description = "Only show the changes and the requests' fingerprints.",
+    };
     private static readonly Option<bool> NoPublish = new("--no-publish")
     {
         Description = "Contact no server. Send organiser/roster.txt later with `demofl roster publish`.",
@@ -123,7 +129,12 @@ internal static class KitIssue
             ["fingerprint"] = member.Fingerprint,
         });
         string? fingerprint = roster is null ? null : KitFormat.Fingerprint(roster.Organiser.Span);
-        var facts = new JsonObject { ["version"] = roster?.Version, ["organiser"] = fingerprint, ["members"] = new JsonArray([.. members]) };
+        var facts = new JsonObject
+        {
+            ["version"] = roster?.Version,
+            ["organiser"] = fingerprint,
+            ["members"] = new JsonArray([.. members]),
+        };
         Facts.Write(parsed, Json, facts, output =>
         {
             var table = new TextTable("kind", "name", "change", "fingerprint of the request");

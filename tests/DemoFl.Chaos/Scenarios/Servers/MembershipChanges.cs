@@ -22,14 +22,18 @@ internal sealed class MembershipChanges : IScenario
     public async Task<IReadOnlyList<ChaosResult>> RunAsync(Workshop workshop, CancellationToken cancellation)
     {
         await using var group = new ProcessConsortium(workshop, ServerFaults.Plan with { Nodes = 5 });
-        string[] servers = ["s1", "s2", "s3"], sites = [.. group.Nodes];
+        string[] servers = ["s1", "s2", "s3"],
+            sites = [.. group.Nodes];
         var audit = new ClusterAudit(group.Plan.Dimension, sites, [.. servers, "s4"]);
         var asked = new ConcurrentDictionary<string, int>();
         await group.FoundAsync(servers, sites[..4], cancellation);
         group.Trainer.Pace = TimeSpan.FromMilliseconds(100);
         group.Trainer.Asked += (site, _) => asked.AddOrUpdate(site, 1, (_, calls) => calls + 1);
         await group.Events.WaitAsync(0, e => e.Kind == "follows", "a server coordinates", cancellation);
-        await group.RunAsync(cancellation, ["job", "submit", .. FederationCommand.SettingsOf(group), "--set=parties=4", "--set=processes=4"]);
+        await group.RunAsync(
+            cancellation,
+            ["job", "submit", .. FederationCommand.SettingsOf(group), "--set=parties=4", "--set=processes=4"]
+        );
         await RoundsAsync("set up", parties: 4);
 
         await group.ChangeAsync(servers, sites, cancellation);
@@ -83,7 +87,12 @@ internal sealed class MembershipChanges : IScenario
                 cancellation
             );
             workshop.Tell($"  {change}: round {first.Round} of {parties} sites after {Seconds.Of(Stopwatch.GetElapsedTime(began))}");
-            await group.Events.WaitAsync(first.Index, e => IsCommit(e) && e.Round >= first.Round + RoundsToWatch, "the job continues", cancellation);
+            await group.Events.WaitAsync(
+                first.Index,
+                e => IsCommit(e) && e.Round >= first.Round + RoundsToWatch,
+                "the job continues",
+                cancellation
+            );
             audit.Look(group.JobFolderOf);
         }
     }
