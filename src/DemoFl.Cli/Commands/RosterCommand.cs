@@ -83,7 +83,13 @@ internal static class RosterCommand
             }
         });
 
-        ServerConnection Connect(Uri url) => new(url, tlsAuthority: null) { Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)! };
+        ServerConnection Connect(Uri url) =>
+            new(url, tlsAuthority: null)
+            {
+                Authorities = authority,
+                Own = own,
+                Proxy = parsed.GetValue(Proxy)!,
+            };
     }
 
     private static async Task<CliException?> FailureAsync(SignedRoster roster, ServerConnection server, CancellationToken cancellation)

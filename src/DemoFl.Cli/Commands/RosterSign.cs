@@ -24,14 +24,15 @@ internal static class RosterSign
     private static readonly Option<string[]> Address = new("--address")
     {
         Description = "A server's URL for nodes and, in a cluster, for the other servers (repeatable).",
-        HelpName = "NAME=URL[,PEER-URL]",
+        HelpName = "NAME=URL[,URL]",
         DefaultValueFactory = _ => [],
     };
     private static readonly Option<bool> Json = Facts.JsonOption();
 
     public static Command Create()
     {
-        const string About = "Sign a plain roster as the next version. Keys that it no longer lists are revoked; addresses and people are kept.";
+        const string About =
+            "Sign a plain roster as the next version. Keys that it no longer lists are revoked; addresses and people are kept.";
         var command = new Command("sign", About) { Members, Federation, Key, Out, Address, Json };
         command.SetRefusingAction((parsed, _) => Run(parsed));
         return command;
@@ -58,7 +59,9 @@ internal static class RosterSign
             ["entries"] = RosterFacts.Json(members),
             ["revoked"] = revoked,
         };
-        Facts.Write(parsed, Json, facts, output => output.WriteLine($"{path}: {signed}; keys: {members.Entries.Count} listed, {revoked} revoked."));
+        Facts.Write(parsed, Json, facts, output =>
+            output.WriteLine($"{path}: {signed}; keys: {members.Entries.Count} listed, {revoked} revoked.")
+        );
     }
 
     private static SignedRoster Sign(RosterContent content, IdentityKey key, SignedRoster? previous)

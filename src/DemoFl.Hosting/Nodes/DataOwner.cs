@@ -111,7 +111,8 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
         }
     }
 
-    private OwnerFolder FolderOf(string name) => _folders.GetValueOrDefault(name) ?? (_folders[name] = Opened(OwnerFolder.Take(State, name)));
+    private OwnerFolder FolderOf(string name) =>
+        _folders.GetValueOrDefault(name) ?? (_folders[name] = Opened(OwnerFolder.Take(State, name)));
 
     /// <summary>Resolves a path, and keeps a newly added <c>--state</c> from resetting counts and budgets.</summary>
     private string InState(string relative)

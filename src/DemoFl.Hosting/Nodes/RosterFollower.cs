@@ -6,7 +6,7 @@ namespace DemoFl.Hosting.Nodes;
 /// <summary>Acts on each new version of a node's signed roster: tells the owner, and asks for approval if it adds members.</summary>
 internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<string> tell)
 {
-    public const string Kind = "roster";
+    private const string Kind = "roster";
 
     private readonly RosterStore _newest = trust.Store!;
     private SignedRoster _told = trust.Store!.Current;

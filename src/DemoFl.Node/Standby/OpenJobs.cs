@@ -26,6 +26,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             _jobs.TryGetValue(offer.Run, out var known)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
             && known.Offer.Terms.Plan == offer.Terms.Plan
+            && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
                 ? known.Data
                 : owner.Open(offer);
 

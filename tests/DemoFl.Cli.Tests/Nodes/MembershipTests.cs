@@ -114,7 +114,7 @@ public sealed class MembershipTests : FolderTests
     {
         var first = Sign(null, Founders);
         await using var federation = await StartAsync(first, forNodes: null);
-        var trust = new RosterTrust(new RosterStore(first)) { Approved = new RosterStore(first) };
+        var trust = new RosterTrust(new RosterStore(first)) { Approved = new RosterStore(first, Folder["state", "rosters", "approved"]) };
         Start(federation, "alice", trust);
 
         _trusts["hub"].Store!.Offer(Sign(first, "hub", "alice", "bob", "dave"));

@@ -142,7 +142,10 @@ internal static class ApproveCommand
             let place = new DisclosureLogPlace(log.Beside, state)
             from request in ListedRequest.In(log.Table, File.Exists(place.InState) ? place.InUse() : place.Beside)
             select request;
-        var ofRosters = table is null && node is null ? ListedRequest.In(Path.Combine(state, "rosters"), RosterFollower.RequestsIn(state)) : [];
+        var ofRosters =
+            table is null && node is null
+                ? ListedRequest.In(Path.Combine(state, Identity.RosterStore.FolderName), RosterFollower.RequestsIn(state))
+                : [];
         return (table is null ? ApprovalStore.In(state, node) : []).SelectMany(ListedRequest.In).Concat(ofDatasets).Concat(ofRosters);
     }
 }
