@@ -44,7 +44,10 @@ internal static class HealthCommand
         using var own = Tls.Files(parsed)?.LoadChain();
         var probes = Array.ConvertAll(parsed.GetValue(Servers)!, async server =>
         {
-            using var connection = new ServerConnection(server, null) { Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)! };
+            using var connection = new ServerConnection(server, null)
+            {
+                Authorities = authority, Own = own, Proxy = parsed.GetValue(Proxy)!,
+            };
             return await ServerContact.IsServingAsync(connection, server, parsed.GetValue(Service)!, cancellation);
         });
         try

@@ -34,7 +34,7 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
-    /// <summary>The words that start this program. Under `dotnet demofl.dll` the process is dotnet, and the program its first argument.</summary>
+    /// <summary>The words that start this program. Under `dotnet demofl.dll` the process is dotnet.</summary>
     public static string[] Program => Path.GetFileNameWithoutExtension(Environment.ProcessPath!) == "dotnet"
         ? [Environment.ProcessPath!, Path.Combine(AppContext.BaseDirectory, "demofl.dll")]
         : [Environment.ProcessPath!];

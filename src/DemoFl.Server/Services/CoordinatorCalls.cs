@@ -9,7 +9,8 @@ namespace DemoFl.Relay.Services;
 
 /// <summary>Routes calls to the run coordinated here. A follower still answers status requests.</summary>
 [BindServiceMethod(typeof(CoordinatorCalls), nameof(Bind))]
-internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy, ServerMembers members) : V1.Coordinator.CoordinatorBase
+internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy, ServerMembers members, ServerSettings settings)
+    : V1.Coordinator.CoordinatorBase
 {
     private CoordinatorService Run => current.Require().Coordinator;
 
@@ -58,6 +59,9 @@ internal sealed class CoordinatorCalls(CurrentRun current, StandByService standB
 
         var status = current.Status.Clone();
         status.RosterVersion = members.Version;
+        string? coordinator = status.Servers.FirstOrDefault(server => server.Coordinates)?.Name;
+        var listed = settings.Rosters?.Current.Content.Servers.FirstOrDefault(server => server.Name == coordinator);
+        status.CoordinatorUrl = listed?.Url.OriginalString ?? "";
         status.Nodes.Add(current.Nodes);
         status.Waiting.Add(current.Jobs?.Stalled ?? []);
         return Task.FromResult(status);

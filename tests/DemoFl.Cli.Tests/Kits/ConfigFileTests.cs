@@ -130,6 +130,18 @@ public sealed class ConfigFileTests : ConfiguredTests
     }
 
     [Theory]
+    [InlineData("https://a https://b", "https://c", "https://c")]
+    [InlineData("https://a https://b", "https://b", null)]
+    [InlineData("https://a https://b", "http://c", null)]
+    [InlineData("https://a", "https://c", null)]
+    public void NewCoordinator_NamedByAFollower_IsUsedOnlyOverTlsInACluster(string servers, string named, string? expected)
+    {
+        var status = new V1.FederationStatus { Servers = { new V1.ServerStanding { Self = true } }, CoordinatorUrl = named };
+
+        Assert.Equal(expected, OperatorOptions.NewCoordinator([.. servers.Split(' ').Select(s => new Uri(s))], status)?.OriginalString);
+    }
+
+    [Theory]
     [InlineData("server")]
     [InlineData("node")]
     [InlineData("institution")]

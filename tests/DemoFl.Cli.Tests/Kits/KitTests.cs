@@ -175,7 +175,8 @@ public sealed class KitTests : ConfiguredTests
             (
                 "east]\npeople:\n  ada",
                 "ada]\npeople:\n  east",
-                "{file} is the request of the {kind} '{name}', and the file lists the {kind} '{name}'. Correct the file, or ask for another request."
+                "{file} is the request of the {kind} '{name}', and the file lists the {kind} '{name}'. "
+                    + "Correct the file, or ask for another request."
             ),
             (
                 Cluster,

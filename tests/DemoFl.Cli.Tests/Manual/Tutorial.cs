@@ -27,7 +27,7 @@ internal sealed partial class Tutorial(string page)
     public string Quote(string part) =>
         Assert.Single(_blocks, block => block.Language == "text" && block.Text.Contains(part, StringComparison.Ordinal)).Text.TrimEnd();
 
-    /// <summary>Runs the page on free ports, in place of 7070 to 7079, and returns its standard output. Every command must succeed.</summary>
+    /// <summary>Runs the page with free ports for 7070 to 7079, and returns its output. Every command must succeed.</summary>
     public async Task<string> RunAsync(TemporaryFolder folder)
     {
         using var ports = new ReservedPorts(10);

@@ -88,8 +88,25 @@ internal sealed class OperatorOptions
     /// <exception cref="CliException">None answers; the message is about the first that was named.</exception>
     public async Task<(Uri Server, FederationStatus Status)> StatusAsync(ParseResult parsed, CancellationToken cancellation)
     {
+        var servers = parsed.GetValue(_servers)!;
+        var answer = await StatusAsync(parsed, servers, cancellation);
+        return parsed.GetValue(_token) is not null && NewCoordinator(servers, answer.Status) is { } added
+            ? await StatusAsync(parsed, [.. servers, added], cancellation)
+            : answer;
+    }
+
+    /// <summary>
+    /// A coordinator that joined the cluster after this list of its servers was written. Following it exposes nothing: the server that
+    /// names it has seen the token already, and the same CA must certify it. The caller must not follow with the implicit local token.
+    /// </summary>
+    public static Uri? NewCoordinator(Uri[] servers, FederationStatus status) =>
+        servers.Length > 1 && !IsCoordinators(status) && Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url)
+            && url.Scheme == Uri.UriSchemeHttps && !servers.Contains(url) ? url : null;
+
+    private async Task<(Uri Server, FederationStatus Status)> StatusAsync(ParseResult parsed, Uri[] servers, CancellationToken cancellation)
+    {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var calls = parsed.GetValue(_servers)!.Select(server => CallAsync(
+        var calls = servers.Select(server => CallAsync(
             parsed, server, async (invoker, options) => (server, await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience))),
             enough.Token)).ToArray();
         (Uri Server, FederationStatus Status)? first = null;

@@ -45,7 +45,7 @@ internal sealed class MembershipChanges : IScenario
         await RoundsAsync($"removed {removed}", parties: 4);
         int callsAtRemoval = asked[removed];
 
-        string replaced = group.Events.All.Last(e => e.Kind == "follows").Text("coordinator");
+        string replaced = Coordinator();
         servers = [.. servers.Except([replaced]), "s4"];
         await group.ChangeAsync(servers, sites, cancellation);
         int exitCode = await group.Of(replaced).Completion.WaitAsync(workshop.Patience, cancellation);
@@ -58,12 +58,16 @@ internal sealed class MembershipChanges : IScenario
         await RoundsAsync("restarted the servers", parties: 4);
 
         // The new server must be a full member: without it, the one that remains has no majority.
-        await group.KillAsync(servers[0]);
-        await RoundsAsync($"killed {servers[0]}", parties: 4);
+        string killed = Coordinator() == "s4" ? servers[0] : Coordinator();
+        await group.KillAsync(killed);
+        await RoundsAsync($"killed {killed}", parties: 4);
+
+        // The analyst's profile does not list the new server, which may coordinate now.
         await group.RunAsync(cancellation, "job", "list");
+        workshop.Tell($"  listed the jobs while {Coordinator()} coordinates");
 
         var refused = group.Of(removed);
-        await group.KillAsync([.. servers[1..], removed]);
+        await group.KillAsync([.. servers.Except([killed]), removed]);
         audit.Look(group.JobFolderOf);
         audit.Compare(group.Events.All);
         var commits = group.Events.All.Where(IsCommit).ToArray();
@@ -76,6 +80,8 @@ internal sealed class MembershipChanges : IScenario
         group.Succeeded(findings.AllHold);
         var longest = commits.Zip(commits.Skip(1), (one, next) => Stopwatch.GetElapsedTime(one.At, next.At)).Max();
         return [new ChaosResult("membership", "all", "all", findings.ToString(), findings.AllHold, longest)];
+
+        string Coordinator() => group.Events.All.Last(e => e.Kind == "follows").Text("coordinator");
 
         async Task RoundsAsync(string change, int parties)
         {
