@@ -50,7 +50,11 @@ public sealed class SignedRosterTests : FolderTests
 
         Assert.Contains("not newer than version 2", store.Offer(First.Text), StringComparison.Ordinal);
         Assert.Contains("not newer than version 2", store.Offer(Sign(First, "alice", "bob", "hub")), StringComparison.Ordinal);
-        Assert.Contains("not signed by the organiser", store.Offer(SignedRoster.Sign(First.Content, forger).Text), StringComparison.Ordinal);
+        Assert.Contains(
+            "not signed by the organiser",
+            store.Offer(SignedRoster.Sign(First.Content, forger).Text),
+            StringComparison.Ordinal
+        );
         Assert.Contains("for the federation 'other'", store.Offer(other), StringComparison.Ordinal);
         Assert.Null(store.Offer(Second.Text));
         Assert.Same(Second, store.Current);
@@ -95,7 +99,9 @@ public sealed class SignedRosterTests : FolderTests
     private static string[] Trusted(RosterTrust trust, Func<RosterEntry, ReadOnlyMemory<byte>> certificate) =>
         [
             .. Entries
-                .Values.Where(e => trust.Judge(new IdentityClaim(e.Name, e.PublicKey, certificate(e)), DateTimeOffset.UtcNow) is TrustDecision.Trusted)
+                .Values.Where(e =>
+                    trust.Judge(new IdentityClaim(e.Name, e.PublicKey, certificate(e)), DateTimeOffset.UtcNow) is TrustDecision.Trusted
+                )
                 .Select(e => e.Name),
         ];
 

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;

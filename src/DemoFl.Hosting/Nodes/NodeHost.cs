@@ -87,7 +87,10 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         var connections = directory.Current is [_, ..] known
             ? known
             : throw new CliException("The node knows no server. Give --server, or a signed --roster that has the servers' addresses.");
-        var group = connections.Length > 1 || Trust is RosterTrust { Store: not null } ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>()) : null;
+        var group =
+            connections.Length > 1 || Trust is RosterTrust { Store: not null }
+                ? new ServerGroup(connections, logging.CreateLogger<ServerGroup>())
+                : null;
         var incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16)));
         using var datasets = new DatasetCatalog(Data, Owner, [.. Enumerable.Range(0, Count).Select(NameOf)])
         {

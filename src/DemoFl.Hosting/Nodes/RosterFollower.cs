@@ -23,7 +23,11 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         var roster = _newest.Current;
         if (roster != _told)
         {
-            string[] changes = [.. Additions(_told, roster).Select(a => $"adds {a}"), .. Removals(_told, roster).Select(r => $"removes {r}")];
+            string[] changes =
+            [
+                .. Additions(_told, roster).Select(a => $"adds {a}"),
+                .. Removals(_told, roster).Select(r => $"removes {r}"),
+            ];
             tell($"Received {roster}{(changes is [] ? "" : $": it {string.Join(", ", changes)}")}.");
             _told = roster;
         }
@@ -49,7 +53,9 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         after
             .Content.Members.Entries.Except(before.Content.Members.Entries)
             .Select(Describe)
-            .Concat(after.Content.Servers.ExceptBy(before.Content.Servers.Select(s => s.Url), s => s.Url).Select(s => $"the address {s.Url}"));
+            .Concat(
+                after.Content.Servers.ExceptBy(before.Content.Servers.Select(s => s.Url), s => s.Url).Select(s => $"the address {s.Url}")
+            );
 
     private static IEnumerable<string> Removals(SignedRoster before, SignedRoster after) =>
         before.Content.Members.Entries.Except(after.Content.Members.Entries).Select(Describe);
@@ -76,7 +82,9 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
 
     private void Announce(OwnerRequest request)
     {
-        tell($"The new members of {request.Title} wait for your approval. Review it with `demofl approve {request.Id} --show --state {owner.State}`.");
+        tell(
+            $"The new members of {request.Title} wait for your approval. Review it with `demofl approve {request.Id} --show --state {owner.State}`."
+        );
         owner.Notifier?.Call(request.Id, Kind, request.Title, request.Author, table: null);
     }
 }

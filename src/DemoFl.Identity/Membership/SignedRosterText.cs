@@ -11,7 +11,8 @@ internal static partial class SignedRosterText
     public const string SignatureMark = "#: signature ";
 
     /// <summary>Whether a text has any line of a signed roster, so that the remains of one are not taken for a plain roster.</summary>
-    public static bool IsSigned(string text) => Mark().IsMatch(text) || (text.Length > 1 && Header.StartsWith(text, StringComparison.Ordinal));
+    public static bool IsSigned(string text) =>
+        Mark().IsMatch(text) || (text.Length > 1 && Header.StartsWith(text, StringComparison.Ordinal));
 
     /// <summary>The canonical text that is signed.</summary>
     public static string Format(RosterContent content, long version, ReadOnlySpan<byte> organiser)

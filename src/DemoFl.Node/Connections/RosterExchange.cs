@@ -83,7 +83,9 @@ internal sealed class RosterExchange(NodeOptions options)
 
         if ((signed?.Content.Members ?? roster).Entries.Any(e => e.IsServer))
         {
-            throw new NodeRefusedException($"The server '{server.Name}' signs with a key that the roster does not list. Wrong server, or an old roster.");
+            throw new NodeRefusedException(
+                $"The server '{server.Name}' signs with a key that the roster does not list. Wrong server, or an old roster."
+            );
         }
     }
 }

@@ -20,7 +20,12 @@ internal sealed class PeerVerdicts(ITrustPolicy trust) : ITrustPolicy
     public TrustDecision Judge(IdentityClaim claim, DateTimeOffset now)
     {
         var decision = trust.Judge(claim, now);
-        if (decision is TrustDecision.Refused && trust is RosterTrust && NodeName.IsValid(claim.Name) && _strangers.Count < RosterMessages.MaxStrangers)
+        if (
+            decision is TrustDecision.Refused
+            && trust is RosterTrust
+            && NodeName.IsValid(claim.Name)
+            && _strangers.Count < RosterMessages.MaxStrangers
+        )
         {
             _strangers[claim.Name] = claim;
             _hasStrangers = true;

@@ -49,7 +49,9 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             while (true)
             {
                 var change = options.Servers?.Change;
-                foreach (var server in Servers.Where(server => links.GetValueOrDefault(server) is null or { IsCompletedSuccessfully: true }))
+                foreach (
+                    var server in Servers.Where(server => links.GetValueOrDefault(server) is null or { IsCompletedSuccessfully: true })
+                )
                 {
                     links[server] = KeepAsync(server, stop);
                 }
@@ -146,7 +148,11 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             }
 
             using var kept = new KeptStream<NodeFrame>(bound.KeepAlives(TimeProvider.System), call.RequestStream, Count, ended.Token);
-            Task[] both = [ListenAsync(call.ResponseStream, roster, identity, ended.Token), KeepReportingAsync(kept, datasets, first, ended.Token)];
+            Task[] both =
+            [
+                ListenAsync(call.ResponseStream, roster, identity, ended.Token),
+                KeepReportingAsync(kept, datasets, first, ended.Token),
+            ];
             var finished = await Task.WhenAny(both);
             await ended.CancelAsync();
             await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -183,7 +189,12 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     {
         var frame = new NodeFrame
         {
-            Report = new NodeReport { Datasets = { datasets }, Holds = { holds.ToWire() }, Roster = RosterExchange.StandingOf(options.Trust) },
+            Report = new NodeReport
+            {
+                Datasets = { datasets },
+                Holds = { holds.ToWire() },
+                Roster = RosterExchange.StandingOf(options.Trust),
+            },
         };
         if (!frame.Report.Equals(sent))
         {
@@ -194,7 +205,12 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         return frame.Report;
     }
 
-    private async Task ListenAsync(IAsyncStreamReader<ServerFrame> frames, RosterExchange roster, Credentials server, CancellationToken stop)
+    private async Task ListenAsync(
+        IAsyncStreamReader<ServerFrame> frames,
+        RosterExchange roster,
+        Credentials server,
+        CancellationToken stop
+    )
     {
         int connection = Interlocked.Increment(ref _connections);
         try

@@ -12,7 +12,8 @@ internal sealed class RosterService(ServerSettings settings) : Rosters.RostersBa
     private const string Unsigned = "This server has no signed roster. Restart it with --roster and the signed file.";
 
     /// <summary>Called by the gRPC host, which finds it by its signature.</summary>
-    public static void Bind(ServiceBinderBase binder, Rosters.RostersBase? service) => Rosters.BindService(new GuardedBinder(binder), service);
+    public static void Bind(ServiceBinderBase binder, Rosters.RostersBase? service) =>
+        Rosters.BindService(new GuardedBinder(binder), service);
 
     public override Task<RosterReceipt> Publish(RosterPublication request, ServerCallContext context)
     {

@@ -103,7 +103,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     {
         var status = run.Loop.Status;
         var doubts = OnlineNodes.RosterDoubts(run).ToDictionary(doubt => doubt.Key, doubt => RosterMessages.Words(doubt.Value));
-        bool lacksKeys = status.Phase is nameof(CoordinatorPhase.Electing) or nameof(CoordinatorPhase.Keying)
+        bool lacksKeys =
+            status.Phase is nameof(CoordinatorPhase.Electing) or nameof(CoordinatorPhase.Keying)
             && _elections >= (doubts.Count > 0 ? 2 : FutileElections);
         if (!lacksKeys && status.Phase is not (nameof(CoordinatorPhase.Gathering) or nameof(CoordinatorPhase.Awaiting)))
         {
@@ -138,9 +139,15 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         // A resumed run starts by itself when its wait for the previous parties ends.
         bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
-        string lack = lacksKeys ? $"the nodes cannot agree on keys{(doubts.Count > 0 ? "" : "; their rosters may differ")}" : Lack(present.Count);
+        string lack = lacksKeys
+            ? $"the nodes cannot agree on keys{(doubts.Count > 0 ? "" : "; their rosters may differ")}"
+            : Lack(present.Count);
         string waiting = lack + Clauses(doubts) + Clauses(absent.ToDictionary(name => name, ReasonOf));
-        Waits = [.. absent.Select(name => new JobWait(name, CauseOf(name))), .. doubts.Keys.Select(name => new JobWait(name, JobWait.Roster))];
+        Waits =
+        [
+            .. absent.Select(name => new JobWait(name, CauseOf(name))),
+            .. doubts.Keys.Select(name => new JobWait(name, JobWait.Roster)),
+        ];
         if (isRegrouping)
         {
             // This wait ends by itself, so the job neither yields nor fails for it.

@@ -69,7 +69,12 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
                         node.Name,
                         node.Datasets,
                         node.InRun,
-                        [.. node.Holds.Select(h => $"job {h.Job}: {h.Reason}").Append(Wire.RosterMessages.Words(node.Roster)).Where(t => t != "")]
+                        [
+                            .. node
+                                .Holds.Select(h => $"job {h.Job}: {h.Reason}")
+                                .Append(Wire.RosterMessages.Words(node.Roster))
+                                .Where(t => t != ""),
+                        ]
                     )),
             ]
         );

@@ -16,7 +16,9 @@ internal static class OnlineNodes
         var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
         var known = current.Presence.All;
         var doubts = RosterDoubts(current.Run);
-        var others = (store is null ? [.. doubts.Keys] : inRun).Except(known.Select(node => node.Name)).Select(name => new OnlineNode { Name = name });
+        var others = (store is null ? [.. doubts.Keys] : inRun)
+            .Except(known.Select(node => node.Name))
+            .Select(name => new OnlineNode { Name = name });
         var (nodes, bytes) = (new List<OnlineNode>(), 0);
         foreach (var node in known.Concat(others).OrderBy(node => node.Name, StringComparer.Ordinal))
         {
@@ -48,7 +50,12 @@ internal static class OnlineNodes
         {
             if (session.Roster is { } told && told.Strangers.Where(present.Contains).ToArray() is [_, ..] strangers)
             {
-                doubts[session.Credentials.Name] = new RosterStanding { Version = told.Version, Waits = told.Waits, Strangers = { strangers } };
+                doubts[session.Credentials.Name] = new RosterStanding
+                {
+                    Version = told.Version,
+                    Waits = told.Waits,
+                    Strangers = { strangers },
+                };
             }
         }
 

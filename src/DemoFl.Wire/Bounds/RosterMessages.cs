@@ -10,7 +10,9 @@ internal static class RosterMessages
 
     /// <exception cref="WireFormatException">The text is longer than any signed roster.</exception>
     public static string Text(string roster) =>
-        roster.Length <= SignedRoster.MaxSize ? roster : throw new WireFormatException($"A roster has at most {SignedRoster.MaxSize} bytes.");
+        roster.Length <= SignedRoster.MaxSize
+            ? roster
+            : throw new WireFormatException($"A roster has at most {SignedRoster.MaxSize} bytes.");
 
     /// <summary>A copy without unknown fields, whose names are safe to print.</summary>
     /// <exception cref="WireFormatException">The report exceeds a bound.</exception>

@@ -30,7 +30,9 @@ public sealed class MembershipTests : FolderTests
         await RosterCommand.Create().RunAsync("publish", Folder["second.txt"], "--server", $"{federation.Address}");
         int before = federation.Current.Run!.Rounds.Committed;
         Start(federation, "dave", Signed("dave", second));
-        await UntilAsync(() => federation.Current.Run.Rounds.Committed > before + 2 && Said("'carol", "was removed from the federation") > 0);
+        await UntilAsync(() =>
+            federation.Current.Run.Rounds.Committed > before + 2 && Said("'carol", "was removed from the federation") > 0
+        );
 
         Assert.Equal(["alice", "bob", "dave"], federation.Current.Run.Sessions.All.Select(s => s.Credentials.Name).Order());
         Assert.All(["hub", "alice", "bob"], name => Assert.Equal(2, new RosterStore(first, Folder[$"{name}-rosters"]).Current.Version));
@@ -45,7 +47,9 @@ public sealed class MembershipTests : FolderTests
         first.Save(Folder["first.txt"]);
         await using var federation = await StartAsync(Sign(first, Founders), forNodes: null);
         string[] line = ["publish", Folder["first.txt"], "--server", $"{federation.Address}"];
-        await RosterCommand.Create().RefusesAsync(line, ExitCode.Refused, "refuses the roster. The roster has version 1, which is not newer");
+        await RosterCommand
+            .Create()
+            .RefusesAsync(line, ExitCode.Refused, "refuses the roster. The roster has version 1, which is not newer");
     }
 
     [Theory]
@@ -188,7 +192,11 @@ public sealed class MembershipTests : FolderTests
     private SignedRoster Sign(SignedRoster? previous, params string[] names)
     {
         var entries = names.Select(name => new RosterEntry(name, KeyOf(name).PublicKey, name.StartsWith("hub", StringComparison.Ordinal)));
-        return SignedRoster.Sign(new RosterContent("cardio", entries.Aggregate(Roster.Empty, (all, e) => all.With(e))), Organiser, previous);
+        return SignedRoster.Sign(
+            new RosterContent("cardio", entries.Aggregate(Roster.Empty, (all, e) => all.With(e))),
+            Organiser,
+            previous
+        );
     }
 
     private RosterTrust Signed(string name, SignedRoster roster) =>

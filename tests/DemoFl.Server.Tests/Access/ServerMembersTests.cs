@@ -55,7 +55,9 @@ public sealed class ServerMembersTests : FolderTests
         service.Rules = Some.Rules(DemoFl.Protocol.Layout.Masked, nodes: 3) with { Election = ElectionMode.Appointed };
         await service.SubmitAsync();
         var alice = await service.JoinAsync("alice");
-        await (isReported ? alice.SayAsync(new NodeFrame { RosterStanding = new() { Strangers = { "carol", "absent" } } }) : Task.CompletedTask);
+        await (
+            isReported ? alice.SayAsync(new NodeFrame { RosterStanding = new() { Strangers = { "carol", "absent" } } }) : Task.CompletedTask
+        );
         await service.JoinAsync("bob");
         await service.JoinAsync("carol");
 
@@ -69,7 +71,8 @@ public sealed class ServerMembersTests : FolderTests
     public async Task MutualTls_CertificateOfARevokedKey_IsRefused()
     {
         var (now, day) = (DateTimeOffset.UtcNow, TimeSpan.FromDays(1));
-        using IdentityKey alice = IdentityKey.Create(), key = IdentityKey.Create();
+        using IdentityKey alice = IdentityKey.Create(),
+            key = IdentityKey.Create();
         using var authority = FederationAuthority.CreateAuthority("x", 9 * day, now);
         using var served = FederationAuthority.IssueServer(authority, [$"{IPAddress.Loopback}"], day, now);
         using var shown = alice.Bind(FederationAuthority.IssueNode(authority, "alice", alice.PublicKey, day, now));
