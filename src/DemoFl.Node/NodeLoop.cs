@@ -178,7 +178,9 @@ internal sealed class NodeLoop : IDisposable
         }
     }
 
-    /// <summary>Tells the server which peers are refused. Keys are agreed once a term, so a peer that is trusted later needs a new session.</summary>
+    /// <summary>
+    /// Tells the server which peers are refused. Keys are agreed once a term, so a peer that is trusted later needs a new session.
+    /// </summary>
     private async Task ReviewStrangersAsync()
     {
         var standing = RosterExchange.StandingOf(_options.Trust) ?? new RosterStanding();

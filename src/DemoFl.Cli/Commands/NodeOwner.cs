@@ -9,7 +9,8 @@ internal static class NodeOwner
 {
     private static readonly Option<FileInfo?> PolicyFile = new("--policy")
     {
-        Description = "Policy file (YAML) that restricts the jobs this node accepts. Reloaded between jobs. See `demofl node policy check`.",
+        Description =
+            "Policy file (YAML) that restricts the jobs this node accepts. Reloaded between jobs. See `demofl node policy check`.",
     };
 
     private static readonly Option<bool> NoLog = new("--no-log")

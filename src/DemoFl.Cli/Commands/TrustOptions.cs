@@ -6,7 +6,10 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Who belongs: a roster, a federation key, or, for trying things out, first use.</summary>
 internal sealed class TrustOptions
 {
-    private readonly Option<FileInfo?> _roster = new("--roster") { Description = "Roster file of allowed keys, plain or signed (see `demofl roster`). Reloaded when it changes." };
+    private readonly Option<FileInfo?> _roster = new("--roster")
+    {
+        Description = "Roster file of allowed keys, plain or signed (see `demofl roster`). Reloaded when it changes.",
+    };
 
     private readonly Option<FileInfo?> _authority = new("--federation-key")
     {
@@ -56,7 +59,8 @@ internal sealed class TrustOptions
 
         var plain = RosterTrust.Follow(path, Console.Error.WriteLine);
         return Directory.Exists(folder()) && Directory.EnumerateFiles(folder(), "*.roster").Any()
-            ? throw new CliException($"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder.")
+            ? throw new CliException(
+                $"{path} is not signed, but {folder()} holds a signed roster. Pass the signed file, or remove that folder.")
             : plain;
     }
 }

@@ -61,7 +61,8 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         before.Content.Members.Entries.Except(after.Content.Members.Entries).Select(Describe);
 
     private static string Describe(RosterEntry entry) =>
-        $"the {(entry.IsServer ? "server" : "node")} {entry.Name} ({Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span), 0, 8)})";
+        $"the {(entry.IsServer ? "server" : "node")} {entry.Name} "
+        + $"({Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span), 0, 8)})";
 
     private bool IsApproved(SignedRoster approved, SignedRoster roster)
     {
@@ -83,7 +84,8 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
     private void Announce(OwnerRequest request)
     {
         tell(
-            $"The new members of {request.Title} wait for your approval. Review it with `demofl approve {request.Id} --show --state {owner.State}`."
+            $"The new members of {request.Title} wait for your approval. "
+                + $"Review it with `demofl approve {request.Id} --show --state {owner.State}`."
         );
         owner.Notifier?.Call(request.Id, Kind, request.Title, request.Author, table: null);
     }

@@ -14,7 +14,9 @@ public sealed class RosterStore
     /// <summary>Starts from the newer of a given roster and the stored one.</summary>
     /// <param name="pinned">Pins the organiser and the federation.</param>
     /// <param name="folder">Stores the newest version; null keeps it in memory only.</param>
-    /// <exception cref="IdentityFileException">Nothing can be stored, or the stored roster is damaged. Ignoring it could undo a removal.</exception>
+    /// <exception cref="IdentityFileException">
+    /// Nothing can be stored, or the stored roster is damaged. Ignoring it could undo a removal.
+    /// </exception>
     public RosterStore(SignedRoster pinned, string? folder = null)
     {
         _path = folder is null ? null : PathIn(folder, pinned);
@@ -26,7 +28,9 @@ public sealed class RosterStore
         }
     }
 
-    /// <summary>Raised after a newer version is stored, in the order of versions, on the offering thread. Handlers must not block.</summary>
+    /// <summary>
+    /// Raised after a newer version is stored, in the order of versions, on the offering thread. Handlers must not block.
+    /// </summary>
     public event Action<SignedRoster>? Changed;
 
     /// <summary>The newest version.</summary>

@@ -48,10 +48,14 @@ public sealed class SignedRoster
     public string Text { get; }
 
     /// <summary>Signs the first version of a roster, or the version after <paramref name="previous"/>.</summary>
-    /// <param name="content">The membership. The revoked keys of <paramref name="previous"/> are added, and the keys that only it lists.</param>
+    /// <param name="content">
+    /// The membership. The revoked keys of <paramref name="previous"/> are added, and the keys that only it lists.
+    /// </param>
     /// <param name="organiser">The organiser's key.</param>
     /// <param name="previous">The latest version, if there is one.</param>
-    /// <exception cref="ArgumentException">The content is invalid or too large, or the result could not succeed <paramref name="previous"/>.</exception>
+    /// <exception cref="ArgumentException">
+    /// The content is invalid or too large, or the result could not succeed <paramref name="previous"/>.
+    /// </exception>
     public static SignedRoster Sign(RosterContent content, IdentityKey organiser, SignedRoster? previous = null)
     {
         var earlier = previous?.Content.Revoked.Concat(previous.Content.Members.Entries.Select(e => e.PublicKey)) ?? [];
@@ -151,7 +155,9 @@ public sealed class SignedRoster
     /// <summary>Whether both are the same version with the same content. Their signatures may differ.</summary>
     public bool IsSameAs(SignedRoster other) => _statement == other._statement;
 
-    /// <summary>The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, and a higher version.</summary>
+    /// <summary>
+    /// The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, and a higher version.
+    /// </summary>
     public string? RefusalOf(SignedRoster next) =>
         Mismatch(next.Organiser.Span, next.Content.Federation)
         ?? (next.Version <= Version ? $"The roster has version {next.Version}, which is not newer than version {Version}." : null);

@@ -60,9 +60,11 @@ public sealed class RosterTrust : ITrustPolicy
         var listed = signed?.Content.Members.Find(claim.Name) ?? signed?.Content.Members.Find(claim.PublicKey.Span);
         return Roster.Find(claim.Name) switch
         {
-            null when signed is null => new TrustDecision.Refused($"'{claimed}' is not in the roster. Add its line to the roster if it belongs."),
+            null when signed is null => new TrustDecision.Refused(
+                $"'{claimed}' is not in the roster. Add its line to the roster if it belongs."),
             null when listed is null && Authority is not null => Authority.Judge(claim, now),
-            null when listed?.Name == claim.Name => new TrustDecision.Refused($"'{claimed}' is new in {signed}, which is not approved here."),
+            null when listed?.Name == claim.Name => new TrustDecision.Refused(
+                $"'{claimed}' is new in {signed}, which is not approved here."),
             null => new TrustDecision.Refused($"'{claimed}' is not in {signed}. Ask the organiser to add it."),
             { IsServer: true } => new TrustDecision.Refused($"The roster lists '{claim.Name}' as a server, not as a node."),
             { } entry when !entry.PublicKey.Span.SequenceEqual(claim.PublicKey.Span) => new TrustDecision.Refused(

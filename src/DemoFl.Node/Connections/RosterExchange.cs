@@ -62,7 +62,9 @@ internal sealed class RosterExchange(NodeOptions options)
         }
     }
 
-    /// <summary>A roster that lists servers decides; otherwise TLS has authenticated the server, and the key holds for this connection.</summary>
+    /// <summary>
+    /// A roster that lists servers decides; otherwise TLS has authenticated the server, and the key holds for this connection.
+    /// </summary>
     /// <exception cref="NodeRefusedException">The roster does not know the server.</exception>
     /// <exception cref="RpcException">The server is removed or not approved yet; another one may take over.</exception>
     public void RequireTrusted(Credentials server)

@@ -215,8 +215,8 @@ internal sealed class ServerSession : IDisposable
     }
 
     private static async Task<(RunId Run, JoinAccepted Accepted)> ProveAsync(
-        NodeOptions options, RosterExchange roster, bool looks, BoundChannel bound, AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control,
-        RunMemories? memories, Action answered, CancellationToken cancellation)
+        NodeOptions options, RosterExchange roster, bool looks, BoundChannel bound,
+        AsyncDuplexStreamingCall<NodeFrame, ServerFrame> control, RunMemories? memories, Action answered, CancellationToken cancellation)
     {
         try
         {

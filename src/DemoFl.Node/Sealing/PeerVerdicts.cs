@@ -4,7 +4,9 @@ using DemoFl.Wire;
 
 namespace DemoFl.Node.Sealing;
 
-/// <summary>Remembers a trust policy's decisions about the peers of one session, to notice when a new roster reverses one. Thread-safe.</summary>
+/// <summary>
+/// Remembers a trust policy's decisions about the peers of one session, to notice when a new roster reverses one. Thread-safe.
+/// </summary>
 internal sealed class PeerVerdicts(ITrustPolicy trust) : ITrustPolicy
 {
     private readonly ConcurrentDictionary<string, IdentityClaim> _strangers = new();

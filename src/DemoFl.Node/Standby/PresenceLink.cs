@@ -24,7 +24,9 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     private readonly ChangeSignal _turn = new();
     private readonly ChangeSignal _lost = new();
 
-    /// <summary>The keys of the servers with an open stream. Two addresses may lead to one server, which keeps one stream per node.</summary>
+    /// <summary>
+    /// The keys of the servers with an open stream. Two addresses may lead to one server, which keeps one stream per node.
+    /// </summary>
     private readonly ConcurrentDictionary<Hash256, bool> _connected = new();
     private volatile Standing? _standing;
     private int _connections;

@@ -43,7 +43,9 @@ internal sealed class RosterWatch : IDisposable
         _trust.Store?.Changed -= OnChanged;
     }
 
-    /// <summary>Applies the current roster to one session. A new session needs it, because the roster may have changed during its join.</summary>
+    /// <summary>
+    /// Applies the current roster to one session. A new session needs it, because the roster may have changed during its join.
+    /// </summary>
     public void Check(Session session)
     {
         var (name, key, certificate) = (session.Credentials.Name, session.Credentials.PublicKey, session.Credentials.Certificate);

@@ -57,7 +57,8 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
             var request = Expect(await requests.MoveNext(deadline.Token), requests, f => f.Join, "a join request");
             var session = Claimed(request);
             byte[] challenge = RandomNumberGenerator.GetBytes(Hash256.Size);
-            var asked = new JoinChallenge { Challenge = ByteString.CopyFrom(challenge), Run = Field.Of(run), RosterVersion = Members?.Version ?? 0 };
+            var asked = new JoinChallenge { Challenge = ByteString.CopyFrom(challenge), Run = Field.Of(run) };
+            asked.RosterVersion = Members?.Version ?? 0;
             await responses.WriteAsync(new ServerFrame { Challenge = asked }, deadline.Token);
             var proof = Expect(await requests.MoveNext(deadline.Token), requests, f => f.Proof, "a proof");
             var statement = new JoinStatement(

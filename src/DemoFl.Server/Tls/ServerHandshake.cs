@@ -55,7 +55,8 @@ internal sealed class ServerHandshake(ServerSettings settings, CertificateWatch 
 
     private string? Complaint(X509Certificate2? shown, X509Chain? chain) =>
         settings.ClientKeys?.TryFind(shown, out _) == false ? "The client's TLS certificate has no key that is listed."
-        : (settings.ClientAuthority?.JudgeClient(shown, chain?.ChainPolicy.ExtraStore ?? [], clock.GetUtcNow()) as TrustDecision.Refused)?.Reason ?? Revocation(shown);
+        : (settings.ClientAuthority?.JudgeClient(shown, chain?.ChainPolicy.ExtraStore ?? [], clock.GetUtcNow()) as TrustDecision.Refused)?.Reason
+            ?? Revocation(shown);
 
     private string? Revocation(X509Certificate2? shown) =>
         shown is not null && settings.Rosters?.Current is { } roster && roster.Revokes(shown.PublicKey.ExportSubjectPublicKeyInfo())

@@ -35,7 +35,8 @@ internal static class ApproveCommand
             "approve",
             """
             List, show, approve, deny or revoke what analysts have asked of your data: jobs, study plans, cohorts, single questions,
-            filters, and a schema's reading of columns; also a roster's new members. The node needs no restart, and its policy still applies.
+            filters, and a schema's reading of columns; also a roster's new members.
+            The node needs no restart, and its policy still applies.
 
             Examples:
               demofl approve

@@ -47,7 +47,8 @@ internal static class KeysRoster
     {
         var exists = File.Exists(path);
         if (exists && published.Length > 0 && SignedRoster.LoadIfSigned(path) is not null)
-            throw new CliException($"'{path}' is signed and cannot be extended. Extend a plain roster, and sign it with `demofl roster sign`.");
+            throw new CliException(
+                $"'{path}' is signed and cannot be extended. Extend a plain roster, and sign it with `demofl roster sign`.");
         var roster = exists ? Roster.Load(path) : Roster.Empty;
         var text = new StringBuilder(exists ? File.ReadAllText(path) : Title);
         if (text is { Length: > 0 } && text[^1] != '\n') text.Append('\n');
