@@ -12,7 +12,7 @@ internal sealed record Violation(ulong Seed, string Promise, string Message)
     public static Violation Parse(string found)
     {
         string[] parts = found.Split(": ", 3);
-        bool named = parts.Length == 3 && parts[1] is [>= 'A' and <= 'Z', >= '0' and <= '9'];
+        bool named = parts.Length == 3 && parts[1] is [>= 'A' and <= 'Z', _, ..] && parts[1][1..].All(char.IsAsciiDigit);
         return new Violation(
             ulong.Parse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture), named ? parts[1] : "", found[(parts[0].Length + ": ".Length)..].Split('\n')[0]);
     }

@@ -3,6 +3,36 @@ namespace DemoFl.Protocol;
 // Becoming the coordinator, and ceasing to be it.
 public sealed partial class ConsensusMachine
 {
+    private void OnTick(TimeSpan now)
+    {
+        if (_replication is null)
+        {
+            if (now >= _election.At && MayStand)
+            {
+                Stand(_election.Canvass(Last, now), now);
+            }
+            else if (now >= _election.At && Counts)
+            {
+                _election.Withdraw();
+                _election.Wait(now);
+            }
+            else if (now >= _election.At)
+            {
+                TellAll(_registration.Ask(now), now);
+            }
+        }
+        else if (_replication.HasLostQuorum(now))
+        {
+            // Others may have elected another by now; whoever asks here should learn that nothing can be agreed (thesis section 6.2).
+            StepDown(now);
+            _election.Withdraw();
+        }
+        else
+        {
+            _replication.BeatIfDue(now);
+        }
+    }
+
     private void StepDown(TimeSpan now)
     {
         if (_replication is not null)

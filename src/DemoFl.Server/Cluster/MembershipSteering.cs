@@ -58,7 +58,10 @@ internal sealed class MembershipSteering(
 
         var newest = Newest(views, pending.Version);
         string? objection = newest is null ? null : _rules.ObjectionTo(newest, pending.Voters, isFirst: latest is null);
-        Advice = AdviceFor(current, newest, objection);
+        
+        // A new server cannot judge the voters' releases before it has met them.
+        bool waits = objection is not null && pending.Voters.Any(m => m.Id == _self);
+        Advice = waits ? $"Version {newest!.Version} of the server list waits: {objection}." : AdviceFor(current);
         return newest is null || objection is not null ? null : MembershipRules.TargetOf(newest, pending.Voters);
     }
 
@@ -69,6 +72,7 @@ internal sealed class MembershipSteering(
             Configuration = loop.Membership.Latest is { } latest ? Configurations.ToWire(latest) : null,
             Listed = !settings.FollowsRoster && _listed.Version > members.Current.Version ? _listed.ToWire() : null,
             Version = _shown?.Configuration is null ? 0 : members.Current.Version,
+            ListProblem = ListProblem() ?? "",
             Members = { members.Current.All.Select(m => Field.Of(m.Id)) },
         };
 
@@ -91,26 +95,23 @@ internal sealed class MembershipSteering(
         }
     }
 
-    private string? AdviceFor(CommittedServers current, PeerList? newest, string? objection)
+    private string? AdviceFor(CommittedServers current) =>
+        ListProblem()
+        ?? Others.Peers.Select(p => Others.Reaches(p.Id) ? Others.ViewOf(p.Id)?.ListProblem : null).FirstOrDefault(p => p?.Length > 0)
+        ?? (_rules.ProgressOf(current) is { } step ? $"The servers are changing to version {current.Version} of their list: {step}." : null);
+
+    /// <summary>The reason that this server's own list is ignored, or null.</summary>
+    private string? ListProblem()
     {
+        var (current, name) = (members.Current, settings.Self!.Name);
         if (_listError is not null)
         {
-            return $"This server's new list is ignored: {_listError}";
-        }
-
-        if (objection is not null)
-        {
-            return $"Version {newest!.Version} of the server list waits: {objection}.";
-        }
-
-        if (_rules.ProgressOf(current) is { } progress)
-        {
-            return $"The servers are changing to version {current.Version} of their list: {progress}.";
+            return $"The new server list of {name} is ignored: {_listError}";
         }
 
         bool differs = !_listed.Members.Select(m => m.Id).ToHashSet().SetEquals(current.Wanted.Select(m => m.Id));
         return differs && _listed.Version == current.Version
-            ? $"This server's list has other members than the cluster, but the same version, {current.Version}, so it is ignored. "
+            ? $"The server list of {name} has other members than the cluster, but the same version, {current.Version}, so it is ignored. "
                 + $"To change the servers, make the list with `demofl keys peers --version {current.Version + 1}`."
             : null;
     }

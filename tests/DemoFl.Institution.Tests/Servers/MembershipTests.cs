@@ -47,7 +47,7 @@ public sealed class MembershipTests
         await cluster.Servers[2].StopAsync();
 
         cluster.List(1, [0, 1, 3], 0);
-        await AdvisesAsync(cluster, 0, "but the same version, 1, so it is ignored");
+        await AdvisesAsync(cluster, 1, "list of s0 has other members than the cluster, but the same version, 1, so it is ignored");
         cluster.List(2, [0, 1, 3], 0, 3);
         await AdvisesAsync(cluster, 1, "changing to version 2 of their list: s3 cannot be reached");
         await cluster.StartAsync(3);
