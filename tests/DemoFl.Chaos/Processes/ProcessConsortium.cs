@@ -15,6 +15,8 @@ internal sealed class ProcessConsortium(Workshop workshop, FederationPlan plan) 
 
     public string HomeOf(string name) => Directory.CreateDirectory(Path.Combine(Folder, "homes", name)).FullName;
 
+    public string UrlOf(string server) => $"https://localhost:{_ports[server].Port}";
+
     public string JobFolderOf(string server) => Path.Combine(HomeOf(server), "run", "jobs", "0001");
 
     /// <summary>Starts the trainer, and enrols the analyst with the first servers and sites.</summary>

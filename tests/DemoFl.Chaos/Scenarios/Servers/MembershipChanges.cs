@@ -53,6 +53,9 @@ internal sealed class MembershipChanges : IScenario
 
         await group.KillAsync([.. servers, removed]);
         audit.Look(group.JobFolderOf);
+
+        // The removed site forgets its removal, and knows the new server, so only the servers keep it out.
+        await File.AppendAllTextAsync(Path.Combine(group.HomeOf(removed), "node.yaml"), $"server: {group.UrlOf("s4")}\n", cancellation);
         Array.ForEach(Directory.GetFiles(group.HomeOf(removed), "*.roster", SearchOption.AllDirectories), File.Delete);
         Array.ForEach([.. servers, removed], name => group.Start(name));
         await RoundsAsync("restarted the servers", parties: 4);
@@ -74,7 +77,8 @@ internal sealed class MembershipChanges : IScenario
         var findings = new Findings();
         findings.Require(audit.Wrong.Count == 0 && audit.Rounds > 0, $"{audit}");
         findings.Require(asked[removed] == callsAtRemoval, $"{removed} trained {asked[removed] - callsAtRemoval} times after its removal");
-        findings.Require(refused.Errors.Contains("roster", StringComparison.Ordinal), $"it was told: {refused.Errors.Split('\n')[^1]}");
+        string? reason = Array.FindLast(refused.Errors.Split('\n'), line => line.Contains("roster", StringComparison.Ordinal));
+        findings.Require(reason is not null, $"it was told: {reason}");
         findings.Require(exitCode == 0, $"{replaced} ended with code {exitCode}");
         findings.Require(group.Fallen.Length == 0, group.Fallen.Length == 0 ? "no other process ended" : group.Fallen);
         group.Succeeded(findings.AllHold);
