@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
@@ -15,7 +16,7 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl node</c>: one or several parties in this process, one of which may lead.</summary>
 internal static class NodeCommand
 {
-    private static readonly Option<Uri[]> Servers = SharedOptions.Servers(required: true);
+    private static readonly Option<Uri[]> Servers = ServersOption();
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
     private static readonly Option<string> Name = new("--name") { Description = "The node's name.", DefaultValueFactory = _ => "node" };
     private static readonly Option<int> Count = new("--count")
@@ -66,7 +67,7 @@ internal static class NodeCommand
     private static readonly TrustOptions Trust = new();
     private static readonly OwnData Data = new();
 
-    private static readonly Option<string[]> Dataset = new("--dataset")
+    private static readonly Option<string[]> Dataset = new PathOption<string[]>("--dataset", ValuePaths.NamedData)
     {
         HelpName = "NAME=DATA",
         Description = "Offer a dataset to jobs that set `dataset: NAME` (repeatable). DATA is as for --data, or trainer:ADDRESS.",
@@ -85,6 +86,11 @@ internal static class NodeCommand
         Description = "Join a job only after its approval with `demofl approve`.",
     };
 
+    private static readonly Option<bool> ApproveRoster = new("--approve-roster")
+    {
+        Description = "Trust the new members of a signed roster only after `demofl approve`. Removals apply at once.",
+    };
+
     private static readonly Option<bool> KeepModel = new("--keep-model")
     {
         Description = "Save each job's final model in the state folder, under models/NAME.",
@@ -96,6 +102,7 @@ internal static class NodeCommand
             Join a federation as a party and train on local data. The node may also be elected as a leader.
 
             Examples:
+              demofl node --config node.yaml
               demofl node --server https://fl.example:7070 --name alice --data patients.csv --roster roster.txt --tls-ca ca.crt
               demofl node --server http://127.0.0.1:7070 --name lab --count 10 --data mnist:data/mnist --parts 10
               demofl node --server https://fl.example:7070 --name bob --trainer unix:/run/user/1000/bob.sock
@@ -107,8 +114,9 @@ internal static class NodeCommand
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
             Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, KeepModel, WithText, Repeatable, Dither, Beside,
+            Dataset, ListDataset, RequireApproval, ApproveRoster, KeepModel, WithText, Repeatable, Dither, Beside,
         };
+        command.Options.Insert(0, new ConfigOption());
         Data.AddTo(command);
         Trust.AddTo(command);
         NodeOwner.AddTo(command);
@@ -119,6 +127,9 @@ internal static class NodeCommand
         return command;
     }
 
+    public static DataSettings DataOf(ParseResult parsed) =>
+        Data.Read(parsed, parsed.GetValue(Dataset)!.Length > 0).WithNamed(parsed.GetValue(Dataset)!, parsed.GetValue(ListDataset)!);
+
     private static async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
     {
         LocalParty[] beside = [.. parsed.GetValue(Beside)!.Select(LocalParty.Parse)];
@@ -126,12 +137,13 @@ internal static class NodeCommand
         var authority = parsed.GetValue(TlsAuthority) is { } file ? ServerTrust.Follow(file.FullName, Console.Error.WriteLine) : null;
         using var logging = LoggerFactory.Create(builder => ConsoleLog.At(parsed.GetValue(Level))(builder));
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
-        var (trust, named) = (Trust.Read(parsed), parsed.GetValue(Dataset)!);
+        var named = parsed.GetValue(Dataset)!;
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
-        var data = Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
+        var data = DataOf(parsed);
         using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
-        var outcomes = await new NodeHost(parsed.GetValue(Servers)!, parsed.GetValue(Name)!, owner, data, trust, observer)
+        var trust = Trust.Read(parsed, () => owner.Rosters, parsed.GetValue(ApproveRoster));
+        var outcomes = await new NodeHost(parsed.GetValue(Servers) ?? [], parsed.GetValue(Name)!, owner, data, trust, observer)
         {
             Count = count, Beside = beside, Proxy = parsed.GetValue(Proxy)!, TlsAuthority = authority, Insecure = parsed.GetValue(Insecure),
             Token = parsed.GetValue(Token)!, Allowed = AllowedTasks.Known(parsed.GetValue(Allow)!), KeepsBook = !parsed.GetValue(NoBook),
@@ -164,6 +176,13 @@ internal static class NodeCommand
         }
 
         return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
+    }
+
+    private static Option<Uri[]> ServersOption()
+    {
+        var option = SharedOptions.Servers(required: true);
+        (option.Required, option.Description) = (false, $"{option.Description} A signed roster's addresses are used too.");
+        return option;
     }
 
     private static void ShowModel(EventLines? events, string name, string path)

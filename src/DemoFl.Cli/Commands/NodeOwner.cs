@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Policies;
 
@@ -9,7 +10,8 @@ internal static class NodeOwner
 {
     private static readonly Option<FileInfo?> PolicyFile = new("--policy")
     {
-        Description = "Policy file (YAML) that restricts the jobs this node accepts. See `demofl node policy check`.",
+        Description =
+            "Policy file (YAML) that restricts the jobs this node accepts. Reloaded between jobs. See `demofl node policy check`.",
     };
 
     private static readonly Option<bool> NoLog = new("--no-log")
@@ -22,7 +24,7 @@ internal static class NodeOwner
         Description = "Folder for the node log, approvals, models, and the disclosure logs of read-only data. Default: that of --keys.",
     };
 
-    private static readonly Option<string?> OnRequest = new("--on-request")
+    private static readonly Option<string?> OnRequest = new PathOption<string?>("--on-request", ValuePaths.Program)
     {
         HelpName = "PROGRAM",
         Description =
@@ -51,8 +53,11 @@ internal static class NodeOwner
         string? state = parsed.GetValue(State)?.FullName;
         string? program = parsed.GetValue(OnRequest);
         var notifier = new RequestNotifier(program, state ?? keys.FullName, Console.Error.WriteLine, TimeProvider.System);
-        var owner = new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog)) { Notifier = notifier };
-        owner.RequireFit(data);
-        return owner;
+        DataOwner.RequireFit(policy, data);
+        return new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog))
+        {
+            Notifier = notifier,
+            PolicyFile = parsed.GetValue(PolicyFile)?.FullName,
+        };
     }
 }

@@ -26,6 +26,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
             _jobs.TryGetValue(offer.Run, out var known)
             && (known.Offer.Dataset, known.Offer.Terms.Filter) == (offer.Dataset, offer.Terms.Filter)
             && known.Offer.Terms.Plan == offer.Terms.Plan
+            && (HasBegun(offer.Run) || ReferenceEquals(known.Data.Rules?.Policy, owner.Policy))
                 ? known.Data
                 : owner.Open(offer);
 
@@ -37,6 +38,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         {
             var spending = offer.Terms.Noise is null ? null : data.Spending();
             node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects, Spending = spending };
+            node = node with { Owner = data.Rules, Policy = data.Floors };
             return owner.ApprovesJobs ? Confined(node, offer) : node;
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
+using DemoFl.Cli.Configuration;
 using DemoFl.Identity;
 using DemoFl.Node.Connections;
 using DemoFl.V1;
@@ -21,6 +22,7 @@ internal sealed class OperatorOptions
     private const string OwnToken = "runs/server/admin.token";
 
     private readonly bool _sharesTls;
+    private readonly ProfileOption _profile = new();
     private readonly Option<Uri[]> _servers = SharedOptions.Servers(required: false);
     private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
     private readonly Option<FileInfo?> _authority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
@@ -30,18 +32,21 @@ internal sealed class OperatorOptions
         Description = $"File with your access token or the admin token. Default for a local server: {OwnToken}.",
     };
 
-    /// <param name="tls">The certificate options of a command that also runs a server; null to add a client's.</param>
-    public OperatorOptions(TlsOptions? tls = null)
+    /// <param name="own">The options of a command that can also run a server, whose certificate options are shared.</param>
+    public OperatorOptions(ServerOptions? own = null)
     {
-        if (tls is not null)
+        if (own is not null)
         {
-            (_tls, _sharesTls, _servers.DefaultValueFactory) = (tls, true, null);
+            (_tls, _sharesTls, _servers.DefaultValueFactory, _profile.Serving) = (own.Tls, true, null, own.ServingOptions);
             _servers.Description = "Submit to this service and wait for the result, instead of starting a server. For a cluster: URL,URL,URL.";
         }
     }
 
     /// <summary>The options that apply only with <c>--server</c>.</summary>
     public IEnumerable<Option> ClientOptions => [_proxy, _authority, _token];
+
+    /// <summary>The options that a profile may hold.</summary>
+    public IEnumerable<Option> Connection => [_servers, .. ClientOptions, .. _tls.Options];
 
     public bool HasServer(ParseResult parsed) => parsed.GetValue(_servers) is { Length: > 0 };
 
@@ -55,6 +60,7 @@ internal sealed class OperatorOptions
 
     public void AddTo(Command command)
     {
+        command.Add(_profile);
         command.Add(_servers);
         command.Add(_proxy);
         command.Add(_authority);
@@ -82,8 +88,25 @@ internal sealed class OperatorOptions
     /// <exception cref="CliException">None answers; the message is about the first that was named.</exception>
     public async Task<(Uri Server, FederationStatus Status)> StatusAsync(ParseResult parsed, CancellationToken cancellation)
     {
+        var servers = parsed.GetValue(_servers)!;
+        var answer = await StatusAsync(parsed, servers, cancellation);
+        return parsed.GetValue(_token) is not null && NewCoordinator(servers, answer.Status) is { } added
+            ? await StatusAsync(parsed, [.. servers, added], cancellation)
+            : answer;
+    }
+
+    /// <summary>
+    /// A coordinator that joined the cluster after this list of its servers was written. Following it exposes nothing: the server that
+    /// names it has seen the token already, and the same CA must certify it. The caller must not follow with the implicit local token.
+    /// </summary>
+    public static Uri? NewCoordinator(Uri[] servers, FederationStatus status) =>
+        servers.Length > 1 && !IsCoordinators(status) && Uri.TryCreate(status.CoordinatorUrl, UriKind.Absolute, out var url)
+            && url.Scheme == Uri.UriSchemeHttps && !servers.Contains(url) ? url : null;
+
+    private async Task<(Uri Server, FederationStatus Status)> StatusAsync(ParseResult parsed, Uri[] servers, CancellationToken cancellation)
+    {
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var calls = parsed.GetValue(_servers)!.Select(server => CallAsync(
+        var calls = servers.Select(server => CallAsync(
             parsed, server, async (invoker, options) => (server, await new V1.Coordinator.CoordinatorClient(invoker).GetStatusAsync(new StatusRequest(), options.WithDeadline(DateTime.UtcNow + StatusPatience))),
             enough.Token)).ToArray();
         (Uri Server, FederationStatus Status)? first = null;
