@@ -27,7 +27,10 @@ internal sealed class ServerListFile
         }
 
         // The server's own store also receives the versions that are published or relayed.
-        _rosters = server.Trust is RosterTrust { Store: { } store } && IsSameFederation(store.Current, roster) ? store : new RosterStore(roster, null);
+        _rosters =
+            server.Trust is RosterTrust { Store: { } store } && IsSameFederation(store.Current, roster)
+                ? store
+                : new RosterStore(roster, null);
         _rosters.Offer(roster);
         _list = ListOf(roster);
     }
@@ -82,7 +85,8 @@ internal sealed class ServerListFile
                 _error = Read();
             }
         }
-        catch (Exception e) when (e is SettingsException or IdentityFileException or CliException or IOException or UnauthorizedAccessException)
+        catch (Exception e)
+            when (e is SettingsException or IdentityFileException or CliException or IOException or UnauthorizedAccessException)
         {
             _error = e.Message.ReplaceLineEndings(" ");
         }

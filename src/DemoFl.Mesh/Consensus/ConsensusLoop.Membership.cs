@@ -74,7 +74,12 @@ internal sealed record LoggedMembership(Configuration? Committed, Configuration?
     public static LoggedMembership Of(ConsensusProgress progress, NodeId self)
     {
         Configuration? UpTo(long index) =>
-            progress.Entries.Where(e => e.Index <= index).Select(e => e.Agreement).OfType<Agreement.Reconfigured>().LastOrDefault()?.Configuration
+            progress
+                .Entries.Where(e => e.Index <= index)
+                .Select(e => e.Agreement)
+                .OfType<Agreement.Reconfigured>()
+                .LastOrDefault()
+                ?.Configuration
             ?? progress.Snapshot.Configuration;
 
         bool counts = progress.Disk == DiskId.Unnumbered || progress.State.Disks?.Of(self) == progress.Disk;

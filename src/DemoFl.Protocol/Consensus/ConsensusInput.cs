@@ -27,7 +27,7 @@ public abstract record ConsensusInput
     /// <summary>What the last agreements stand for is durable here, above all the last model: answers <see cref="ConsensusMachine.IsWaitingForFiles"/>.</summary>
     public sealed record FilesSaved : ConsensusInput;
 
-    /// <summary>Lets a coordinator take the next step of a membership change. The host repeats it, about once per election timeout.</summary>
+    /// <summary>Lets a coordinator take the next step of a membership change. The host repeats it every few heartbeats.</summary>
     /// <param name="Target">The newest membership that the host knows of, or null.</param>
     /// <param name="HaveFiles">The members, this one included, that recently had every file that their applied entries need.</param>
     internal sealed record Steer(MembershipTarget? Target, ValueList<NodeId> HaveFiles) : ConsensusInput;

@@ -15,8 +15,8 @@ public sealed partial class ConsensusMachine
     private bool WasVoter => _applied.Configuration?.Voters.Contains(_rules.Self) ?? _rules.Members.Contains(_rules.Self);
 
     /// <summary>
-    /// Splits a request before a configuration that may not be committed; null if it has none. The host steps the head, and the tail only if
-    /// it then has every file that the applied entries need. Those files are on a majority of the old voters, and must be on one of the new.
+    /// Splits a request before a configuration that may not be committed; null if it has none. The host steps the head, and the tail
+    /// only if it then has every file that the applied entries need. Those files must reach a majority of the new voters, too.
     /// </summary>
     internal (ConsensusMessage.AppendRequest Head, ConsensusMessage.AppendRequest Tail)? SplitAtConfiguration(
         ConsensusMessage.AppendRequest request

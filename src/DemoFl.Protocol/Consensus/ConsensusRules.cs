@@ -95,7 +95,7 @@ public sealed record ConsensusRules
     /// <summary>So many of the members that any two such sets meet.</summary>
     public int Majority => Quorum.MajorityOf(Members.Length);
 
-    /// <summary>Whether the log may change the membership. <see cref="Members"/> are then the founders, which need not include this one.</summary>
+    /// <summary>Whether the log may change the membership. <see cref="Members"/> are then the founders, maybe without this one.</summary>
     internal bool IsReconfigurable { get; private init; }
 
     /// <summary>These rules for a reconfigurable cluster. All its members, also later ones, must name the same founders.</summary>

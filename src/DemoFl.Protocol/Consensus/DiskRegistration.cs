@@ -42,9 +42,7 @@ internal sealed class DiskRegistration(ConsensusRules rules, DiskId disk, Electi
     public ConsensusMessage Ask(TimeSpan now)
     {
         election.Inquire(now);
-        return MayBootstrap && _firstStart.Settle() is { } disks
-            ? Begin(disks, now)
-            : new ConsensusMessage.Inquiry(_firstStart.Number);
+        return MayBootstrap && _firstStart.Settle() is { } disks ? Begin(disks, now) : new ConsensusMessage.Inquiry(_firstStart.Number);
     }
 
     /// <summary>Handles a reply; returns a message to broadcast, or null.</summary>

@@ -15,7 +15,7 @@ internal sealed class MembershipPlanner(NodeId self, ReplicatedLog log, Quorum q
         long goal = _goal;
         _goal = log.Committed;
 
-        // Without an entry of its own term, a predecessor's uncommitted change may still come back, and differ from this one by two members.
+        // Without an entry of its own term, a predecessor's uncommitted change may still return, and differ from this one by two voters.
         if (log.IsReconfiguring || log.BallotAt(log.Committed) != replication.Ballot || !input.HaveFiles.Contains(self))
         {
             return null;

@@ -38,7 +38,7 @@ internal sealed class Replication
 
     public bool HasLostQuorum(TimeSpan now) => now >= QuorumEnds;
 
-    /// <summary>The highest index that a majority has saved. A coordinator that removes itself does not count (thesis section 4.2.2).</summary>
+    /// <summary>The highest index that a majority has saved. A coordinator that removes itself does not count (thesis 4.2.2).</summary>
     public long SavedByMajority =>
         Voters.Select(f => f.Acknowledged).Append(_quorum.HasSelf ? _log.Last.Index : 0).OrderDescending().ElementAt(_quorum.Majority - 1);
 

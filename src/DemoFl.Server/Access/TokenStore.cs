@@ -39,7 +39,9 @@ internal sealed class TokenStore
     public (AccessToken Token, CancellationToken Revoked)? Find(string token)
     {
         var hash = TokenRules.HashOf(token);
-        var found = _entries.Concat(_adminTokens).FirstOrDefault(e => CryptographicOperations.FixedTimeEquals(e.Token.Sha256.Span, hash.Span));
+        var found = _entries
+            .Concat(_adminTokens)
+            .FirstOrDefault(e => CryptographicOperations.FixedTimeEquals(e.Token.Sha256.Span, hash.Span));
         return found is null ? null : (found.Token, found.Revocation.Token);
     }
 
@@ -87,7 +89,15 @@ internal sealed class TokenStore
 
     /// <summary>Accepts the admin tokens with these hashes, which belong to the cluster's servers, and no earlier ones.</summary>
     public void ShareAdminTokens(IEnumerable<ByteString> hashes) =>
-        _adminTokens = Renew(_adminTokens, hashes.Select(h => new AccessToken { Name = Caller.Admin, Role = AccessRole.Administrator, Sha256 = h }));
+        _adminTokens = Renew(
+            _adminTokens,
+            hashes.Select(h => new AccessToken
+            {
+                Name = Caller.Admin,
+                Role = AccessRole.Administrator,
+                Sha256 = h,
+            })
+        );
 
     private static Entry[] Renew(Entry[] before, IEnumerable<AccessToken> tokens)
     {

@@ -59,7 +59,12 @@ internal sealed record CommittedServers(ulong Version, IReadOnlyList<Peer> Voter
 
         // A replacement often takes over the name.
         Peer Distinguished(Peer server) =>
-            !wanted.Contains(server.Id) && servers.Count(m => m.Name == server.Name) > 1 ? server with { Name = $"{server.Name} (old key)" } : server;
+            !wanted.Contains(server.Id) && servers.Count(m => m.Name == server.Name) > 1
+                ? server with
+                {
+                    Name = $"{server.Name} (old key)",
+                }
+                : server;
 
         return new(
             configuration.Target.Version,

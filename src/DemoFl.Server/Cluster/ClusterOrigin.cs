@@ -115,7 +115,7 @@ internal sealed class ClusterOrigin : IDisposable
 
     public void Dispose() => Log.Dispose();
 
-    /// <summary>The log's first record, or null without a log. A member that repaired its own log could vote twice in a Raft term.</summary>
+    /// <summary>The log's first record, or null. A member that repaired its own log could vote twice in a Raft term.</summary>
     /// <exception cref="InvalidDataException">The log is damaged.</exception>
     private static RunCreated? Peek(string path)
     {
@@ -151,7 +151,15 @@ internal sealed class ClusterOrigin : IDisposable
     {
         var hash = new CanonicalWriter("servers").Hash(servers.Digest).Text(_purpose.Text).Hash(_purpose.Start).ToHash();
         var run = new RunId(BinaryPrimitives.ReadUInt128BigEndian(hash.ToArray()));
-        return new Founding(servers, new Greeting { Run = Field.Of(run), Peers = Field.Of(servers.Digest), Job = _purpose.Text });
+        return new Founding(
+            servers,
+            new Greeting
+            {
+                Run = Field.Of(run),
+                Peers = Field.Of(servers.Digest),
+                Job = _purpose.Text,
+            }
+        );
     }
 
     private sealed record Founding(PeerList Servers, Greeting Greeting);

@@ -85,7 +85,18 @@ public sealed partial class ClusterServer
         ClusterServer? server = null;
         try
         {
-            server = new ClusterServer(settings with { Server = serving }, members, work, observer, listener, LoggerFactory.Create(logging), clock);
+            server = new ClusterServer(
+                settings with
+                {
+                    Server = serving,
+                },
+                members,
+                work,
+                observer,
+                listener,
+                LoggerFactory.Create(logging),
+                clock
+            );
             server.Resume();
             await server.BeginAsync(logging);
             return server;

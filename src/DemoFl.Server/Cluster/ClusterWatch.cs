@@ -38,7 +38,13 @@ internal sealed class ClusterWatch(
         var servers = follower.Members.Current;
         return
         [
-            .. servers.All.Select(m => RowOf(m.Id, m.Name, own, newest) with { Joins = servers.Joining.Contains(m), Leaves = servers.Leaving.Contains(m) }),
+            .. servers.All.Select(m =>
+                RowOf(m.Id, m.Name, own, newest) with
+                {
+                    Joins = servers.Joining.Contains(m),
+                    Leaves = servers.Leaving.Contains(m),
+                }
+            ),
         ];
     }
 
@@ -104,8 +110,7 @@ internal sealed class ClusterWatch(
         return status;
     }
 
-    private long Newest(MemberStanding own) =>
-        others.Peers.Select(m => others.SignOf(m.Id)?.Agreed ?? 0).Append(own.Agreed).Max();
+    private long Newest(MemberStanding own) => others.Peers.Select(m => others.SignOf(m.Id)?.Agreed ?? 0).Append(own.Agreed).Max();
 
     private ServerRow RowOf(NodeId server, string name, MemberStanding own, long newest)
     {

@@ -72,7 +72,8 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
 
     /// <summary>A server of an earlier release keeps the job as ended, and drops its journal from the snapshots that it sends.</summary>
     public string? ObjectionToResuming() =>
-        _group!.Follower.Members.Current.Voters.Where(server => server.Id != settings.Self!.Id)
+        _group!
+            .Follower.Members.Current.Voters.Where(server => server.Id != settings.Self!.Id)
             .Select(server =>
                 _group!.Others.ResumesJobs(server.Id) switch
                 {
@@ -99,7 +100,9 @@ internal sealed class JobReplicator(ClusterSettings settings, StagedFiles staged
             var client = new V1.Institution.InstitutionClient(new GuardedInvoker(_group!.Others.LinkTo(server).Connection.Control));
             var answer = await client.ConsiderAsync(job, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
             string release = IsEarlier(server) ? " runs an earlier release, and until it is upgraded" : "";
-            return answer.Reason.Length == 0 ? null : $"{_group.Follower.Members.NameOf(server)}{release} cannot run this job: {answer.Reason}";
+            return answer.Reason.Length == 0
+                ? null
+                : $"{_group.Follower.Members.NameOf(server)}{release} cannot run this job: {answer.Reason}";
         }
         catch (RpcException e) when (e.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {

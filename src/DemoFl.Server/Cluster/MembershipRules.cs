@@ -34,7 +34,7 @@ internal sealed class MembershipRules(NodeId self, PeerNetwork others)
             || TargetOf(list, voters).Content.Count > Configurations.MaxContentBytes
         )
         {
-            return $"old and new servers together exceed {ConsensusRules.MaxMembers}, or their addresses are too long. Change fewer at once";
+            return $"old and new servers together exceed {ConsensusRules.MaxMembers}, or their addresses are too long. Change fewer";
         }
 
         return isFirst ? voters.Where(v => v.Id != self).Select(v => ReleaseOf(v, Stays(v))).FirstOrDefault(o => o is not null) : null;

@@ -58,7 +58,7 @@ internal sealed class MembershipSteering(
 
         var newest = Newest(views, pending.Version);
         string? objection = newest is null ? null : _rules.ObjectionTo(newest, pending.Voters, isFirst: latest is null);
-        
+
         // A new server cannot judge the voters' releases before it has met them.
         bool waits = objection is not null && pending.Voters.Any(m => m.Id == _self);
         Advice = waits ? $"Version {newest!.Version} of the server list waits: {objection}." : AdviceFor(current);
@@ -98,7 +98,9 @@ internal sealed class MembershipSteering(
     private string? AdviceFor(CommittedServers current) =>
         ListProblem()
         ?? Others.Peers.Select(p => Others.Reaches(p.Id) ? Others.ViewOf(p.Id)?.ListProblem : null).FirstOrDefault(p => p?.Length > 0)
-        ?? (_rules.ProgressOf(current) is { } step ? $"The servers are changing to version {current.Version} of their list: {step}." : null);
+        ?? (
+            _rules.ProgressOf(current) is { } step ? $"The servers are changing to version {current.Version} of their list: {step}." : null
+        );
 
     /// <summary>The reason that this server's own list is ignored, or null.</summary>
     private string? ListProblem()
@@ -149,7 +151,10 @@ internal sealed class MembershipSteering(
         }
 
         var previous = members.Current;
-        (_shown, members.Current) = ((committed, founders), committed is null ? CommittedServers.Of(founders) : CommittedServers.Of(committed));
+        (_shown, members.Current) = (
+            (committed, founders),
+            committed is null ? CommittedServers.Of(founders) : CommittedServers.Of(committed)
+        );
         members.Learn(founders.Members);
         if (!previous.Voters.Select(m => m.Id).ToHashSet().SetEquals(members.Current.Voters.Select(m => m.Id)))
         {
@@ -162,13 +167,16 @@ internal sealed class MembershipSteering(
     {
         Peer[] peers =
         [
-            .. servers.DistinctBy(m => m.Id).Where(m => m.Id != _self).Select(m => _listed.Members.FirstOrDefault(own => own.Id == m.Id) ?? m),
+            .. servers
+                .DistinctBy(m => m.Id)
+                .Where(m => m.Id != _self)
+                .Select(m => _listed.Members.FirstOrDefault(own => own.Id == m.Id) ?? m),
         ];
         members.Learn(peers);
         host.Change(peers);
     }
 
-    /// <summary>The newest list above a version, or null. A server that follows a signed roster takes no plain list from its peers.</summary>
+    /// <summary>The newest list above a version, or null. With a signed roster, a server takes no plain list from its peers.</summary>
     private PeerList? Newest(ServerView[] views, ulong above) =>
         views
             .Where(v => !settings.FollowsRoster && v.Listed?.Version > above && v.Listed.Name == _listed.Run)

@@ -135,7 +135,8 @@ internal sealed class RunReplica : IDisposable
         if (here.Run != agreed.Run)
         {
             throw new InvalidDataException(
-                $"{path} holds run {here.Run}, and the other servers have begun run {agreed.Run}. Keep this folder, and start with a new one to follow them."
+                $"{path} holds run {here.Run}, and the other servers have begun run {agreed.Run}. "
+                    + "Keep this folder, and start with a new one to follow them."
             );
         }
 

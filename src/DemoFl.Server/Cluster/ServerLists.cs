@@ -15,7 +15,15 @@ internal static class ServerLists
         {
             Name = list.Run,
             Version = list.Version,
-            Servers = { list.Members.Select(m => new ListedServer { Name = m.Name, Address = m.Address.OriginalString, PublicKey = Field.Of(m.PublicKey) }) },
+            Servers =
+            {
+                list.Members.Select(m => new ListedServer
+                {
+                    Name = m.Name,
+                    Address = m.Address.OriginalString,
+                    PublicKey = Field.Of(m.PublicKey),
+                }),
+            },
         };
 
     /// <summary>Names and addresses may repeat, because a configuration lists a server beside its replacement.</summary>

@@ -7,8 +7,8 @@ using Google.Protobuf;
 namespace DemoFl.Relay.Cluster;
 
 /// <summary>
-/// Makes each server's admin token valid on all servers. Its hash is logged only if the tokens differ, so that a token which all servers had
-/// ends with their restart, even if one of them is down. Thread-safe.
+/// Makes each server's admin token valid on all servers. Its hash is logged only if the tokens differ, so that a token which all
+/// servers had ends with their restart, even if one of them is down. Thread-safe.
 /// </summary>
 internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers members, PeerNetwork others, ClusterFollower follower)
 {

@@ -39,7 +39,8 @@ public sealed class PeerHost : IAsyncDisposable
             Self.Id,
             place.Peers.Members.Where(m => m != Self),
             Link,
-            reached => reaches?.Invoke([.. Others!.Peers.Where(p => reached.Contains(p.Id)).Select(p => p.Name).Order(StringComparer.Ordinal)]),
+            reached =>
+                reaches?.Invoke([.. Others!.Peers.Where(p => reached.Contains(p.Id)).Select(p => p.Name).Order(StringComparer.Ordinal)]),
             new NodeMailbox(),
             2 * PeerLink.MissedBeats * place.Heartbeat,
             TimeProvider.System

@@ -14,7 +14,11 @@ public sealed class ServerListFileTests : FolderTests
         Assert.Equal((1ul, false), (settings.Newest!().Version, settings.FollowsRoster));
 
         File.WriteAllText(path, "run: spring\n");
-        Assert.Contains("there is no 'institutions'", Assert.Throws<InvalidDataException>(settings.Newest).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "there is no 'institutions'",
+            Assert.Throws<InvalidDataException>(settings.Newest).Message,
+            StringComparison.Ordinal
+        );
 
         File.WriteAllText(path, PeersFile.Format(Clinics.List with { Version = 7 }));
         Assert.Equal(7ul, settings.Newest().Version);
@@ -23,7 +27,9 @@ public sealed class ServerListFileTests : FolderTests
     [Fact]
     public void Newest_SignedRoster_FollowsTheServersStoreAndRefusesAnotherOrganiser()
     {
-        using IdentityKey key = IdentityKey.Create(), organiser = IdentityKey.Create(), stranger = IdentityKey.Create();
+        using IdentityKey key = IdentityKey.Create(),
+            organiser = IdentityKey.Create(),
+            stranger = IdentityKey.Create();
         var first = SignedRoster.Sign(Content(7071), organiser, null);
         var store = new RosterStore(first);
         string path = Folder.Write("roster.txt", first.Text);
@@ -38,10 +44,22 @@ public sealed class ServerListFileTests : FolderTests
     }
 
     private static RosterContent Content(int peerPort) =>
-        new(Clinics.List.Run, Clinics.List.Members.Aggregate(Roster.Empty, (all, m) => all.With(new RosterEntry(m.Name, m.PublicKey) { IsServer = true })))
+        new(
+            Clinics.List.Run,
+            Clinics.List.Members.Aggregate(Roster.Empty, (all, m) => all.With(new RosterEntry(m.Name, m.PublicKey) { IsServer = true }))
+        )
         {
-            Servers = [.. Clinics.List.Members.Select(m => new RosterServer(m.Name, m.Address, new Uri($"https://{m.Address.Host}:{peerPort}")))],
+            Servers =
+            [
+                .. Clinics.List.Members.Select(m => new RosterServer(m.Name, m.Address, new Uri($"https://{m.Address.Host}:{peerPort}"))),
+            ],
         };
 
-    private ServerSettings ServerWith(IdentityKey key, ITrustPolicy trust) => new() { Key = key, Trust = trust, Folder = Folder["run"] };
+    private ServerSettings ServerWith(IdentityKey key, ITrustPolicy trust) =>
+        new()
+        {
+            Key = key,
+            Trust = trust,
+            Folder = Folder["run"],
+        };
 }

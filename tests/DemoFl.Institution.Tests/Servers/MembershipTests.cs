@@ -35,7 +35,9 @@ public sealed class MembershipTests
         // Only the two new servers are left, and they are a majority.
         ulong reached = cluster.Servers[wanted[0]].Events.All.OfType<ClusterEvent.RoundAgreed>().Last().Round.Value;
         await cluster.Servers[wanted[0]].StopAsync();
-        Assert.All([3, 4], i => Assert.True(File.Exists(Path.Combine(cluster.Servers[i].Folder, "jobs/0001/checkpoints/round-000001.safetensors"))));
+        Assert.All([3, 4], i =>
+            Assert.True(File.Exists(Path.Combine(cluster.Servers[i].Folder, "jobs/0001/checkpoints/round-000001.safetensors")))
+        );
         await cluster.Servers[3].AgreesOnAsync(reached + 3);
     }
 
@@ -73,7 +75,7 @@ public sealed class MembershipTests
         await CoordinatorAsync(cluster);
 
         cluster.List(2, [0, 1, 2, 3], 0);
-        await AdvisesAsync(cluster, 1, "Version 2 of the server list waits: s2 runs an earlier release, which cannot change the membership. Upgrade it.");
+        await AdvisesAsync(cluster, 1, "Version 2 of the server list waits: s2 runs an earlier release");
         cluster.List(3, [0, 1, 3], 0, 3);
         await cluster.StartAsync(3);
         await AdvisesAsync(cluster, 1, "Upgrade it, or stop it.");
@@ -110,7 +112,9 @@ public sealed class MembershipTests
 
     /// <summary>Waits until a server has applied the removal that leaves these voters.</summary>
     private static Task VotersAsync(ServerCluster cluster, int server, string names) =>
-        cluster.Servers[server].Events.WhenAsync<ClusterEvent.Members>(m => string.Join(' ', m.Servers.Order(StringComparer.Ordinal)) == names);
+        cluster
+            .Servers[server]
+            .Events.WhenAsync<ClusterEvent.Members>(m => string.Join(' ', m.Servers.Order(StringComparer.Ordinal)) == names);
 
     private static async Task AdvisesAsync(ServerCluster cluster, int server, string advice)
     {

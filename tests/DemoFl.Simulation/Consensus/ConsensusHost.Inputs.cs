@@ -5,33 +5,42 @@ internal sealed partial class ConsensusHost
 {
     /// <param name="input">For the machine.</param>
     /// <param name="seen">This member's progress as the sender of a message has seen it.</param>
-    public void Take(ConsensusInput input, LogPosition seen = default) => WhenAwake(() =>
-    {
-        if (input is ConsensusInput.Received && Restores.IsUndetected(Disk)
-            && new LogPosition(Disk.Saved.Last, Disk.Saved.State.Ballot).IsUpToDateWith(seen))
+    public void Take(ConsensusInput input, LogPosition seen = default) =>
+        WhenAwake(() =>
         {
-            return;
-        }
-
-        if (input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest whole } received
-            && Machine!.SplitAtConfiguration(whole) is var (head, tail))
-        {
-            if (Deliver(received with { Message = head }) && Machine is not null && FetchLast())
+            if (
+                input is ConsensusInput.Received
+                && Restores.IsUndetected(Disk)
+                && new LogPosition(Disk.Saved.Last, Disk.Saved.State.Ballot).IsUpToDateWith(seen)
+            )
             {
-                Deliver(received with { Message = tail });
+                return;
             }
 
-            return;
-        }
+            if (
+                input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest whole } received
+                && Machine!.SplitAtConfiguration(whole) is var (head, tail)
+            )
+            {
+                if (Deliver(received with { Message = head }) && Machine is not null && FetchLast())
+                {
+                    Deliver(received with { Message = tail });
+                }
 
-        Deliver(input);
-    });
+                return;
+            }
+
+            Deliver(input);
+        });
 
     /// <summary>Steps an input; false if it waits for a model.</summary>
     private bool Deliver(ConsensusInput input)
     {
-        if (input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } m
-            && Machine!.Unproven(request).Select(e => e.Agreement).OfType<Agreement.RoundCommitted>().FirstOrDefault(r => !Models.Has(r)) is { } missing)
+        if (
+            input is ConsensusInput.Received { Message: ConsensusMessage.AppendRequest request } m
+            && Machine!.Unproven(request).Select(e => e.Agreement).OfType<Agreement.RoundCommitted>().FirstOrDefault(r => !Models.Has(r))
+                is { } missing
+        )
         {
             Fetch(missing, m);
             return false;
@@ -52,15 +61,16 @@ internal sealed partial class ConsensusHost
     }
 
     /// <summary>The others' reports may be stale, so all of them are taken to have their files.</summary>
-    public void Steer(MembershipTarget target) => WhenAwake(() =>
-    {
-        if (FetchLast())
+    public void Steer(MembershipTarget target) =>
+        WhenAwake(() =>
         {
-            Step(new ConsensusInput.Steer(target, new(_cluster.Nodes)));
-        }
-    });
+            if (FetchLast())
+            {
+                Step(new ConsensusInput.Steer(target, new(_cluster.Nodes)));
+            }
+        });
 
-    /// <summary>Whether the last model is here. If not, asks a member for it, in vain if a later round has been committed meanwhile.</summary>
+    /// <summary>Whether the last model is here. If not, asks a member for it, in vain if a later round is committed by now.</summary>
     private bool FetchLast()
     {
         if (Applied.Round is not { } last || Models.Has(last))
@@ -72,7 +82,7 @@ internal sealed partial class ConsensusHost
         return false;
     }
 
-    /// <summary>Who names a round that may not be committed yet has its model. The message waits for it, or is dropped and comes again.</summary>
+    /// <summary>The sender of an uncommitted round has its model. The message waits for it, or is dropped and comes again.</summary>
     private void Fetch(Agreement.RoundCommitted round, ConsensusInput.Received message)
     {
         _cluster.Tally.Count("models fetched");

@@ -80,7 +80,7 @@ internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts, Cons
             if (entry.Agreement is Agreement.Reconfigured { Configuration: var next })
             {
                 operators.RequireSuccessor(_state[^1].Configuration, next);
-                tally.Count(next.Voters.Count > _voters.Length ? "voters added" : next.Voters.Count < _voters.Length ? "voters removed" : "lists");
+                tally.Count((next.Voters.Count - _voters.Length) switch { > 0 => "voters added", < 0 => "voters removed", _ => "lists" });
                 _voters = [.. next.Voters.Select(v => hosts[operators.Nodes.IndexOf(v)])];
             }
 
@@ -113,7 +113,8 @@ internal sealed class ConsensusPromises(IReadOnlyList<ConsensusHost> hosts, Cons
         if (_state[^1].Round is { } last)
         {
             int lacking = _voters.Count(h => !h.IsEmptied && !h.Models.Has(last));
-            Promise.Require(lacking < Majority, $"R8: {lacking} of {_voters.Length} lack the model of round {last.Round}, which is committed");
+            Promise.Require(
+                lacking < Majority, $"R8: {lacking} of {_voters.Length} lack the model of round {last.Round}, which is committed");
         }
     }
 

@@ -146,12 +146,14 @@ internal sealed class ConsensusShuffle
                 break;
             case ConsensusEffect.Apply m when m.Entry.Index == _committed.Count + 1:
                 _committed.Add((m.Entry, _disks[member].State.Ballot));
-                _tally.Count(m.Entry.Agreement switch
-                {
-                    Agreement.DiskAdmitted => "disks admitted in any order",
-                    Agreement.Reconfigured => "configurations in any order",
-                    _ => "agreements in any order",
-                });
+                _tally.Count(
+                    m.Entry.Agreement switch
+                    {
+                        Agreement.DiskAdmitted => "disks admitted in any order",
+                        Agreement.Reconfigured => "configurations in any order",
+                        _ => "agreements in any order",
+                    }
+                );
                 break;
             case ConsensusEffect.Apply m:
                 Promise.Require(

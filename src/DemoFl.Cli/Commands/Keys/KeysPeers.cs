@@ -18,7 +18,8 @@ internal static class KeysPeers
         var file = new Option<string>("--out") { Description = "Peers file to create; must not exist.", HelpName = "FILE", Required = true };
         var version = new Option<uint?>("--version")
         {
-            HelpName = "N", Description = "The version of a cluster's server list. A higher one adds, removes or replaces servers. Default: 1.",
+            HelpName = "N",
+            Description = "The version of a cluster's server list. A higher one adds, removes or replaces servers. Default: 1.",
         };
         var json = Facts.JsonOption();
         var command = new Command("peers", """
