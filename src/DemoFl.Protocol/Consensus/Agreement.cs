@@ -45,7 +45,7 @@ public abstract record Agreement
     public sealed record DiskAdmitted(NodeId Member, DiskId Disk) : Agreement;
 
     /// <summary>The membership changes. Releases that lack this entry cannot read a log or a snapshot that has one.</summary>
-    internal sealed record Reconfigured(Configuration Configuration) : Agreement;
+    public sealed record Reconfigured(Configuration Configuration) : Agreement;
 
     /// <summary>
     /// A coordinator's first entry, Raft's no-op: when it is committed, so is everything before it, and its proposer knows all that was ever agreed

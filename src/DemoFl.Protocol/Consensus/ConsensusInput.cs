@@ -30,7 +30,7 @@ public abstract record ConsensusInput
     /// <summary>Lets a coordinator take the next step of a membership change. The host repeats it every few heartbeats.</summary>
     /// <param name="Target">The newest membership that the host knows of, or null.</param>
     /// <param name="HaveFiles">The members, this one included, that recently had every file that their applied entries need.</param>
-    internal sealed record Steer(MembershipTarget? Target, ValueList<NodeId> HaveFiles) : ConsensusInput;
+    public sealed record Steer(MembershipTarget? Target, ValueList<NodeId> HaveFiles) : ConsensusInput;
 
     /// <summary>Time has passed.</summary>
     public sealed record Tick : ConsensusInput;

@@ -4,10 +4,10 @@ namespace DemoFl.Protocol;
 public sealed partial class ConsensusMachine
 {
     /// <summary>The latest configuration in the log, committed or not; null before the first.</summary>
-    internal Configuration? Configuration => _log.Configuration;
+    public Configuration? Configuration => _log.Configuration;
 
     /// <summary>Whether this member has neither entries nor a vote, so that nothing depends on the founders that it assumes.</summary>
-    internal bool IsBlank => !Counts && Last.Index == 0;
+    public bool IsBlank => !Counts && Last.Index == 0;
 
     /// <summary>A member whose removal is not committed still stands, because it may have the only up-to-date log (thesis 4.2.2).</summary>
     private bool MayStand => Counts && (_quorum.HasSelf || (_log.IsReconfiguring && WasVoter));
@@ -18,7 +18,7 @@ public sealed partial class ConsensusMachine
     /// Splits a request before a configuration that may not be committed; null if it has none. The host steps the head, and the tail
     /// only if it then has every file that the applied entries need. Those files must reach a majority of the new voters, too.
     /// </summary>
-    internal (ConsensusMessage.AppendRequest Head, ConsensusMessage.AppendRequest Tail)? SplitAtConfiguration(
+    public (ConsensusMessage.AppendRequest Head, ConsensusMessage.AppendRequest Tail)? SplitAtConfiguration(
         ConsensusMessage.AppendRequest request
     )
     {

@@ -55,7 +55,7 @@ public abstract record ConsensusMessage(Ballot Ballot)
     public sealed record Learned(Ballot Ballot, long Index) : ConsensusMessage(Ballot);
 
     /// <summary>A removed coordinator hands over: the receiver campaigns at once (thesis sections 3.10 and 4.2.2).</summary>
-    internal sealed record TimeoutNow(Ballot Ballot) : ConsensusMessage(Ballot);
+    public sealed record TimeoutNow(Ballot Ballot) : ConsensusMessage(Ballot);
 
     /// <summary>Have you begun? Of one with an empty disk, in no ballot.</summary>
     /// <param name="Number">Comes back with the answer.</param>

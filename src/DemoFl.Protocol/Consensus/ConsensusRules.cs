@@ -99,7 +99,7 @@ public sealed record ConsensusRules
     internal bool IsReconfigurable { get; private init; }
 
     /// <summary>These rules for a reconfigurable cluster. All its members, also later ones, must name the same founders.</summary>
-    internal ConsensusRules FoundedBy(IEnumerable<NodeId> founders)
+    public ConsensusRules FoundedBy(IEnumerable<NodeId> founders)
     {
         ImmutableArray<NodeId> members = [.. founders.OrderBy(m => m.Value)];
         return this with { Members = members, Others = members.Remove(Self), IsReconfigurable = true };

@@ -23,7 +23,7 @@ public sealed record ConsensusSnapshot(
     public MemberDisks Disks { get; init; } = MemberDisks.None;
 
     /// <summary>The latest configuration; null while the founders are the members.</summary>
-    internal Configuration? Configuration { get; init; }
+    public Configuration? Configuration { get; init; }
 
     /// <summary>
     /// With the next entry. Terms and rounds never decrease (promise C1): a number, a leader set or a round that is not above the last one changes nothing,
