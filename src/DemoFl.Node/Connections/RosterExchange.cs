@@ -62,7 +62,9 @@ internal sealed class RosterExchange(NodeOptions options)
         }
     }
 
-    /// <summary>A roster that lists servers decides; otherwise TLS has authenticated the server, and the key holds for this connection.</summary>
+    /// <summary>
+    /// A roster that lists servers decides; otherwise TLS has authenticated the server, and the key holds for this connection.
+    /// </summary>
     /// <exception cref="NodeRefusedException">The roster does not know the server.</exception>
     /// <exception cref="RpcException">The server is removed or not approved yet; another one may take over.</exception>
     public void RequireTrusted(Credentials server)
@@ -83,7 +85,9 @@ internal sealed class RosterExchange(NodeOptions options)
 
         if ((signed?.Content.Members ?? roster).Entries.Any(e => e.IsServer))
         {
-            throw new NodeRefusedException($"The server '{server.Name}' signs with a key that the roster does not list. Wrong server, or an old roster.");
+            throw new NodeRefusedException(
+                $"The server '{server.Name}' signs with a key that the roster does not list. Wrong server, or an old roster."
+            );
         }
     }
 }

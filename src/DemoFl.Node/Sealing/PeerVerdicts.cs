@@ -4,7 +4,9 @@ using DemoFl.Wire;
 
 namespace DemoFl.Node.Sealing;
 
-/// <summary>Remembers a trust policy's decisions about the peers of one session, to notice when a new roster reverses one. Thread-safe.</summary>
+/// <summary>
+/// Remembers a trust policy's decisions about the peers of one session, to notice when a new roster reverses one. Thread-safe.
+/// </summary>
 internal sealed class PeerVerdicts(ITrustPolicy trust) : ITrustPolicy
 {
     private readonly ConcurrentDictionary<string, IdentityClaim> _strangers = new();
@@ -20,7 +22,12 @@ internal sealed class PeerVerdicts(ITrustPolicy trust) : ITrustPolicy
     public TrustDecision Judge(IdentityClaim claim, DateTimeOffset now)
     {
         var decision = trust.Judge(claim, now);
-        if (decision is TrustDecision.Refused && trust is RosterTrust && NodeName.IsValid(claim.Name) && _strangers.Count < RosterMessages.MaxStrangers)
+        if (
+            decision is TrustDecision.Refused
+            && trust is RosterTrust
+            && NodeName.IsValid(claim.Name)
+            && _strangers.Count < RosterMessages.MaxStrangers
+        )
         {
             _strangers[claim.Name] = claim;
             _hasStrangers = true;
