@@ -95,11 +95,11 @@ public sealed record ConsensusRules
     /// <summary>So many of the members that any two such sets meet.</summary>
     public int Majority => Quorum.MajorityOf(Members.Length);
 
-    /// <summary>Whether the log may change the membership. <see cref="Members"/> are then the founders, which need not include this one.</summary>
+    /// <summary>Whether the log may change the membership. <see cref="Members"/> are then the founders, maybe without this one.</summary>
     internal bool IsReconfigurable { get; private init; }
 
     /// <summary>These rules for a reconfigurable cluster. All its members, also later ones, must name the same founders.</summary>
-    internal ConsensusRules FoundedBy(IEnumerable<NodeId> founders)
+    public ConsensusRules FoundedBy(IEnumerable<NodeId> founders)
     {
         ImmutableArray<NodeId> members = [.. founders.OrderBy(m => m.Value)];
         return this with { Members = members, Others = members.Remove(Self), IsReconfigurable = true };
