@@ -73,7 +73,7 @@ public sealed partial class DocumentTests
         {
             var errors = CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"'))]).Errors.Select(e => e.Message);
             bool hasFile = line.Contains("--config", StringComparison.Ordinal);
-            Assert.Empty(errors.Where(error => !(hasFile && error.EndsWith("is required.", StringComparison.Ordinal))));
+            Assert.DoesNotContain(errors, error => !(hasFile && error.EndsWith("is required.", StringComparison.Ordinal)));
         });
 
     [Theory]
