@@ -119,13 +119,14 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
         var here = options with { Server = server.Address, Certificate = options.CertificateNow?.Invoke() ?? options.Certificate };
         var bound = server.Current;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var call = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Channel)).StandBy(cancellationToken: ended.Token);
+        var roster = new RosterExchange(here);
+        var client = new V1.Coordinator.CoordinatorClient(new GuardedInvoker(bound.Channel));
+        using var call = client.StandBy(RosterMessages.HeadersOf(roster.Version), cancellationToken: ended.Token);
         if (!await call.ResponseStream.MoveNextInTimeAsync(stop))
         {
             return;
         }
 
-        var roster = new RosterExchange(here);
         var identity = await ServerSession.IdentifyAsync(here, roster, bound, call, stop);
         var key = Hash256.Of(identity.PublicKey.Span);
         var lost = _lost.Next;

@@ -72,7 +72,10 @@ internal sealed class StandByService(
         var handshake = new JoinHandshake(settings, run: default, clock) { Members = members, Keep = current.Admission };
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
-            throw current.Absence();
+            // A node that missed a change of servers may not know the coordinator, so a follower gives it the roster before it refuses.
+            handshake = RosterMessages.VersionIn(context.RequestHeaders) < members.Version
+                ? new JoinHandshake(settings with { Tokens = null }, run: default, clock) { Members = members, Keep = RefuseAsync }
+                : throw current.Absence();
         }
 
         try
@@ -93,6 +96,8 @@ internal sealed class StandByService(
             origin.Explain(AuditKind.JoinRefused, e.Status.Detail);
             throw;
         }
+
+        Task<string?> RefuseAsync(Protocol.Credentials node, string token) => throw current.Absence();
     }
 
     private async Task ReadAsync(Session session, IAsyncStreamReader<NodeFrame> requests, CancellationToken cancellation)

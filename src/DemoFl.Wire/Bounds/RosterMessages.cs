@@ -1,5 +1,7 @@
+using System.Globalization;
 using DemoFl.Identity;
 using DemoFl.V1;
+using Grpc.Core;
 
 namespace DemoFl.Wire;
 
@@ -7,6 +9,16 @@ namespace DemoFl.Wire;
 internal static class RosterMessages
 {
     public const int MaxStrangers = 64;
+
+    private const string VersionHeader = "demofl-roster-version";
+
+    /// <summary>The headers by which a node names the version of its signed roster; none for version 0.</summary>
+    public static Metadata HeadersOf(ulong version) =>
+        version == 0 ? [] : new() { { VersionHeader, version.ToString(CultureInfo.InvariantCulture) } };
+
+    /// <summary>The version that a call's headers name, or null.</summary>
+    public static ulong? VersionIn(Metadata headers) =>
+        ulong.TryParse(headers.GetValue(VersionHeader), NumberStyles.None, CultureInfo.InvariantCulture, out ulong version) ? version : null;
 
     /// <exception cref="WireFormatException">The text is longer than any signed roster.</exception>
     public static string Text(string roster) =>

@@ -114,6 +114,23 @@ public sealed class MembershipTests : FolderTests
     }
 
     [Fact]
+    public async Task Node_ThatMissedANewCoordinator_GetsItsAddressFromAFollower()
+    {
+        var first = Sign(null, Founders);
+        await using var follower = await StandingFederation.StartAsync(Folder, Signed("hub", first), KeyOf("hub"), follows: true);
+        using var elsewhere = new TemporaryFolder();
+        await using var next = await StandingFederation.StartAsync(elsewhere, Signed("next", first), KeyOf("hub-2"));
+        var content = Sign(first, ["hub-2", .. Founders]).Content with { Servers = [new("hub-2", next.Address)] };
+        Array.ForEach(["hub", "next"], name => _trusts[name].Store!.Offer(SignedRoster.Sign(content, Organiser, first)));
+        Array.ForEach(["trial", "registry"], dataset => follower.WriteTables(dataset, 1));
+
+        Start(follower, "alice", Signed("alice", first));
+
+        await next.UntilAsync(presence => presence.Online.Count == 1);
+        Assert.Empty(follower.Current.Presence.Online);
+    }
+
+    [Fact]
     public async Task ApproveRoster_ChangeThatAddsAndRemoves_RemovesAtOnceAndAddsAfterApproval()
     {
         var first = Sign(null, Founders);

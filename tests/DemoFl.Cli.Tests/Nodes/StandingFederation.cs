@@ -35,7 +35,7 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
     /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>
     public ulong SuspendAfter { get; set; }
 
-    public static async Task<StandingFederation> StartAsync(TemporaryFolder folder, ITrustPolicy? trust = null, IdentityKey? key = null)
+    public static async Task<StandingFederation> StartAsync(TemporaryFolder folder, ITrustPolicy? trust = null, IdentityKey? key = null, bool follows = false)
     {
         var settings = new ServerSettings
         {
@@ -43,6 +43,7 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
             Trust = trust ?? new FirstUseTrust(),
             Folder = folder.Path,
             Port = 0,
+            Colleagues = follows ? [key!.PublicKey] : [],
         };
         return new(folder, settings, await Listener.StartAsync(settings, folder["audit.jsonl"], _ => { }, TimeProvider.System));
     }
