@@ -128,6 +128,7 @@ internal static class Samples
         }),
         new Agreement.Noted(new byte[] { 1, 2, 3 }),
         new Agreement.DiskAdmitted(Node(1), new DiskId(3)),
+        new Agreement.Reconfigured(new Configuration(2, new([Node(1)]), new MembershipTarget(3, new([Node(1), Node(2)]), new([7])))),
         new Agreement.RunEnded(Hash("done")),
     ];
 
@@ -147,6 +148,7 @@ internal static class Samples
             new LogPosition(70, new Ballot(8)), new Term(8), new Round(43), 40, Leaders, (Agreement.RoundCommitted)Agreed[4])),
         new ConsensusMessage.InstallReply(new Ballot(9), 70),
         new ConsensusMessage.Learned(new Ballot(9), 70) { Speaker = new DiskId(ulong.MaxValue) },
+        new ConsensusMessage.TimeoutNow(new Ballot(9)),
         new ConsensusMessage.Inquiry(4) { Watermark = new Watermark(new(7, new Ballot(3)), new DiskId(5), new(6, new Ballot(2))) },
         new ConsensusMessage.Inquiry(5) { Speaker = DiskId.Unnumbered },
         new ConsensusMessage.Account(5, true, Disks),

@@ -1,9 +1,7 @@
-using DemoFl.Coordinator.Storage;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Protocol;
 using DemoFl.Relay.Access;
 using DemoFl.Relay.Hosting;
-using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Members;
 using DemoFl.Relay.Telemetry;
 using DemoFl.V1;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Peers;
 using Microsoft.AspNetCore.Http;
