@@ -53,8 +53,7 @@ public sealed partial class DocumentTests
 
     [Theory]
     [MemberData(nameof(Documents))]
-    public void Document_EveryCommandLine_IsOneOfTheProgram(string document) =>
-        Assert.All(CommandsOf(document), line =>
+    public void Document_EveryCommandLine_IsOneOfTheProgram(string document) => Assert.All(CommandsOf(document), line =>
         {
             var errors = CommandLine.Parse([.. CommandLineParser.SplitCommandLine(line.Replace('\'', '"'))]).Errors.Select(e => e.Message);
             bool hasFile = line.Contains("--config", StringComparison.Ordinal);

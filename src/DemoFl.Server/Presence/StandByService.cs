@@ -73,9 +73,10 @@ internal sealed class StandByService(
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
             // A node that missed a change of servers may not know the coordinator, so a follower gives it the roster before it refuses.
-            handshake = RosterMessages.VersionIn(context.RequestHeaders) < members.Version
-                ? new JoinHandshake(settings with { Tokens = null }, run: default, clock) { Members = members, Keep = RefuseAsync }
-                : throw current.Absence();
+            handshake =
+                RosterMessages.VersionIn(context.RequestHeaders) < members.Version
+                    ? new JoinHandshake(settings with { Tokens = null }, run: default, clock) { Members = members, Keep = RefuseAsync }
+                    : throw current.Absence();
         }
 
         try

@@ -18,7 +18,9 @@ internal static class RosterMessages
 
     /// <summary>The version that a call's headers name, or null.</summary>
     public static ulong? VersionIn(Metadata headers) =>
-        ulong.TryParse(headers.GetValue(VersionHeader), NumberStyles.None, CultureInfo.InvariantCulture, out ulong version) ? version : null;
+        ulong.TryParse(headers.GetValue(VersionHeader), NumberStyles.None, CultureInfo.InvariantCulture, out ulong version)
+            ? version
+            : null;
 
     /// <exception cref="WireFormatException">The text is longer than any signed roster.</exception>
     public static string Text(string roster) =>

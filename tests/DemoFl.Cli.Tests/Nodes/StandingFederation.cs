@@ -35,7 +35,12 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
     /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>
     public ulong SuspendAfter { get; set; }
 
-    public static async Task<StandingFederation> StartAsync(TemporaryFolder folder, ITrustPolicy? trust = null, IdentityKey? key = null, bool follows = false)
+    public static async Task<StandingFederation> StartAsync(
+        TemporaryFolder folder,
+        ITrustPolicy? trust = null,
+        IdentityKey? key = null,
+        bool follows = false
+    )
     {
         var settings = new ServerSettings
         {
