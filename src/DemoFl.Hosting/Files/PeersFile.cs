@@ -47,7 +47,8 @@ internal static class PeersFile
 
     private static ulong VersionOf(SettingEntry entry, List<SettingError> errors)
     {
-        if (entry is { Texts: [var text], IsList: false } && uint.TryParse(text, CultureInfo.InvariantCulture, out uint version) && version > 0)
+        if (entry is { Texts: [var text], IsList: false }
+            && uint.TryParse(text, CultureInfo.InvariantCulture, out uint version) && version > 0)
         {
             return version;
         }

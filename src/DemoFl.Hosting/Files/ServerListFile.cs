@@ -32,7 +32,9 @@ internal sealed class ServerListFile
                 ? store
                 : new RosterStore(roster, null);
         _rosters.Offer(roster);
-        _list = ListOf(roster);
+
+        // A server that the newest version lacks may still vote, and starts from its own file.
+        _list = ListOf(_rosters.Current.Content.Members.Find(server.Key.PublicKey.Span) is null ? roster : _rosters.Current);
     }
 
     /// <summary>The settings of a cluster's server with this list.</summary>
@@ -47,6 +49,7 @@ internal sealed class ServerListFile
             Servers = file._list,
             Newest = file.Newest,
             FollowsRoster = file._rosters is not null,
+            HasChangedList = file._rosters?.Current.Content.HasChangedCluster ?? file._list.Version > 1,
         };
     }
 

@@ -23,8 +23,8 @@ internal sealed class ClusterLines(TextWriter output, NodeNames names, int other
             ClusterEvent.Reaches m => _reached.Changed(m.Servers),
             ClusterEvent.Members m => Count(m),
             ClusterEvent.Removed => "this server was removed from the cluster, and stops",
-            ClusterEvent.WaitsToCount =>
-                "this folder is new: waiting for all other servers to connect, or to admit this one. If no run ever existed and some cannot connect, start with --begin-with-majority",
+            ClusterEvent.WaitsToCount => "this folder is new: waiting for all other servers to connect, or to admit this one. "
+                + "If no run ever existed, and some cannot connect or their list has changed, restart all with --begin-with-majority",
             ClusterEvent.Counts when _wasRolledBack => RollbackLog.Readmitted,
             _ => null,
         };

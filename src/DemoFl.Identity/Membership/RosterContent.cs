@@ -20,6 +20,16 @@ public sealed record RosterContent(string Federation, Roster Members)
     /// <summary>Encoded public keys that are refused even with a valid certificate.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Revoked { get; init; } = [];
 
+    /// <summary>
+    /// Whether this or an earlier version has changed the servers of a cluster. Servers with empty folders must then join that cluster, and
+    /// never found another. Signing sets it.
+    /// </summary>
+    public bool HasChangedCluster { get; init; }
+
+    /// <summary>The entries of the servers that form a cluster.</summary>
+    internal HashSet<RosterEntry> Cluster =>
+        [.. Servers.Where(s => s.PeerUrl is not null).Select(s => Members.Find(s.Name)).OfType<RosterEntry>()];
+
     /// <summary>The first reason that this cannot be signed, or null.</summary>
     internal string? Error() =>
         this switch

@@ -60,7 +60,13 @@ public sealed class SignedRoster
     {
         var earlier = previous?.Content.Revoked.Concat(previous.Content.Members.Entries.Select(e => e.PublicKey)) ?? [];
         var revoked = earlier.Where(key => content.Members.Find(key.Span) is null).Concat(content.Revoked);
-        content = content with { Revoked = [.. revoked.DistinctBy(key => Roster.KeyOf(key.Span))] };
+        content = content with
+        {
+            Revoked = [.. revoked.DistinctBy(key => Roster.KeyOf(key.Span))],
+            HasChangedCluster =
+                previous?.Content is { Cluster: { Count: > 0 } cluster } before
+                && (before.HasChangedCluster || !cluster.SetEquals(content.Cluster)),
+        };
         string? error = content.Members.Find(organiser.PublicKey.Span) is { } member
             ? $"The organiser's key is also the key of '{member.Name}'. Sign with a key that no server or node holds."
             : content.Error();

@@ -10,6 +10,8 @@ internal static partial class SignedRosterText
     public const string Header = "#: demofl-roster 1\n";
     public const string SignatureMark = "#: signature ";
 
+    private const string ChangedCluster = "cluster-changed";
+
     /// <summary>Whether a text has any line of a signed roster, so that the remains of one are not taken for a plain roster.</summary>
     public static bool IsSigned(string text) =>
         Mark().IsMatch(text) || (text.Length > 1 && Header.StartsWith(text, StringComparison.Ordinal));
@@ -23,6 +25,7 @@ internal static partial class SignedRosterText
         string[] lines =
         [
             .. content.Servers.Select(s => $"address {s.Name} {s.Url.OriginalString} {s.PeerUrl?.OriginalString}".TrimEnd()),
+            .. content.HasChangedCluster ? [ChangedCluster] : Array.Empty<string>(),
             .. content.People.Select(p => $"person {p.Name} {p.Role.ToString().ToLowerInvariant()} {p.TokenHash}"),
             .. content.Revoked.Select(key => $"revoked {Convert.ToBase64String(key.Span)}"),
         ];
@@ -42,6 +45,7 @@ internal static partial class SignedRosterText
         var content = new RosterContent(federation, Roster.Of(RosterText.Parse(text)))
         {
             Servers = [.. Of("address", 3).Select(w => new RosterServer(w[1], new Uri(w[2]), w.Length > 3 ? new Uri(w[3]) : null))],
+            HasChangedCluster = Of(ChangedCluster, 1).Any(),
             People = [.. Of("person", 4).Select(w => new RosterPerson(w[1], RoleOf(w[2]), w[3]))],
             Revoked = [.. Of("revoked", 2).Select(w => (ReadOnlyMemory<byte>)Convert.FromBase64String(w[1]))],
         };

@@ -84,6 +84,9 @@ public sealed record ConsensusRules
     /// </summary>
     public bool BeginsWithMajority { get; init; }
 
+    /// <summary>Whether a member with an empty disk only waits for its admission, because its cluster is known to exist already.</summary>
+    public bool OnlyJoins { get; init; }
+
     /// <summary>How much may be on its way or kept.</summary>
     public ConsensusLimits Limits { get; }
 

@@ -19,7 +19,7 @@ internal sealed class DiskRegistration(ConsensusRules rules, DiskId disk, Electi
 
     private MemberDisks Known => election.State.Disks ?? MemberDisks.None;
 
-    private bool MayBootstrap => log.Last.Index == 0 && rules.Members.Contains(rules.Self);
+    private bool MayBootstrap => log.Last.Index == 0 && !rules.OnlyJoins && rules.Members.Contains(rules.Self);
 
     /// <summary>Whether the applied log admits this disk.</summary>
     public bool IsAdmitted(ConsensusSnapshot applied) => applied.Disks.Of(rules.Self) == disk;

@@ -82,6 +82,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
         var rules = new ConsensusRules(settings.Self!.Id, [settings.Self.Id], settings.Heartbeat * MissedBeats, settings.Heartbeat, Limits)
         {
             BeginsWithMajority = settings.BeginsWithMajority,
+            OnlyJoins = settings.HasChangedList && !settings.BeginsWithMajority,
             Fold = (content, notes) => ReplicatedRun.Fold(_origin.Founders.Members.Length, content, notes),
         }.FoundedBy(_origin.Founders.Members.Select(m => m.Id));
         _loop = new ConsensusLoop(rules, _origin.Log.Progress, _origin.Log, _host.Others, _files, clock);

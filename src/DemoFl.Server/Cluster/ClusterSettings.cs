@@ -20,6 +20,9 @@ public sealed record ClusterSettings
     /// <summary>Whether the list comes from a signed roster, so that no plain list may replace it.</summary>
     internal bool FollowsRoster { get; init; }
 
+    /// <summary>Whether the list succeeds one with other servers, whose cluster may still be running.</summary>
+    internal bool HasChangedList { get; init; }
+
     /// <summary>The port for the other servers; the one in the list by default, 0 for a free one.</summary>
     public int? Port { get; init; }
 

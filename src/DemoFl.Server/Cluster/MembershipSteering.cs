@@ -1,8 +1,11 @@
+using System.Globalization;
+using System.Text;
 using DemoFl.Institution;
 using DemoFl.Mesh.Consensus;
 using DemoFl.Mesh.Links;
 using DemoFl.Protocol;
 using DemoFl.Relay.Members;
+using DemoFl.Storage;
 using DemoFl.V1;
 using DemoFl.Wire;
 
@@ -23,6 +26,7 @@ internal sealed class MembershipSteering(
 {
     private readonly NodeId _self = settings.Self!.Id;
     private readonly MembershipRules _rules = new(settings.Self!.Id, host.Others);
+    private readonly Removal _removal = new(Path.Combine(settings.Server.Folder, "cluster", "removed"));
     private PeerList _listed = settings.Servers;
     private string? _listError;
 
@@ -56,7 +60,12 @@ internal sealed class MembershipSteering(
         Connect([.. current.All, .. pending.All, .. ahead, .. _listed.Version > current.Version ? _listed.Members : []]);
         IsRemoved = IsDroppedBy([View(), .. views]);
 
+        // Versions that change only sites or people leave the log as it is, so that earlier releases can still read it.
         var newest = Newest(views, pending.Version);
+        newest =
+            latest is null && newest?.Members.Select(Addressed).ToHashSet().SetEquals(current.Wanted.Select(Addressed)) == true
+                ? null
+                : newest;
         string? objection = newest is null ? null : _rules.ObjectionTo(newest, pending.Voters, isFirst: latest is null);
 
         // A new server cannot judge the voters' releases before it has met them.
@@ -77,10 +86,27 @@ internal sealed class MembershipSteering(
         };
 
     /// <summary>Within one version, a server that has left never returns. An older version may predate this server's joining.</summary>
-    private bool IsDroppedBy(ServerView[] views) =>
-        views.Max(v => v.Version) is var newest
-        && newest > _listedIn
-        && views.Any(v => v.Version == newest && !v.Members.Contains(Field.Of(_self)));
+    private bool IsDroppedBy(ServerView[] views)
+    {
+        ulong newest = views.Max(v => v.Version);
+        if (newest > Math.Max(_listedIn, _removal.Version) && views.Any(v => v.Version == newest && !v.Members.Contains(Field.Of(_self))))
+        {
+            _removal.Store(newest);
+        }
+
+        return _removal.Version > _listedIn;
+    }
+
+    private static (NodeId, string, Uri) Addressed(Peer server) => (server.Id, server.Name, server.Address);
+
+    /// <summary>The version that removed this server, or 0. It is stored, because no peer repeats it after a restart.</summary>
+    private sealed class Removal(string path)
+    {
+        public ulong Version { get; private set; } =
+            File.Exists(path) && ulong.TryParse(File.ReadAllText(path), CultureInfo.InvariantCulture, out ulong version) ? version : 0;
+
+        public void Store(ulong version) => DurableFile.Write(path, file => file.Write(Encoding.ASCII.GetBytes($"{Version = version}\n")));
+    }
 
     private static T? Readable<T>(Func<T> read)
         where T : class

@@ -17,9 +17,9 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
     /// <summary>The hash of this server's token; empty without one.</summary>
     public ByteString Own { get; } = Field.Of(settings.Server.AdminToken?.Sha256 ?? default);
 
-    /// <summary>The committed hashes of the other servers that are still members.</summary>
+    /// <summary>The committed hashes of the other servers that are still wanted.</summary>
     public IEnumerable<ByteString> Accepted =>
-        from server in members.Current.All
+        from server in members.Current.Wanted
         where server.Id != _self
         let hash = CommittedOf(server.Id)
         where hash is { IsEmpty: false }
@@ -41,7 +41,7 @@ internal sealed class SharedAdminTokens(ClusterSettings settings, ClusterMembers
     {
         ServerToken[] known =
         [
-            .. from server in members.Current.All
+            .. from server in members.Current.Wanted
             let hash = server.Id == _self ? Own : AnnouncedBy(server.Id) ?? CommittedOf(server.Id)
             where hash is { IsEmpty: false }
             select new ServerToken { Server = Field.Of(server.Id), Sha256 = hash },

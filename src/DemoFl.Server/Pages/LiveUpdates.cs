@@ -100,7 +100,9 @@ internal sealed class LiveUpdates(
             frame = frame with { Cursor = CursorOf(frame.Cursor, last), Jobs = rows, Listed = [.. jobs.Listed.Select(j => j.Number)] };
         }
 
-        return current.Servers?.Look() is { } servers ? frame with { Servers = servers, Advice = current.Servers.AdviceFor(servers) } : frame;
+        return current.Servers?.Look() is { } servers
+            ? frame with { Servers = servers, Advice = current.Servers.AdviceFor(servers) }
+            : frame;
     }
 
     private ConsoleFrame RunSince(string? cursor) =>

@@ -72,9 +72,9 @@ internal sealed class StandByService(
         var handshake = new JoinHandshake(settings, run: default, clock) { Members = members, Keep = current.Admission };
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
-            // A node that missed a change of servers may not know the coordinator, so a follower gives it the roster before it refuses.
+            // Either side may have missed a change of servers, and know no coordinator. The two exchange rosters before the refusal.
             handshake =
-                RosterMessages.VersionIn(context.RequestHeaders) < members.Version
+                members.Version > 0 && RosterMessages.VersionIn(context.RequestHeaders) is { } version && version != members.Version
                     ? new JoinHandshake(settings with { Tokens = null }, run: default, clock) { Members = members, Keep = RefuseAsync }
                     : throw current.Absence();
         }

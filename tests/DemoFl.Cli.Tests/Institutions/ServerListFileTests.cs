@@ -43,6 +43,28 @@ public sealed class ServerListFileTests : FolderTests
         Assert.Throws<InvalidDataException>(settings.Newest);
     }
 
+    [Fact]
+    public void Follow_ListWhoseServersHaveEverChanged_MayFoundNoCluster()
+    {
+        using IdentityKey key = IdentityKey.Create(),
+            organiser = IdentityKey.Create();
+        var moved = SignedRoster.Sign(Content(7072), organiser, SignedRoster.Sign(Content(7071), organiser));
+        var fewer = moved.Content with { Servers = [.. moved.Content.Servers.Skip(1)] };
+        var changed = SignedRoster.Sign(fewer, organiser, moved);
+        string[] texts =
+        [
+            moved.Text,
+            changed.Text,
+            SignedRoster.Sign(fewer, organiser, changed).Text,
+            Clinics.File,
+            PeersFile.Format(Clinics.List with { Version = 2 }),
+        ];
+
+        var settings = texts.Select(text => ServerListFile.Follow(Folder.Write("list", text), ServerWith(key, new FirstUseTrust())));
+
+        Assert.Equal([false, true, true, false, true], settings.Select(s => s.HasChangedList));
+    }
+
     private static RosterContent Content(int peerPort) =>
         new(
             Clinics.List.Run,

@@ -32,6 +32,10 @@ public sealed class MembershipTests
             await removed.StopAsync();
         }
 
+        await cluster.StartAsync(coordinator);
+        await UntilAsync(() => cluster.Servers[coordinator].Server.IsRemoved);
+        await cluster.Servers[coordinator].StopAsync();
+
         // Only the two new servers are left, and they are a majority.
         ulong reached = cluster.Servers[wanted[0]].Events.All.OfType<ClusterEvent.RoundAgreed>().Last().Round.Value;
         await cluster.Servers[wanted[0]].StopAsync();
@@ -111,7 +115,7 @@ public sealed class MembershipTests
     }
 
     /// <summary>Waits until a server has applied the removal that leaves these voters.</summary>
-    private static Task VotersAsync(ServerCluster cluster, int server, string names) =>
+    private static Task<ClusterEvent.Members> VotersAsync(ServerCluster cluster, int server, string names) =>
         cluster
             .Servers[server]
             .Events.WhenAsync<ClusterEvent.Members>(m => string.Join(' ', m.Servers.Order(StringComparer.Ordinal)) == names);

@@ -210,7 +210,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             Server = With(Alone(server) with { Port = self.Address?.Port ?? ReservedPorts.ForRestarts() }),
             Servers = _lists.GetValueOrDefault(server)
                 ?? new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i}", Streets.AddressOf(server, i), key.PublicKey))]),
-            Newest = _lists.ContainsKey(server) ? () => _lists[server] : null,
+            Newest = _lists.GetValueOrDefault(server) is null ? null : () => _lists[server],
             Port = 0,
             PosesAsRelease3 = PosesAsRelease3,
             Heartbeat = TimeSpan.FromMilliseconds(200),

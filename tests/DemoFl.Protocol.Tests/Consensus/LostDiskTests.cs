@@ -33,6 +33,10 @@ public sealed class LostDiskTests
         Assert.True(alliance.With(2).After(3)[2].Counts);
     }
 
+    [Fact]
+    public void FirstStart_AllOnlyJoin_FoundsNoSecondCluster() =>
+        Assert.Null(new Alliance(3, onlyJoins: true).With(0, 1, 2).After(30).Coordinator);
+
     /// <summary>Two of three members have an entry; one loses its disk and the other freezes.</summary>
     [Fact]
     public void Emptied_CoordinatorFreezes_ElectsNobodyWhoLacksWhatIsCommitted()

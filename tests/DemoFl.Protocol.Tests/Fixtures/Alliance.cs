@@ -12,7 +12,8 @@ internal sealed class Alliance
 
     /// <param name="members">The member count; all start down.</param>
     /// <param name="beginsWithMajority">Whether a majority may bootstrap the cluster.</param>
-    public Alliance(int members, bool beginsWithMajority = false)
+    /// <param name="onlyJoins">Whether the members know of an existing cluster.</param>
+    public Alliance(int members, bool beginsWithMajority = false, bool onlyJoins = false)
     {
         var nodes = Enumerable.Range(0, members).Select(Some.Node).ToArray();
         _rules =
@@ -20,6 +21,7 @@ internal sealed class Alliance
             .. nodes.Select(n => new ConsensusRules(n, [.. nodes], InstitutionUnderTest.Patience, InstitutionUnderTest.Heartbeat)
             {
                 BeginsWithMajority = beginsWithMajority,
+                OnlyJoins = onlyJoins,
             }),
         ];
         _machines = new ConsensusMachine?[members];
