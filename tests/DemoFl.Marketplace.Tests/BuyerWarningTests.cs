@@ -76,6 +76,11 @@ public sealed class BuyerWarningTests
         var columns = market.Buyer.Known(ramped).Columns;
         var current = new OfferedColumns((await market.Buyer.OthersAsync(default)).Select(table => table with { Protocol = 3 }));
         Assert.False(current.AllowsRamp(columns, market.Buyer.Links.Client.Facts! with { ServerProtocol = 0 }));
+        var oldest = new OfferedColumns((await market.Buyer.OthersAsync(default)).Select(table => table with { Protocol = 0 }));
+        Assert.Equal(
+            [true, false],
+            new[] { current, oldest }.Select(owners => owners.AllowsRamp(columns, market.Buyer.Links.Client.Facts))
+        );
     }
 
     private static Task SetRulesAsync(Member owner, OwnerRules rules) =>

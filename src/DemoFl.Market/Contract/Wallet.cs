@@ -63,7 +63,8 @@ public sealed class Wallet(IChain chain, AccountKey key) : IDisposable
             gas = await chain.GasOfAsync(call, stop),
             nonce = await chain.CallsOfAsync(Account, stop);
         var price = await chain.PriceAsync(stop);
-        if (_stuck is var (stuck, paid))
+        var earlier = _stuck;
+        if (earlier is var (stuck, paid))
         {
             (nonce, price, _stuck) = (stuck, new GasPrice(Outbid(paid.Most, price.Most), Outbid(paid.Tip, price.Tip)), null);
         }
@@ -78,6 +79,12 @@ public sealed class Wallet(IChain chain, AccountKey key) : IDisposable
         catch (HttpRequestException e) when (e.StatusCode == HttpStatusCode.RequestTimeout)
         {
             _stuck = (nonce, price);
+            throw;
+        }
+        catch (HttpRequestException e) when (RpcTransport.IsPermanent(e))
+        {
+            // A rejected replacement leaves its predecessor pending.
+            _stuck = earlier;
             throw;
         }
     }

@@ -28,7 +28,7 @@ internal static class EarlierMembers
 
     /// <summary>Whether an order can ramp its momentum without excluding an owner that could otherwise take part.</summary>
     public static bool AllowsRamp(this OfferedColumns offered, ModelColumns columns, MarketFacts? server) =>
-        server?.ServerProtocol >= RampProtocol && offered.OwnersFor(columns).All(t => t.Protocol != EscrowProtocol);
+        server?.ServerProtocol >= RampProtocol && offered.OwnersFor(columns).All(t => t.Protocol >= RampProtocol);
 
     public static bool CountsPricedOut(this MarketFacts? server) => server?.ServerProtocol >= RampProtocol;
 
@@ -36,9 +36,9 @@ internal static class EarlierMembers
     public static SalesNews SeenWith(this SalesNews news, int protocol) =>
         protocol >= MarketFacts.Protocol ? news : news with { Sales = [.. news.Sales.Where(s => ProtocolOf(s.ReadRequest()) <= protocol)] };
 
-    /// <summary>Without guarantees, no owner recomputes the momentum, so any member can take part.</summary>
+    /// <summary>The ramp also changes the learning rate, which each trainer applies itself.</summary>
     private static int ProtocolOf(ModelRequest request) =>
-        !request.HasGuarantees ? 0
-        : request.RampsMomentum ? RampProtocol
-        : EscrowProtocol;
+        request.RampsMomentum ? RampProtocol
+        : request.HasGuarantees ? EscrowProtocol
+        : 0;
 }

@@ -98,7 +98,18 @@ internal sealed class MarketChain(MarketSettings settings, HttpClient web, Walle
         }
         catch (HttpRequestException e) when (RpcTransport.IsPermanent(e))
         {
-            throw new InvalidDataException("The market's Ethereum node rejects its calls. Tell the market's operator.", e);
+            // JSON-RPC's code for an invalid request, so that the member does not try again.
+            var error = new JsonObject
+            {
+                ["code"] = -32600,
+                ["message"] = "the market's Ethereum node rejects its calls; tell its operator",
+            };
+            return new JsonObject
+            {
+                ["jsonrpc"] = "2.0",
+                ["id"] = request["id"]?.DeepClone(),
+                ["error"] = error,
+            };
         }
         catch (HttpRequestException e)
         {

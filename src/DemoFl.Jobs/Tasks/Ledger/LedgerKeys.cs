@@ -168,6 +168,12 @@ internal sealed partial class LedgerKeys(JobValues job)
                 + $"which usually ruins the model. Leave {RateKey} out, or use the uniform schedule.";
         }
 
+        if (RateSchedule == LearningRateSchedule.EpsilonSquared && job.HasSchema)
+        {
+            yield return "The decaying schedule amounts to about one gradient step, which learns little from columns that are scaled by a "
+                + $"schema's bounds. Leave {ScheduleKey} out, unless the values are centred within tight bounds.";
+        }
+
         if (job.IsPrivate && !job.HasSchema && Datasets.IsTable(job.Data) && !job.Data.Contains("scale=none", StringComparison.Ordinal))
         {
             yield return "The model file holds the exact column means and standard deviations of the job's data, which epsilon does not "
