@@ -212,13 +212,13 @@ internal sealed class NodeLoop : IDisposable
         }
 
         var message = ServerFrames.FromWire(frame, _session.Run, _parties, VerifyServer);
-        if (message is ServerMessage.RoundOpened)
+        if (message is ServerMessage.RoundOpened { Spec.Participants: var parties })
         {
             // The roster may also have come from the owner's file, and a server may ignore it.
             _session.Roster.RequireTrusted(_session.Server);
-            if (_peers.HasRemoved(_machine.Leaders))
+            if (_peers.HasRemoved(_machine.Leaders, parties))
             {
-                (_suspended, RejoinsBecause) = (true, "the roster has removed a leader");
+                (_suspended, RejoinsBecause) = (true, "the roster has removed a member of the round");
                 return null;
             }
         }

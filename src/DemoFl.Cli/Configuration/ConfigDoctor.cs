@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Configuration;
 
-/// <summary>Checks a configuration file or profile as its command would use it. It writes nothing and joins no job.</summary>
+/// <summary>Checks a configuration file or profile as its command would use it. It writes no file and joins no job.</summary>
 internal sealed class ConfigDoctor(CancellationToken cancellation)
 {
     private const string NewKit = "install the newest kit from the organiser.";
@@ -121,7 +121,12 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         if (isNode)
         {
             Uri[] servers = [.. (Value<Uri[]>("--server") ?? []).Union(roster?.Content.Servers.Select(s => s.Url) ?? [])];
-            await CheckRoutesAsync(servers, PathOf("--tls-ca"), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key");
+            if (servers is [])
+            {
+                _findings.Add(Finding.Fail("server", "none is named.", "set the key server, or use a signed roster with addresses."));
+            }
+
+            await CheckRoutesAsync(servers, PathOf("--tls-ca"), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
         }
     }
 
@@ -142,7 +147,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             });
         }
 
-        await CheckRoutesAsync([.. roster?.Content.Servers.Select(s => s.Url) ?? []], authority, null, null, needsOne: false);
+        await CheckRoutesAsync([.. roster?.Content.Servers.Select(s => s.Url) ?? []], authority, null, null, roster, needsOne: false);
     }
 
     private static Finding Expiry(X509Certificate2 certificate)
@@ -168,7 +173,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             return null;
         }
 
-        Check("roster", $"restore the key, or {NewKit}", () =>
+        Check("roster", $"restore the file, or {NewKit}", () =>
         {
             signed = SignedRoster.LoadIfSigned(path) is { } pinned ? Newest(pinned, state) : null;
             var members = signed?.Content.Members ?? (PathOf("--peers") is null ? Roster.Load(path) : PeersFile.Read(path).Roster);
@@ -199,27 +204,55 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     }
 
     /// <summary>Returns whether no probe failed.</summary>
-    private async Task<bool> CheckRoutesAsync(Uri[] servers, string? authority, string? certificate, string? key, bool needsOne = true)
+    private async Task<bool> CheckRoutesAsync(
+        Uri[] servers,
+        string? authority,
+        string? certificate,
+        string? key,
+        SignedRoster? roster = null,
+        bool needsOne = true
+    )
     {
         try
         {
             var authorities = authority is null ? null : PemFiles.LoadCertificates(authority);
             using var own = certificate is null ? null : PemFiles.LoadOwnCertificate(certificate, key ?? certificate);
             var proxy = Value<ServerProxy>("--proxy") ?? ServerProxy.FromEnvironment;
-            var connections = Array.ConvertAll(servers, s => new ServerConnection(s, null)
-            {
-                Authorities = authorities,
-                Own = own,
-                Proxy = proxy,
-            });
+            var connections = Array.ConvertAll(servers, Connect);
             var findings = await ServerChecks.RunAsync(connections, needsOne, cancellation);
             Array.ForEach(connections, connection => connection.Dispose());
             _findings.AddRange(findings);
+            await (roster is null ? Task.CompletedTask : CompareAsync(roster, servers, Connect));
             return findings.All(finding => finding.Verdict != Verdict.Fail);
+
+            ServerConnection Connect(Uri url) =>
+                new(url, null)
+                {
+                    Authorities = authorities,
+                    Own = own,
+                    Proxy = proxy,
+                };
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
             return Failed("tls", e, NewKit);
+        }
+    }
+
+    /// <summary>Offers the roster as a joining node does, and so learns whether the servers have a newer one.</summary>
+    private async Task CompareAsync(SignedRoster roster, Uri[] servers, Func<Uri, ServerConnection> connect)
+    {
+        try
+        {
+            await RosterCommand.PublishAsync(roster, servers, connect, cancellation);
+        }
+        catch (CliException e) when (e.ExitCode == ExitCode.Refused)
+        {
+            _findings.Add(Finding.Warn("roster", e.Message, "a member gets the newest one when it connects; if not, it was removed."));
+        }
+        catch (CliException)
+        {
+            // The probes have reported why no server answers.
         }
     }
 

@@ -16,7 +16,7 @@ internal sealed class ProfileOption : FileOfOptions
         HelpName = "NAME|none";
         Description =
             $"Take the server and credentials from this profile (see `demofl profile`). Default: {Variable}, or else the "
-            + "default profile; none with --server.";
+            + "default profile; none with --server, --token-file or --tls-cert.";
     }
 
     /// <summary>Options that make the command run its own server. With one of them, a profile applies only if named by the flag.</summary>
@@ -27,7 +27,10 @@ internal sealed class ProfileOption : FileOfOptions
         var options = flags.CommandResult.Command.Options;
         bool IsGiven(Option option) => flags.GetResult(option) is { Implicit: false };
         bool hasServer = IsGiven(options.Single(option => option.Name == "--server"));
-        string? name = Given(flags) ?? (hasServer || Serving.Any(IsGiven) ? null : Profiles.Selected);
+
+        // Without a profile, such credentials are for the server on this machine.
+        bool hasCredentials = options.Any(option => option.Name is "--token-file" or "--tls-cert" && IsGiven(option));
+        string? name = Given(flags) ?? (hasServer || hasCredentials || Serving.Any(IsGiven) ? null : Profiles.Selected);
         if (name is null or Profiles.None)
         {
             return null;

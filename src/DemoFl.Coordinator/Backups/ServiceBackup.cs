@@ -2,6 +2,7 @@ using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Identity;
 using DemoFl.Storage;
 
 namespace DemoFl.Relay.Backups;
@@ -9,7 +10,7 @@ namespace DemoFl.Relay.Backups;
 /// <summary>
 /// Backs up a job service as a tar archive: the checksums in <c>SHA256SUMS</c>, then each job's run backup (<c>jobs/0001.tar</c>), or only
 /// its record (<c>jobs/0002.json</c>), or its <see cref="JobImage"/> (<c>jobs/0003.files</c>). <c>jobs/0004.last</c> keeps the number of
-/// the newest job if that was deleted. The audit log comes last. Thread-safe.
+/// the newest job if that was deleted. The audit log and the signed rosters come last. Thread-safe.
 /// </summary>
 public static class ServiceBackup
 {
@@ -69,10 +70,10 @@ public static class ServiceBackup
             File.WriteAllText(Path.Combine(scratch, $"{last:0000}{NumberExtension}"), $"{last}\n");
         }
 
-        var audit = AuditImage.Take(folder);
-        JobImage.Restore(audit, partial.Path);
+        ImageEntry[] others = [.. AuditImage.Take(folder), .. RostersIn(folder)];
+        JobImage.Restore(others, partial.Path);
         var ofJobs = Directory.GetFiles(scratch).Order(StringComparer.Ordinal).Select(path => $"{Jobs}/{Path.GetFileName(path)}");
-        string[] parts = [.. ofJobs, .. audit.Select(entry => entry.Name)];
+        string[] parts = [.. ofJobs, .. others.Select(entry => entry.Name)];
         RunBackup.Publish(partial, file, path => DurableFile.WriteNew(path, stream => Pack(partial.Path, parts, stream)));
         return facts;
     }
@@ -107,6 +108,21 @@ public static class ServiceBackup
             return new PartialFolder(Path.Combine(Path.GetTempPath(), Path.GetFileName(file)));
         }
     }
+
+    /// <summary>Without them, a restored server would admit the members and people that were removed since its first roster.</summary>
+    private static IEnumerable<ImageEntry> RostersIn(string folder) =>
+        new DirectoryInfo(Path.Combine(folder, RosterStore.FolderName)) is { Exists: true } rosters
+            ? rosters
+                .EnumerateFiles()
+                .Select(file => $"{RosterStore.FolderName}/{file.Name}")
+                .Where(IsRosterEntry)
+                .Select(name => RunImage.Read(folder, name))
+            : [];
+
+    private static bool IsRosterEntry(string entry) =>
+        entry.Split('/') is [RosterStore.FolderName, var name]
+        && name.EndsWith(".roster", StringComparison.Ordinal)
+        && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-');
 
     private static Func<string, string> EntryOf(string file, string job) => name => $"{file}: its entry {Jobs}/{job}/{name}";
 
@@ -201,7 +217,7 @@ public static class ServiceBackup
         && Path.GetExtension(entry) is RunExtension or RecordExtension or ImageExtension or NumberExtension
         && entry == $"{Jobs}/{name}{Path.GetExtension(entry)}";
 
-    /// <summary>Extracts and verifies each entry. A job's backup goes to the callback and is deleted; the audit log stays.</summary>
+    /// <summary>Extracts and verifies each entry. A job's backup goes to the callback and is deleted; the other entries stay.</summary>
     private static List<JobBackup> Each(string file, string scratch, Func<string, string, JobBackup?> take)
     {
         using var stream = File.OpenRead(file);
@@ -216,7 +232,7 @@ public static class ServiceBackup
             {
                 if (
                     sum is not [var digest, var entryName]
-                    || !(IsJobEntry(entryName) || AuditImage.Names.Contains(entryName))
+                    || !(IsJobEntry(entryName) || IsRosterEntry(entryName) || AuditImage.Names.Contains(entryName))
                     || tar.GetNextEntry() is not { DataStream: { } content } entry
                     || entry.Name != entryName
                 )
@@ -224,7 +240,8 @@ public static class ServiceBackup
                     throw Damaged(file, sum[^1]);
                 }
 
-                string job = Path.Combine(scratch, Path.GetFileName(entryName));
+                string job = Path.Combine(scratch, IsJobEntry(entryName) ? Path.GetFileName(entryName) : entryName);
+                Directory.CreateDirectory(Path.GetDirectoryName(job)!);
                 using (var copy = File.Create(job))
                 {
                     content.CopyTo(copy);

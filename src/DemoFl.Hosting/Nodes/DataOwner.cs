@@ -24,6 +24,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
     /// <summary>The file from which the policy is reloaded; null for none.</summary>
     public string? PolicyFile { get; init; }
 
+    /// <summary>That file's time of writing, taken before it was first read.</summary>
+    public DateTime? PolicyWritten { get; init; }
+
     public string Keys => keys;
 
     /// <summary>The folder for everything that a node writes, except its key and a disclosure log beside writable data.</summary>

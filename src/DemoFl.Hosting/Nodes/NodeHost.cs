@@ -157,7 +157,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>Follows the policy file and the signed roster until disposed.</summary>
     private ITimer FollowFiles(DatasetCatalog datasets, Action updateServers)
     {
-        var policy = Owner.PolicyFile is { } path ? new PolicyWatch(path, datasets.Apply, Messages.WriteLine) : null;
+        var policy = Owner.PolicyFile is { } path ? new PolicyWatch(path, Owner.PolicyWritten, datasets.Apply, Messages.WriteLine) : null;
         var roster = Trust is RosterTrust { Store: not null } signed ? new RosterFollower(signed, Owner, Messages.WriteLine) : null;
         var (gate, pace) = (new Lock(), policy is null && roster is null ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(250));
         return TimeProvider.System.CreateTimer(_ => Look(), null, pace, pace);

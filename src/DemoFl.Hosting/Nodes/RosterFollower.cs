@@ -62,7 +62,14 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
 
     private static string Describe(RosterEntry entry) =>
         $"the {(entry.IsServer ? "server" : "node")} {entry.Name} "
-        + $"({Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span), 0, 8)})";
+        + $"({Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span), 0, 8)}{FingerprintOf(entry)})";
+
+    /// <summary>The fingerprint to confirm by phone. A server's cannot be computed, because the roster lacks its TLS key.</summary>
+    private static string FingerprintOf(RosterEntry entry)
+    {
+        var request = new Kits.KitRequest(Kits.KitFormat.Version, Kits.ParticipantKind.Site, entry.Name, entry.PublicKey.ToArray());
+        return entry.IsServer ? "" : $"; its request's fingerprint is {request.Fingerprint()}";
+    }
 
     private bool IsApproved(SignedRoster approved, SignedRoster roster)
     {

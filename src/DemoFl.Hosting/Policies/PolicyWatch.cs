@@ -11,11 +11,17 @@ internal sealed class PolicyWatch
     private readonly Action<OwnerPolicy> _apply;
     private readonly Action<string> _tell;
 
-    /// <param name="path">The file, whose present content is in force.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="written">Its time of writing when the policy in force was read, or null if that is its present content.</param>
     /// <param name="apply">Puts a policy in force, or throws if it does not fit the node.</param>
     /// <param name="tell">Reports each outcome to the owner.</param>
-    public PolicyWatch(string path, Action<OwnerPolicy> apply, Action<string> tell) =>
-        (_apply, _tell, _file) = (apply, tell, new FollowedFile<bool>(path, Reload, tell, begin: _ => true));
+    public PolicyWatch(string path, DateTime? written, Action<OwnerPolicy> apply, Action<string> tell)
+    {
+        (_apply, _tell) = (apply, tell);
+        _file = new FollowedFile<bool>(path, Reload, tell, _ =>
+            written is null || written == File.GetLastWriteTimeUtc(path) || Reload(path)
+        );
+    }
 
     /// <summary>Called periodically.</summary>
     public void Look() => _ = _file.Current;

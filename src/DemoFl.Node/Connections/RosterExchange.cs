@@ -33,7 +33,7 @@ internal sealed class RosterExchange(NodeOptions options)
             return server.Name;
         }
 
-        bool isOwnName = server.Name == AnyServer || roster.Find(server.Name) is null;
+        bool isOwnName = server.Name == AnyServer || (trust is RosterTrust { Store: null } && roster.Find(server.Name) is null);
         return isOwnName && policy?.Servers?.Contains(server.Name) == true ? server.Name : listed.Name;
     }
 

@@ -39,9 +39,11 @@ internal sealed class PeerVerdicts(ITrustPolicy trust) : ITrustPolicy
     /// <summary>Whether a refused peer would be trusted now.</summary>
     public bool TrustsAStranger(DateTimeOffset now) => _strangers.Values.Any(claim => trust.Judge(claim, now) is TrustDecision.Trusted);
 
-    /// <summary>Whether the signed roster has revoked the key of one of these leaders.</summary>
-    public bool HasRemoved(LeaderSet? leaders) =>
-        trust is RosterTrust { Store.Current.Content.Revoked: var revoked }
-        && leaders is not null
-        && revoked.Select(key => new NodeId(Hash256.Of(key.Span))).Intersect(leaders.Seats.Select(seat => seat.Holder)).Any();
+    /// <summary>Whether the signed roster has revoked the key of one of a round's leaders or parties.</summary>
+    public bool HasRemoved(LeaderSet? leaders, IEnumerable<NodeId> parties) =>
+        trust is RosterTrust { Store.Current.Content.Revoked: [_, ..] revoked }
+        && parties
+            .Concat(leaders?.Seats.Select(seat => seat.Holder) ?? [])
+            .Intersect(revoked.Select(key => new NodeId(Hash256.Of(key.Span))))
+            .Any();
 }

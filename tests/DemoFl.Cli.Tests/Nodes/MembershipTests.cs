@@ -41,6 +41,36 @@ public sealed class MembershipTests : FolderTests
     }
 
     [Fact]
+    public async Task Removal_ThatOnlyTheOwnersHave_EndsThatPartysRounds()
+    {
+        var first = Sign(null, [.. Founders, "dave"]);
+        await using var federation = await StartAsync(first, first);
+        var running = federation.RunAsync(1, $"{Endless} tenure=100000");
+        await UntilAsync(() => federation.Current.Run?.Rounds.Committed > 0);
+        Start(federation, "dave", Signed("dave", first));
+        await UntilAsync(() => federation.Current.Status.NodesKeyed == 4);
+
+        var second = Sign(first, Founders);
+        Array.ForEach(StandingFederation.Names, name => _trusts[name].Store!.Offer(second));
+
+        await UntilAsync(() => Said("'dave", "was removed from the federation") > 0);
+        federation.Suspend();
+        await running;
+    }
+
+    [Fact]
+    public void Policy_EditedWhileTheNodeStarts_IsReloaded()
+    {
+        var applied = new List<OwnerPolicy>();
+        string file = Folder.Write("policy.yaml", "servers: [hub]\n");
+
+        _ = new Hosting.Policies.PolicyWatch(file, File.GetLastWriteTimeUtc(file), applied.Add, _ => { });
+        _ = new Hosting.Policies.PolicyWatch(file, DateTime.UnixEpoch, applied.Add, _ => { });
+
+        Assert.Equal(["hub"], Assert.Single(applied).Servers);
+    }
+
+    [Fact]
     public async Task Publish_OlderVersion_IsRefused()
     {
         var first = Sign(null, Founders);

@@ -50,6 +50,18 @@ public sealed class ServiceBackupTests : IDisposable
         Assert.Equal(["today.tar"], Directory.EnumerateFileSystemEntries(_folder["far/away"]).Select(Path.GetFileName));
     }
 
+    [Fact]
+    public void Restore_OfAServerWithASignedRoster_HasItsNewestVersion()
+    {
+        Directory.CreateDirectory(_folder["hub/rosters"]);
+        File.WriteAllText(_folder["hub/rosters/cardio-01.roster"], "version 4");
+        ServiceBackup.Create(_folder["hub"], Backup);
+
+        ServiceBackup.Restore(Backup, _folder["again"]);
+
+        Assert.Equal("version 4", File.ReadAllText(_folder["again/rosters/cardio-01.roster"]));
+    }
+
     /// <summary>Not even root can make a file beside a descriptor.</summary>
     [UnixFact]
     public void Verify_BackupInAReadOnlyPlace_ReadsIt()

@@ -9,7 +9,10 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl kit</c>, and its two commands for participants.</summary>
 internal static class KitCommand
 {
-    private static readonly Argument<ParticipantKind> Kind = new("KIND") { Description = "Your part: server, site or person." };
+    private static readonly Argument<ParticipantKind> Kind = new Argument<ParticipantKind>("KIND")
+    {
+        Description = "Your part: server, site or person.",
+    }.AcceptOnlyFromAmong("server", "site", "person");
     private static readonly Argument<string> Name = new("NAME") { Description = "Your name in the federation file." };
     private static readonly Argument<string> KitFile = new("FILE") { Description = "The kit from the organiser." };
     private static readonly Option<bool> Json = Facts.JsonOption();
