@@ -19,27 +19,29 @@ from .errors import Error
 from .results import Result, Table, _table
 
 
+class _Default(str):
+    """An address that the caller has not given, so that a profile may replace it."""
+
+
 def connect(
-    server: Union[str, Sequence[str], None] = None, *, token: Optional[str] = None, token_file: Optional[PathLike] = None,
-    tls_ca: Optional[PathLike] = None, tls_cert: Optional[PathLike] = None, tls_key: Optional[PathLike] = None, proxy: Optional[str] = None,
-    profile: Optional[str] = None,
+    server: Union[str, Sequence[str]] = _Default("http://127.0.0.1:7070"), *, token: Optional[str] = None,
+    token_file: Optional[PathLike] = None, tls_ca: Optional[PathLike] = None, tls_cert: Optional[PathLike] = None,
+    tls_key: Optional[PathLike] = None, proxy: Optional[str] = None, profile: Optional[str] = None,
 ) -> Service:
     """Connects to a service, or to all servers of a cluster. Raises :class:`Error` if it is unreachable or rejects the token.
 
     The arguments are the options of ``demofl job``. ``token`` is the token itself; it never appears on a command line.
-    Without ``server``, ``profile`` or credentials, it uses ``DEMOFL_PROFILE`` or the default profile. Otherwise the default server is
-    ``http://127.0.0.1:7070``.
+    Without ``server``, ``profile`` or credentials, it uses ``DEMOFL_PROFILE`` or the default profile, if there is one.
     """
     if token is not None and token_file is not None:
         raise ValueError("give token= or token_file=, not both")
     files = {"token_file": token_file, "tls_ca": tls_ca, "tls_cert": tls_cert, "tls_key": tls_key}
     paths = {name: _settings.path_of(path) for name, path in files.items() if path is not None}
-    if server is None and profile is None and token is None and token_file is None and tls_cert is None:
+    if isinstance(server, _Default) and profile is None and token is None and token_file is None and tls_cert is None:
         # Chosen once, so that a later change of the default cannot send this service's calls to another federation.
         profile = os.environ.get("DEMOFL_PROFILE") or next((p["name"] for p in ask("profile", "list")[0]["profiles"] if p["default"]), None)
-    if server is None and profile is None:
-        server = "http://127.0.0.1:7070"
-    service = Service(_Client({"server": server, "profile": profile, "proxy": proxy, **paths}, token))
+    named = None if isinstance(server, _Default) and profile is not None else server
+    service = Service(_Client({"server": named, "profile": profile, "proxy": proxy, **paths}, token))
     service._client.ask("job", "list")
     return service
 
