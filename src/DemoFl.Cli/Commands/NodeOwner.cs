@@ -49,7 +49,7 @@ internal static class NodeOwner
     /// <exception cref="CliException">The policy is wrong, or limits data that this node does not hold.</exception>
     public static DataOwner Read(ParseResult parsed, DirectoryInfo keys, DataSettings data)
     {
-        var written = parsed.GetValue(PolicyFile)?.LastWriteTimeUtc;
+        DateTime? written = parsed.GetValue(PolicyFile)?.FullName is { } path ? PolicyWatch.WrittenAt(path) : null;
         var policy = parsed.GetValue(PolicyFile) is { } file ? PolicyReader.Read(file.FullName) : null;
         string? state = parsed.GetValue(State)?.FullName;
         string? program = parsed.GetValue(OnRequest);

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DemoFl.Cli.Configuration;
 
-/// <summary>Checks a configuration file or profile as its command would use it. It writes no file and joins no job.</summary>
+/// <summary>Checks a configuration file or profile as its command would use it. It changes nothing and joins no job.</summary>
 internal sealed class ConfigDoctor(CancellationToken cancellation)
 {
     private const string NewKit = "install the newest kit from the organiser.";
@@ -218,41 +218,20 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             var authorities = authority is null ? null : PemFiles.LoadCertificates(authority);
             using var own = certificate is null ? null : PemFiles.LoadOwnCertificate(certificate, key ?? certificate);
             var proxy = Value<ServerProxy>("--proxy") ?? ServerProxy.FromEnvironment;
-            var connections = Array.ConvertAll(servers, Connect);
+            var connections = Array.ConvertAll(servers, s => new ServerConnection(s, null)
+            {
+                Authorities = authorities,
+                Own = own,
+                Proxy = proxy,
+            });
             var findings = await ServerChecks.RunAsync(connections, needsOne, cancellation);
+            _findings.AddRange([.. findings, .. roster is null ? [] : await ServerChecks.CompareAsync(roster, connections, cancellation)]);
             Array.ForEach(connections, connection => connection.Dispose());
-            _findings.AddRange(findings);
-            await (roster is null ? Task.CompletedTask : CompareAsync(roster, servers, Connect));
             return findings.All(finding => finding.Verdict != Verdict.Fail);
-
-            ServerConnection Connect(Uri url) =>
-                new(url, null)
-                {
-                    Authorities = authorities,
-                    Own = own,
-                    Proxy = proxy,
-                };
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
             return Failed("tls", e, NewKit);
-        }
-    }
-
-    /// <summary>Offers the roster as a joining node does, and so learns whether the servers have a newer one.</summary>
-    private async Task CompareAsync(SignedRoster roster, Uri[] servers, Func<Uri, ServerConnection> connect)
-    {
-        try
-        {
-            await RosterCommand.PublishAsync(roster, servers, connect, cancellation);
-        }
-        catch (CliException e) when (e.ExitCode == ExitCode.Refused)
-        {
-            _findings.Add(Finding.Warn("roster", e.Message, "a member gets the newest one when it connects; if not, it was removed."));
-        }
-        catch (CliException)
-        {
-            // The probes have reported why no server answers.
         }
     }
 

@@ -18,10 +18,12 @@ internal sealed class PolicyWatch
     public PolicyWatch(string path, DateTime? written, Action<OwnerPolicy> apply, Action<string> tell)
     {
         (_apply, _tell) = (apply, tell);
-        _file = new FollowedFile<bool>(path, Reload, tell, _ =>
-            written is null || written == File.GetLastWriteTimeUtc(path) || Reload(path)
-        );
+        _file = new FollowedFile<bool>(path, Reload, tell, _ => written is null || written == WrittenAt(path) || Reload(path));
     }
+
+    /// <summary>A file's time of writing. Follows symbolic links, by which Kubernetes updates a mounted file.</summary>
+    public static DateTime WrittenAt(string path) =>
+        File.GetLastWriteTimeUtc((File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName : null) ?? path);
 
     /// <summary>Called periodically.</summary>
     public void Look() => _ = _file.Current;

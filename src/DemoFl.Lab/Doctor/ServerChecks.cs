@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Identity;
 using DemoFl.Node.Connections;
 using DemoFl.Wire;
 using Grpc.Core;
@@ -29,6 +30,32 @@ internal static class ServerChecks
         [
             .. probes.SelectMany(probe => probe.Findings.Select(f => probe.IsDown && f.Fix is not null ? f with { Verdict = down } : f)),
         ];
+    }
+
+    /// <summary>Warns if a server has a newer roster, which it withholds from a member that was removed.</summary>
+    public static async Task<Finding[]> CompareAsync(
+        SignedRoster own,
+        IEnumerable<ServerConnection> servers,
+        CancellationToken cancellation
+    )
+    {
+        const string Fix = "a member gets the newest version when it connects; if it does not, ask the organiser whether it was removed.";
+        ulong newest = (await Task.WhenAll(servers.Select(VersionAsync))).Append(0ul).Max();
+        return newest > (ulong)own.Version ? [Finding.Warn("roster", $"the servers have version {newest}, not {own.Version}.", Fix)] : [];
+
+        async Task<ulong> VersionAsync(ServerConnection server)
+        {
+            var options = new CallOptions(deadline: DateTime.UtcNow + Patience, cancellationToken: cancellation);
+            try
+            {
+                return (await new V1.Rosters.RostersClient(new GuardedInvoker(server.Control)).PublishAsync(new(), options)).Version;
+            }
+            catch (RpcException) when (!cancellation.IsCancellationRequested)
+            {
+                // Its probe has said why it does not answer.
+                return 0;
+            }
+        }
     }
 
     /// <summary>Compares this machine's time with a server's.</summary>

@@ -20,7 +20,7 @@ internal sealed class RosterService(ServerSettings settings) : Rosters.RostersBa
         var store = settings.Rosters ?? throw new RpcException(new Status(StatusCode.InvalidArgument, Unsigned));
         try
         {
-            return store.Offer(request.Roster) is { } refusal
+            return request.Roster.Length > 0 && store.Offer(request.Roster) is { } refusal
                 ? throw new RpcException(new Status(StatusCode.InvalidArgument, refusal))
                 : Task.FromResult(new RosterReceipt { Version = (ulong)store.Current.Version });
         }

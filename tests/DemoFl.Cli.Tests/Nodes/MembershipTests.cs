@@ -58,16 +58,33 @@ public sealed class MembershipTests : FolderTests
         await running;
     }
 
-    [Fact]
+    [UnixFact]
     public void Policy_EditedWhileTheNodeStarts_IsReloaded()
     {
         var applied = new List<OwnerPolicy>();
-        string file = Folder.Write("policy.yaml", "servers: [hub]\n");
+        string file = File.CreateSymbolicLink(Folder["link.yaml"], Folder.Write("policy.yaml", "servers: [hub]\n")).FullName;
+        var written = Hosting.Policies.PolicyWatch.WrittenAt(file);
 
-        _ = new Hosting.Policies.PolicyWatch(file, File.GetLastWriteTimeUtc(file), applied.Add, _ => { });
-        _ = new Hosting.Policies.PolicyWatch(file, DateTime.UnixEpoch, applied.Add, _ => { });
+        _ = new Hosting.Policies.PolicyWatch(file, written, applied.Add, _ => { });
+        File.SetLastWriteTimeUtc(Folder["policy.yaml"], DateTime.UnixEpoch);
+        _ = new Hosting.Policies.PolicyWatch(file, written, applied.Add, _ => { });
 
         Assert.Equal(["hub"], Assert.Single(applied).Servers);
+    }
+
+    [Fact]
+    public async Task Doctor_WithAnotherVersionThanTheServer_WarnsOfAnOlderOneAndPublishesNone()
+    {
+        var first = Sign(null, Founders);
+        var second = Sign(first, Founders);
+        await using var federation = await StartAsync(second, forNodes: null);
+        using var server = new Node.Connections.ServerConnection(federation.Address, null);
+
+        var warning = Assert.Single(await Lab.Doctor.ServerChecks.CompareAsync(first, [server], default));
+        Assert.Empty(await Lab.Doctor.ServerChecks.CompareAsync(Sign(second, Founders), [server], default));
+
+        Assert.Contains("the servers have version 2, not 1", $"{warning}", StringComparison.Ordinal);
+        Assert.Same(second, _trusts["hub"].Store!.Current);
     }
 
     [Fact]
