@@ -83,7 +83,7 @@ public sealed partial class TutorialTests(ITestOutputHelper log) : FolderTests
         Assert.Contains("ok    clock     agrees with localhost:", output, StringComparison.Ordinal);
         Assert.Matches(@"(?m)^site +south +removed", output);
         Assert.Equal(2, Regex.Count(output, @"(?m)^ *[12] +job +succeeded .* ada\b"));
-        Assert.True(File.Exists(Folder["model", "model.safetensors"]));
+        Assert.InRange(AccuracyIn(output), 75, 100);
         Assert.Contains("masked vectors left this node", output, StringComparison.Ordinal);
     }
 
