@@ -4,8 +4,8 @@ namespace DemoFl.Mutation;
 /// <param name="Name">The name of its file.</param>
 /// <param name="Title">What it does wrong, in a sentence.</param>
 /// <param name="Promise">
-/// The promises of DESIGN section 3 that it breaks, such as P5 or C2, C4, or those of consensus, R1 to R10, of votes, V1 and V2, or of a ledger, B1 to B6: one of them is what the
-/// simulator must name.
+/// The promises of DESIGN section 3 that it breaks, such as P5 or C2, C4, or those of consensus, R1 to R10, of votes, V1 and V2,
+/// or of a ledger, B1 to B6: one of them is what the simulator must name.
 /// </param>
 /// <param name="FirstSeed">Where the search begins: shortly before a seed that is known to catch it, so that the search is short.</param>
 /// <param name="Edits">The changes that make it.</param>

@@ -23,7 +23,7 @@ public sealed partial class ConsensusMachine
         }
         else if (_replication.HasLostQuorum(now))
         {
-            // Others may have elected another by now; whoever asks here should learn that nothing can be agreed (thesis section 6.2).
+            // CheckQuorum (thesis section 6.2): a leader without a majority steps down, so that its clients try another server.
             StepDown(now);
             _election.Withdraw();
         }

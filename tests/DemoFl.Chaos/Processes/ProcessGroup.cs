@@ -166,6 +166,7 @@ internal abstract class ProcessGroup : IAsyncDisposable
         }
 
         int life = _ended.Count(p => p.Name == name) + 1;
-        return _processes[name] = ChaosProcess.Start(name, life, LaunchOf(name), [.. Workshop.CommandOf(LaunchOf(name).Program ?? _workshop.Program), .. arguments], Events);
+        var command = Workshop.CommandOf(LaunchOf(name).Program ?? _workshop.Program);
+        return _processes[name] = ChaosProcess.Start(name, life, LaunchOf(name), [.. command, .. arguments], Events);
     }
 }

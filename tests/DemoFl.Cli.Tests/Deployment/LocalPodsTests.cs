@@ -1,6 +1,6 @@
 namespace DemoFl.Cli.Tests.Deployment;
 
-/// <summary>What docs/operate/deployment.md has an operator type makes the overlays' own command lines train, here as plain processes.</summary>
+/// <summary>After the steps of docs/operate/deployment.md, the overlays' command lines train as plain processes.</summary>
 [Collection(nameof(ProcessCollection))]
 [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
 public sealed class LocalPodsTests : FolderTests

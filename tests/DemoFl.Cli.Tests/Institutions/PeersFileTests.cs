@@ -25,7 +25,8 @@ public sealed class PeersFileTests : FolderTests
                 $"{path}:1: run is 'Spring'; allowed: {NodeName.Rule}.", $"{path}:5: an institution is written as 'NAME https://HOST:PORT KEY'.",
                 $"{path}:6: d has the address http://b:1; write it as https://HOST:PORT.",
                 $"{path}:6: d has no valid key. Copy it from the .pub file, where it is the last word.",
-                $"{path}:8: c has the address of a. Give each its own.", $"{path}:9: unknown key 'server'; known: run, institutions, version.",
+                $"{path}:8: c has the address of a. Give each its own.",
+                $"{path}:9: unknown key 'server'; known: run, institutions, version.",
             ],
             Refusal($"""
                 run: Spring

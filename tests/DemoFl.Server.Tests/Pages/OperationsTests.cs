@@ -65,7 +65,8 @@ public sealed class OperationsTests : IDisposable
         Assert.Equal(202, (await client.OperateAsync($"remove/{mallory.Id.Value}", Token)).Status);
         await client.WhenAsync(f => f.GetProperty("nodes").EnumerateArray().Any(n => n.GetProperty("name").GetString() == "mallory" && !n.GetProperty("present").GetBoolean()));
         var refused = await Assert.ThrowsAsync<RpcException>(() => ScriptedNode.JoinAsync(server.Connect(), "mallory", key: mallory.Key));
-        Assert.Equal((StatusCode.PermissionDenied, "Not admitted: an operator has removed it until the server restarts."), (refused.StatusCode, refused.Status.Detail));
+        Assert.Equal(StatusCode.PermissionDenied, refused.StatusCode);
+        Assert.Equal("Not admitted: an operator has removed it until the server restarts.", refused.Status.Detail);
         Assert.Equal(404, (await client.OperateAsync($"remove/{mallory.Id.Value}", Token)).Status);
     }
 
