@@ -16,6 +16,7 @@ namespace DemoFl.Coordinator;
 /// Event loop of the coordinator's state machine: feeds it inputs and time, and executes its effects in order. Slow work (aggregation,
 /// checkpoints, evaluation) runs in <see cref="RoundWork"/> and returns as an input.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CoordinatorLoop(
     CoordinatorMachine machine,
     Job job,

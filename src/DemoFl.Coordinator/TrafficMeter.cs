@@ -4,6 +4,7 @@ using Google.Protobuf;
 namespace DemoFl.Coordinator;
 
 /// <summary>Which account a message belongs to.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum Traffic
 {
     VectorUp,
@@ -16,6 +17,7 @@ public enum Traffic
 }
 
 /// <summary>Counts message bytes. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TrafficMeter
 {
     private const int FrameHeaderBytes = 5;

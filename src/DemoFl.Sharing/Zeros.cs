@@ -1,6 +1,7 @@
 namespace DemoFl.Sharing;
 
 /// <summary>Allocates large accumulator arrays.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Zeros
 {
     /// <summary>

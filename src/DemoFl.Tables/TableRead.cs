@@ -1,6 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>One pass of a <see cref="TableReader"/> over a table, for a host that shows progress or shuts down. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TableRead
 {
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,6 +10,7 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <param name="source">The party's dataset.</param>
 /// <param name="least">The minimum number of rows, over all parties, behind any coefficient.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RegressionParty(Func<OwnerTableSource> source, int least = SmallestCount.Usual) : IPartySubject
 {
     /// <summary>The query's snapshot, with the question that it was read for.</summary>

@@ -9,6 +9,7 @@ namespace DemoFl.Learning;
 /// Fits an unpenalised generalised linear model over all parties' datasets, with the coefficients and standard errors of a pooled fit.
 /// Noisy counts come first, so that rare categories get no coefficient of their own.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RegressionRun : IRoundSubject
 {
     /// <summary>The task's name, by which owners allow it.</summary>

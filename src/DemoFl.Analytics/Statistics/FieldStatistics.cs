@@ -8,6 +8,7 @@ namespace DemoFl.Learning;
 /// <summary>An exact or noisy row count.</summary>
 /// <param name="Rows">The count.</param>
 /// <param name="IsExact">False for a noisy count, used when the cell may be too small or only noisy counts were requested.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RowCount(long Rows, bool IsExact)
 {
     /// <summary>Formats the count, with a leading tilde if it is noisy.</summary>
@@ -15,6 +16,7 @@ public readonly record struct RowCount(long Rows, bool IsExact)
 }
 
 /// <summary>A category or histogram bin with its row count.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CountedCell(string Label, RowCount Rows)
 {
     /// <summary>The inclusive lower edge; minus infinity for the first bin, NaN for a category.</summary>
@@ -29,6 +31,7 @@ public sealed record CountedCell(string Label, RowCount Rows)
 /// <param name="Values">The count of non-missing values.</param>
 /// <param name="Missing">The count of missing values.</param>
 /// <param name="Cells">The category counts or the histogram.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record FieldStatistics(SchemaField Field, RowCount Values, RowCount Missing, ImmutableArray<CountedCell> Cells)
 {
     /// <summary>The mean; null if not revealed.</summary>
@@ -95,6 +98,7 @@ public sealed record FieldStatistics(SchemaField Field, RowCount Values, RowCoun
 /// <param name="Down">The row variable.</param>
 /// <param name="Across">The column variable.</param>
 /// <param name="Cells">The counts by row. The last row and column count missing values.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CrossTable(SchemaField Down, SchemaField Across, ImmutableArray<ImmutableArray<RowCount>> Cells);
 
 /// <summary>Pearson's correlations, over rows that have all of these columns.</summary>
@@ -102,6 +106,7 @@ public sealed record CrossTable(SchemaField Down, SchemaField Across, ImmutableA
 /// <param name="Rows">The number of rows used.</param>
 /// <param name="LeftOut">An upper bound on the rows excluded at random to prevent differencing attacks.</param>
 /// <param name="Values">The correlation matrix by rows; NaN for a constant column.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Correlations(
     ImmutableArray<SchemaField> Fields,
     long Rows,

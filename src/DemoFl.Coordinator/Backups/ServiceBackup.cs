@@ -12,6 +12,7 @@ namespace DemoFl.Relay.Backups;
 /// its record (<c>jobs/0002.json</c>), or its <see cref="JobImage"/> (<c>jobs/0003.files</c>). <c>jobs/0004.last</c> keeps the number of
 /// the newest job if that was deleted. The audit log and the signed rosters come last. Thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ServiceBackup
 {
     internal const string Jobs = "jobs";
@@ -281,6 +282,7 @@ public static class ServiceBackup
 /// <summary>A job in the backup of a service.</summary>
 /// <param name="Name">The job number, as in its folder name.</param>
 /// <param name="Run">The run's progress; null if the job has not started, or the server has only its results.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record JobBackup(string Name, BackupFacts? Run)
 {
     /// <inheritdoc cref="BackupFacts.Damaged"/>

@@ -5,6 +5,7 @@ using DemoFl.Coordinator.Reports;
 namespace DemoFl.Coordinator.Events;
 
 /// <summary>Coordinator events as JSON, printed by <c>--json</c> and stored by the job service.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EventJson
 {
     /// <summary>The event's kind and fields; null if it has no JSON form.</summary>

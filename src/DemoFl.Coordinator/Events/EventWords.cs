@@ -6,6 +6,7 @@ using DemoFl.Coordinator.Reports;
 namespace DemoFl.Coordinator.Events;
 
 /// <summary>Human-readable text for coordinator events, live or stored. Shared by the terminal, logs and web pages.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class EventWords
 {
     /// <summary>Formats an event; empty if it is only machine-readable.</summary>

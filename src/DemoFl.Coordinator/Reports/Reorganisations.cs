@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>Puts a run's reorganisations together from the server's events. Not thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Reorganisations
 {
     private readonly List<ReorganisationRow> _rows = [];

@@ -4,6 +4,7 @@ using DemoFl.V1;
 namespace DemoFl.Coordinator.Reports;
 
 /// <summary>The progress and metrics in a federation's status, for terminals and pages.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class StatusFigures
 {
     /// <summary>The progress in the task's own unit, or else in protocol rounds.</summary>

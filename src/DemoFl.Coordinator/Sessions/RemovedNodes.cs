@@ -4,6 +4,7 @@ using DemoFl.Identity;
 namespace DemoFl.Coordinator.Sessions;
 
 /// <summary>Refuses the nodes that an operator has removed, for as long as the server runs, and leaves all others to another policy. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemovedNodes(ITrustPolicy others) : ITrustPolicy
 {
     private readonly ConcurrentDictionary<NodeId, bool> _removed = new();

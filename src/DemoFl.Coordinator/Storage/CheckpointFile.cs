@@ -9,6 +9,7 @@ namespace DemoFl.Coordinator.Storage;
 /// The safetensors files of a run folder. Their metadata have a <c>schema</c> version and a <c>digest</c>: SHA-256 (hex) of the same file
 /// without its digest, so that no byte that matters changes unnoticed.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class CheckpointFile
 {
     public const int SchemaVersion = 1;

@@ -1,6 +1,7 @@
 namespace DemoFl.Coordinator.Storage;
 
 /// <summary>Names of the files in a run folder.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RunFiles
 {
     public const string Journal = "journal";

@@ -1,4 +1,5 @@
 namespace DemoFl.Coordinator.Vectors;
 
 /// <summary>A vector is not acceptable in the round's current state; the message says why.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class VectorRefusedException(string message) : Exception(message);

@@ -2,6 +2,7 @@ namespace DemoFl.Identity;
 
 /// <summary>A hot-reloaded file, which provides its latest valid contents. Thread-safe.</summary>
 /// <typeparam name="T">The parsed contents.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class FollowedFile<T>
 {
     /// <summary>The minimum interval between checks, in milliseconds.</summary>

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Learning;
 
 /// <summary>Additive classification metrics. Without examples, all metrics are NaN.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClassTally : MeasureTally
 {
     /// <summary>The maximum number of classes, at which a tally has half a million integers.</summary>

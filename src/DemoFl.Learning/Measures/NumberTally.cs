@@ -4,6 +4,7 @@ namespace DemoFl.Learning;
 /// Additive regression metrics. Targets are encoded in a public unit, such as their largest plausible value; metrics are reported in the
 /// original units. Without examples, all metrics are NaN.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumberTally : MeasureTally
 {
     /// <summary>

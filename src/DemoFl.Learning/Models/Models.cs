@@ -4,6 +4,7 @@ using System.Globalization;
 namespace DemoFl.Learning;
 
 /// <summary>The embedded models, by specification.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Models
 {
     /// <summary>The most hidden layers of an MLP.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 namespace DemoFl.Learning;
 
 /// <summary>Judges parameters on a data set. Stateless and thread-safe; the result does not depend on the number of threads.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Evaluator
 {
     /// <summary>The most threads.</summary>

@@ -6,6 +6,7 @@ namespace DemoFl.Ledger;
 
 /// <summary>Block validator whose results are cached for all parties of a process. Thread-safe.</summary>
 /// <param name="terms">The ledger's configuration.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BlockJudge(LedgerTerms terms)
 {
     private readonly ConcurrentDictionary<Hash256, Lazy<ValidatedBlock>> _validated = new();

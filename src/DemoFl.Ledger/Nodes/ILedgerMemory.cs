@@ -3,6 +3,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Ledger;
 
 /// <summary>A party's crash-safe storage. Writes are durable when they return. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ILedgerMemory
 {
     /// <summary>The last saved voting state, or null.</summary>
@@ -30,4 +31,5 @@ public interface ILedgerMemory
 }
 
 /// <summary>Voting state, with the signed votes that justify it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SavedPromise(BlockPromise Promise, IReadOnlyList<SignedWord> Proof);

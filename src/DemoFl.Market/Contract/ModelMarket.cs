@@ -5,6 +5,7 @@ namespace DemoFl.Market;
 /// <summary>
 /// Client of the escrow contract that holds buyers' payments and pays participants. <c>ModelMarket.sol</c> documents each call.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ModelMarket(IChain chain, Account contract)
 {
     /// <summary>State of an order in the contract.</summary>

@@ -12,6 +12,7 @@ namespace DemoFl.Market;
 /// <param name="Deadline">Time after which the buyer can claim a refund.</param>
 /// <param name="LargestError">Trainers are paid for a model of this mean squared error or less.</param>
 /// <param name="IsLegacy">Uses DeltaML's 2019 payout rule, under which bad data earns nearly as much as good data.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ModelOffer(
     ReadOnlyMemory<byte> Terms,
     Account Aggregator,
@@ -30,4 +31,5 @@ public sealed record ModelOffer(
 /// <param name="Money">The amount paid into escrow.</param>
 /// <param name="Deadline">Time after which the buyer can claim a refund.</param>
 /// <param name="Terms">Hash of the sale's terms.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PaidOffer(Account Buyer, Account Aggregator, BigInteger Money, DateTimeOffset Deadline, ReadOnlyMemory<byte> Terms);

@@ -7,6 +7,7 @@ using DemoFl.Storage;
 namespace DemoFl.Market;
 
 /// <summary>Paillier private key, which decrypts ciphertexts of <see cref="Public"/>. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PaillierKey
 {
     /// <summary>Default modulus length, for about 128-bit security.</summary>

@@ -21,9 +21,11 @@ namespace DemoFl.Market;
 [JsonSerializable(typeof(SealedModel))]
 [JsonSerializable(typeof(SaleProgress))]
 [JsonSerializable(typeof(BuyerMemory))]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class MarketJson : JsonSerializerContext;
 
 /// <summary>Serialises large integers as Base64.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NumberJson : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>
@@ -39,6 +41,7 @@ public sealed class NumberJson : JsonConverter<BigInteger>
 }
 
 /// <summary>Serialises amounts as decimal strings, since many JSON readers lack large integers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class DecimalJson : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>
@@ -56,6 +59,7 @@ public sealed class DecimalJson : JsonConverter<BigInteger>
 }
 
 /// <summary>Serialises accounts as addresses.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AccountJson : JsonConverter<Account>
 {
     /// <inheritdoc/>

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 namespace DemoFl.Market;
 
 /// <summary>Transport to a sale's participants. An offline participant is asked again when it returns.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface ISaleParties
 {
     /// <summary>Sends a request and waits for the response.</summary>
@@ -14,6 +15,7 @@ public interface ISaleParties
 /// Aggregator side of a sale: sums the trainers' updates, runs evaluations and reports the errors for the contract. It sees only
 /// ciphertexts, masked residuals and the total error. Resumes after a restart.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress begun, Action<SaleProgress> keep)
 {
     private const int CheckBytes = 8,
@@ -228,4 +230,5 @@ public sealed class SaleCourse(Sale sale, ISaleParties parties, SaleProgress beg
 }
 
 /// <summary>A sale cannot continue, and the buyer is refunded.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SaleFailedException(string message) : Exception(message);

@@ -1,6 +1,7 @@
 namespace DemoFl.Market;
 
 /// <summary>Validator side of a sale: evaluates encrypted models on this owner's rows.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SaleValidator
 {
     /// <summary>Maximum number of validation rows under release 2's rules, where each costs the buyer a decryption.</summary>

@@ -5,6 +5,7 @@ namespace DemoFl.Market;
 /// <summary>Model weights encrypted under the buyer's key.</summary>
 /// <param name="Steps">Number of completed steps.</param>
 /// <param name="Weights">One ciphertext per column.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SealedModel(int Steps, IReadOnlyList<BigInteger> Weights)
 {
     /// <summary>A trainer's signature on its update, or the witness's on an aggregated model; null under release 2's rules.</summary>

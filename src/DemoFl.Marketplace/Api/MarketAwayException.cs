@@ -1,4 +1,5 @@
 namespace DemoFl.Marketplace;
 
 /// <summary>The market's server is temporarily unreachable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MarketAwayException(string message, Exception? inner = null) : Exception(message, inner);

@@ -6,6 +6,7 @@ namespace DemoFl.Marketplace;
 
 /// <summary>Lifecycle stage of a sale.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<SaleStage>))]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SaleStage
 {
     /// <summary>Collecting the owners' consents.</summary>
@@ -28,6 +29,7 @@ public enum SaleStage
 }
 
 /// <summary>Public state of a sale.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SaleFacts
 {
     /// <summary>The sale's ID.</summary>
@@ -81,6 +83,7 @@ public sealed record SaleFacts
 /// <param name="Owner">The owner's account.</param>
 /// <param name="Reason">A sentence that names the owner.</param>
 /// <param name="MayReturn">Whether the owner was only offline, and may consent again.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DroppedOwner(Account Owner, string Reason, bool MayReturn);
 
 /// <summary>Sales that changed.</summary>
@@ -89,19 +92,23 @@ public sealed record DroppedOwner(Account Owner, string Reason, bool MayReturn);
 /// <param name="Started">
 /// The server's initial version. A change means that it restarted and lost its dataset listings. Older servers give 0.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SalesNews(long Version, IReadOnlyList<SaleFacts> Sales, long Started = 0);
 
 /// <summary>An order that a buyer has placed with the contract.</summary>
 /// <param name="Terms">The <see cref="SaleTerms"/>.</param>
 /// <param name="Start">The encrypted initial model.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OrderedSale(string Terms, SealedModel Start);
 
 /// <summary>A pending request to a member.</summary>
 /// <param name="Id">The ID under which to respond.</param>
 /// <param name="Sale">The sale.</param>
 /// <param name="Question">The request.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record AskedQuestion(string Id, string Sale, SaleQuestion Question);
 
 /// <summary>Body of an error response.</summary>
 /// <param name="Error">Readable error message.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Complaint(string Error);

@@ -14,6 +14,7 @@ namespace DemoFl.Marketplace;
 /// <param name="Rows">Row count.</param>
 /// <param name="Salt">Salt of the data commitments.</param>
 /// <param name="Rules">The owner's policy.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record OwnTable(
     string Id,
     string Name,

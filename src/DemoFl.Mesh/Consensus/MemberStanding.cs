@@ -6,4 +6,5 @@ namespace DemoFl.Mesh.Consensus;
 /// </param>
 /// <param name="Counts">Whether it is a voting member.</param>
 /// <param name="Agreed">Index of its last applied entry.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MemberStanding(NodeId? Coordinator, bool Counts, long Agreed);

@@ -13,6 +13,7 @@ namespace DemoFl.Node.Sealing;
 /// <param name="incarnation">Identifies this start of the node's process.</param>
 /// <param name="run">The run.</param>
 /// <param name="hybridOnly">Whether to refuse channels with nodes that support only the classical suite.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeChannels(Keyring keyring, Incarnation incarnation, RunId run, bool hybridOnly = false) : IDisposable
 {
     private readonly Lock _gate = new();

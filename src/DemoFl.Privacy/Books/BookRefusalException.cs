@@ -3,4 +3,5 @@ namespace DemoFl.Privacy;
 /// <summary>
 /// The disclosure log or privacy budget forbids an answer. The message gives the remedy and reveals nothing about the data.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BookRefusalException(string message) : Exception(message);

@@ -1,6 +1,7 @@
 namespace DemoFl.Privacy;
 
 /// <summary>A bijective 64-bit mixing function (the SplitMix64 finaliser).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Mixing
 {
     /// <summary>Mixes a value. Distinct inputs give distinct outputs.</summary>

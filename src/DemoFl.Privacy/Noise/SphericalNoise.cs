@@ -11,6 +11,7 @@ namespace DemoFl.Privacy;
 /// coarser public grid first.
 /// </remarks>
 /// <param name="Scale">Above 0.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct SphericalNoise(double Scale)
 {
     /// <summary>Adds a draw to a vector.</summary>

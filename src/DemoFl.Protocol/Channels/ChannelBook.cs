@@ -1,6 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>Limits on the key answers that a node accepts.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ChannelBook
 {
     /// <summary>Maximum key answers that a leader accepts per seat, including those of rejoining parties.</summary>

@@ -5,6 +5,7 @@ namespace DemoFl.Protocol;
 /// was sealed or masked under the weaker keys. Hybrid channels defer nothing.
 /// </summary>
 /// <param name="awaits">Whether the channel to a slot's leader exists but is not settled.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class UnsettledEffects(Func<Slot, bool> awaits)
 {
     private readonly List<NodeEffect> _waiting = [];

@@ -1,6 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>A node's release, as far as it changes the rounds. It follows from the join request. Later ones compare greater.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum NodeRelease
 {
     /// <summary>Release 1 or 2, before version 0.3: knows neither <see cref="RoundDetails"/> nor protection levels.</summary>

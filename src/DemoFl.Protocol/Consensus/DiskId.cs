@@ -5,6 +5,7 @@ namespace DemoFl.Protocol;
 /// acknowledgements are lost.
 /// </summary>
 /// <param name="Value">0 for release 1 disks, which had no id.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct DiskId(ulong Value)
 {
     /// <summary>A release 1 disk, whose member is a voter.</summary>

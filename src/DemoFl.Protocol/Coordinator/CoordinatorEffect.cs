@@ -6,6 +6,7 @@ namespace DemoFl.Protocol;
 /// What a coordinator wants done, in order: an effect starts only when the ones before it are finished, so a
 /// <see cref="Journal"/> is durable before the sends behind it. Long work is answered by an input.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record CoordinatorEffect
 {
     private CoordinatorEffect()
@@ -56,6 +57,7 @@ public abstract record CoordinatorEffect
 }
 
 /// <summary>What the machine itself journals. Closings and commits are journaled by the host, with what it computed.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record JournalEntry
 {
     private JournalEntry()

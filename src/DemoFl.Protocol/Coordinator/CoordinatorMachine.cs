@@ -5,6 +5,7 @@ namespace DemoFl.Protocol;
 /// runs rounds until enough are committed. Sans-I/O: synchronous, single-threaded, deterministic in its inputs. Watches the leaders, has a lost one's
 /// slot filled anew in the middle of a round, and hands slots on between rounds.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CoordinatorMachine
 {
     private const string StoppedOnRequest = "stopped on request";

@@ -148,9 +148,11 @@ public sealed record CoordinatorRules(
 /// <summary>
 /// Where a run stands, from its journal: the highest numbers ever opened, how much is committed, what follows from that, and the round that was closing.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CoordinatorProgress(Term LastTerm, Round LastRound, int CommittedRounds, NextStep Next, UnfinishedRound? Unfinished = null);
 
 /// <summary>
 /// A round whose closing record is durable and whose end is not: all leaders have signed its intersection, and those whose processes live still have their sums.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record UnfinishedRound(RoundOrder Spec, LeaderSet Leaders, Attempt Attempt, PartySet Intersection);

@@ -6,6 +6,7 @@ namespace DemoFl.Protocol;
 /// What the coordinator tells a node on its control stream. The host signs the leader set, the round's spec and B_0 on the way
 /// out and verifies them on the way in; a machine only ever sees what verified.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record ServerMessage
 {
     private ServerMessage()

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>What a node wants done, in order. Long work is answered by an input.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record NodeEffect
 {
     private NodeEffect()

@@ -39,6 +39,7 @@ public sealed record KeyOffer(
 }
 
 /// <summary>A party's half: its fresh key, bound to the one offer it answers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation Incarnation, ReadOnlyMemory<byte> PublicKey)
 {
     /// <summary>The signature domain.</summary>
@@ -69,9 +70,11 @@ public sealed record KeyAnswer(Hash256 OfferHash, NodeId Party, Incarnation Inca
 }
 
 /// <summary>A key agreement half with its signature and what is needed to judge the signer.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Credentials(string Name, ReadOnlyMemory<byte> PublicKey, ReadOnlyMemory<byte> Certificate);
 
 /// <summary>An offer as published: what a party checks before it answers.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SignedOffer(KeyOffer Offer, Credentials Signer, ReadOnlyMemory<byte> Signature)
 {
     /// <summary>Over <see cref="KeyOffer.HybridStatement"/>; empty where the offer is not hybrid.</summary>
@@ -79,4 +82,5 @@ public sealed record SignedOffer(KeyOffer Offer, Credentials Signer, ReadOnlyMem
 }
 
 /// <summary>An answer as relayed to the holder.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SignedAnswer(KeyAnswer Answer, Credentials Signer, ReadOnlyMemory<byte> Signature);

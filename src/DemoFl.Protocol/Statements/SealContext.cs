@@ -1,6 +1,7 @@
 namespace DemoFl.Protocol;
 
 /// <summary>What a sealed message is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum SealedKind
 {
     /// <summary>
@@ -49,6 +50,7 @@ public enum SealedKind
 /// <param name="Receiver">Who may open it.</param>
 /// <param name="Slot">The slot whose channel carries it.</param>
 /// <param name="Kind">What it is.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SealContext(
     RunId Run, Term Term, Round Round, Attempt Attempt, NodeId Sender, NodeId Receiver, Slot Slot, SealedKind Kind)
 {
@@ -62,6 +64,7 @@ public sealed record SealContext(
 }
 
 /// <summary>The context from which two leaders derive what they alone have in common for one computation of all three: never the same for two, or one keystream would mask two things.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class JointContext
 {
     /// <summary>The canonical bytes; <paramref name="slot"/> is the later one's of the two, and <paramref name="parties"/> says whose answers it is about, each with its nonce.</summary>
@@ -78,6 +81,7 @@ public static class JointContext
 }
 
 /// <summary>The context from which a mask seed is derived under the round's chain key (DESIGN section 6).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MaskContext
 {
     /// <summary>The canonical bytes; <paramref name="leaders"/> is H(L) at the announcement.</summary>

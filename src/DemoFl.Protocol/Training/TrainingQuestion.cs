@@ -6,6 +6,7 @@ namespace DemoFl.Protocol;
 /// <param name="Model">The model's hash, H(W_t).</param>
 /// <param name="Clip">The clipping bound, c.</param>
 /// <param name="Stage">The training stage.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TrainingQuestion(Hash256 Model, double Clip, TrainingStage Stage) : Question
 {
     /// <summary>The details for nodes that know them, or null.</summary>

@@ -12,6 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace DemoFl.Relay.Members;
 
 /// <summary>Hosts a peer independently of any run: outgoing connections to the other peers, and a listener for theirs.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerHost : IAsyncDisposable
 {
     private readonly PeerPlace _place;

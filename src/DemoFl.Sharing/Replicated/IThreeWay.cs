@@ -3,6 +3,7 @@ namespace DemoFl.Sharing.Replicated;
 /// <summary>
 /// A party's channels in a three-party computation. They must be ordered, confidential and authenticated. Messages are never empty.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IThreeWay
 {
     /// <summary>

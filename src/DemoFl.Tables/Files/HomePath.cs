@@ -1,6 +1,7 @@
 namespace DemoFl.Tables;
 
 /// <summary>Tilde expansion for paths that no shell has expanded. Thread-safe.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class HomePath
 {
     /// <summary>

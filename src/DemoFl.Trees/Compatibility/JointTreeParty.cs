@@ -6,6 +6,7 @@ using DemoFl.Sharing.Replicated;
 namespace DemoFl.Trees;
 
 /// <summary>Party and leader side of coopetitive trees: the rounds of <see cref="JointTreeRun"/>, and those with signed results.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class JointTreeParty : IJointSubject
 {
     private readonly JointAnswers _answers;

@@ -5,4 +5,5 @@ namespace DemoFl.Trees;
 /// <param name="Loss">The mean log loss, weighted by the class weights, or the root mean squared error.</param>
 /// <param name="Accuracy">Classification accuracy; NaN for regression.</param>
 /// <param name="Score">R2 for regression; NaN if undefined. For classification, the AUC in a run of release 3, and otherwise NaN.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TreeQuality(int Rounds, double Loss, double Accuracy, double Score);

@@ -5,6 +5,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>What institutions agree on, to and from its messages: in what they say to each other, and on their disks.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class Agreements
 {
     /// <summary>Room for a strategy's 64 KiB and its weights, or for the groups, of 31 institutions.</summary>

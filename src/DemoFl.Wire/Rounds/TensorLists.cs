@@ -5,6 +5,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>A model's tensors, by name and dimensions, to and from their messages.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TensorLists
 {
     /// <summary>One tensor.</summary>

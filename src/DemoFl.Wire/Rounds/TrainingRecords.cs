@@ -4,6 +4,7 @@ using Google.Protobuf.Collections;
 namespace DemoFl.Wire;
 
 /// <summary>Maps round details, named metrics and the training history to and from their messages. Null maps to null.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TrainingRecords
 {
     /// <summary>The history as a message.</summary>

@@ -5,6 +5,7 @@ using DemoFl.Ledger;
 namespace DemoFl.Jobs;
 
 /// <summary>Derives a ledger's task, data and terms from job settings.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LedgerJob
 {
     /// <summary>The tabular task; null without a schema.</summary>

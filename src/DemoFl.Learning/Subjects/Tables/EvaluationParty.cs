@@ -7,6 +7,7 @@ namespace DemoFl.Learning;
 /// <param name="task">The learning task.</param>
 /// <param name="model">The job's model specification.</param>
 /// <param name="heldOut">The party's held-out rows; may be empty.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class EvaluationParty(TableTask task, string model, Dataset heldOut) : IPartySubject
 {
     private readonly Model _model = task.Build(model);

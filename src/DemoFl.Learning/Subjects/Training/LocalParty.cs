@@ -6,6 +6,7 @@ namespace DemoFl.Learning;
 /// <summary>
 /// Party side of training with the built-in models: computes column statistics and trains on the local examples. Not thread-safe.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LocalParty
 {
     private readonly string _name;

@@ -4,6 +4,7 @@ namespace DemoFl.Learning;
 
 /// <summary>A round's sum holds no update, only magnitudes: the round was a calibration, or a party overflowed.</summary>
 /// <param name="limits">The limits under which to ask for the update.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RescaleException(ValueList<int> limits) : Exception("The round yielded new limits and no update.")
 {
     /// <summary>The limits for <see cref="TrainingQuestion.Rescaled"/>.</summary>
