@@ -17,13 +17,13 @@ from .partitions import partition
 from .results import Result
 from .remote import RemoteJob, Service, connect
 from .node import Node, join
-from .errors import Error
+from .errors import Error, RunWarning
 from .serving import AddressError, Server, serve, start
 from .strategy import Round, Strategy
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 __all__ = [
-    "AddressError", "Error", "Evaluation", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob", "Result", "Round", "Server",
-    "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "partition", "run", "scaling",
-    "serve", "start", "trees",
+    "AddressError", "Error", "Evaluation", "GradientSum", "Job", "JobRefused", "Node", "Plan", "RemoteJob", "Result", "Round",
+    "RunWarning", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "partition",
+    "run", "scaling", "serve", "start", "trees",
 ]

@@ -61,7 +61,7 @@ class Watcher:
         kind = event.get("event")
         text = f"block {event['block']} by {event['writer']}" if kind == "block" else event.get("text")
         if text and kind in ("warning", "preparationLimited"):
-            self.message(text)
+            self._warn(text)
         elif self._progress and text and kind != "waitingForNodes":
             self._show(event, text)
         if self._on_event is not None:
@@ -73,6 +73,9 @@ class Watcher:
     def message(line: str) -> None:
         """Warnings are shown even without progress."""
         print(line, file=sys.stderr, flush=True)
+
+    def _warn(self, text: str) -> None:
+        self.message(text)
 
     def _show(self, event: Event, text: str) -> None:
         print(text, flush=True)

@@ -27,6 +27,7 @@ from ._service import TrainerService
 from ._settings import is_path
 from ._simulated import Maker, Shipped
 from ._strategy_service import StrategyService
+from ._warnings import JobWarnings
 from .errors import Error
 from .flower import FlowerTrainer
 from .serving import Server, _listen
@@ -57,8 +58,12 @@ def as_trainer(party: Any, index: int, count: int) -> Any:
 class Host(contextlib.ExitStack):
     """Owns a private temporary folder, with the sockets of trainers and the copies of DataFrames."""
 
-    def __init__(self, *, parallel: bool = True, accept_failures: bool = True, executor: Optional[Executor] = None) -> None:
+    def __init__(
+        self, *, parallel: bool = True, accept_failures: bool = True, executor: Optional[Executor] = None,
+        warnings: Optional[JobWarnings] = None,
+    ) -> None:
         super().__init__()
+        self._warnings = warnings
         self.trainers: List[Any] = []
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")))
         self._turn = None if parallel and executor is None else threading.RLock()
@@ -152,7 +157,7 @@ class Host(contextlib.ExitStack):
             self.failures.append((name, what, error))
 
         turn = self._turn if self._turn is not None and self._executor is None else threading.RLock()
-        return _HostedService(served, turn, None if self._accept_failures else record)
+        return _HostedService(served, turn, None if self._accept_failures else record, self._warnings)
 
     def _serve(self, service: TrainerService, parties: Iterable[_HostedService], threads: Optional[int] = None) -> str:
         server = _listen(service, self._address(), threads)
@@ -190,8 +195,10 @@ class _HostedStrategy(StrategyService):
 class _HostedService(TrainerService):
     """Takes turns with the other holders of a reentrant lock, and can hand failures, such as a NaN, to the caller instead of the node."""
 
-    def __init__(self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]]) -> None:
-        super().__init__(trainer)
+    def __init__(
+        self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]], warnings: Optional[JobWarnings] = None,
+    ) -> None:
+        super().__init__(trainer, warnings)
         self._turn, self._record = turn, record
 
     def _trained(self, parameters: Any, shapes: Any, plan: Any, context: Any) -> Any:

@@ -8,6 +8,7 @@ from typing import Dict, Mapping, Optional, Sequence
 
 from ._history import Callback, Listener, Watcher
 from ._program import Event
+from ._warnings import warn
 
 _BAR = 20
 _ROUTINE = frozenset((
@@ -22,6 +23,9 @@ class Progress(Watcher):
         super().__init__(progress or verbose, callbacks, on_event)
         self._verbose, self._began = verbose, time.monotonic()
         self._done, self._total, self._unit, self._printed = 0, 0, "round", 0
+
+    def _warn(self, text: str) -> None:
+        warn(text.removeprefix("WARNING: "))
 
     def _show(self, event: Event, text: str) -> None:
         if self._verbose or not (event.get("event") in _ROUTINE or event.get("overflow")):

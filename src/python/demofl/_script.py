@@ -11,8 +11,9 @@ import socket
 import subprocess
 import sys
 import threading
-from typing import Any, Callable, Mapping, Optional, Sequence, Union
+from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
+from ._warnings import Notice, deliver
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
 CANCEL, FINISH = "cancel", "finish"
@@ -31,6 +32,8 @@ class Channel:
     def __init__(self, end: socket.socket) -> None:
         end.setblocking(True)  # regardless of socket.setdefaulttimeout()
         self._socket, self._reader = end, end.makefile("rb", buffering=1)  # no read-ahead, which poll() would miss
+        self.notices: List[Notice] = []
+        """The script's warnings, which travel with its next reply."""
 
     @staticmethod
     def inherited() -> Channel:
@@ -49,6 +52,11 @@ class Channel:
         """Does nothing once the other side has left; the next :meth:`receive` reports that."""
         with contextlib.suppress(ConnectionError), self._socket.makefile("wb") as writer:
             pickle.dump(message, writer, protocol=5)  # streams arrays without copying them
+
+    def reply(self, answer: Any) -> None:
+        """Sends the script's answer to a request."""
+        self.send((answer, self.notices))
+        self.notices.clear()
 
     def receive(self) -> Any:
         """The next message, or None once the other side has left."""
@@ -182,14 +190,17 @@ class Script:
             elif cancelled is not None and cancelled():
                 self._channel.send((CANCEL, ()))
                 cancelled = None
-        reply = self._channel.receive()
-        if reply is None:
+        message = self._channel.receive()
+        if message is None:
             self._failed = True
             try:
                 ending = f"exited with code {self._process.wait(_GRACE_SECONDS)}"
             except subprocess.TimeoutExpired:
                 ending = "left its loop"
             raise ScriptError(f"{self._name} {ending} {when}; see its output")
+        reply, notices = message
+        for notice in notices:
+            deliver(notice)
         if isinstance(reply, Exception):
             raise reply
         return reply

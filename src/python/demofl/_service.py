@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import inspect
 import json
 import logging
 import math
 import threading
 import traceback
-from typing import Iterator
+from typing import Iterator, Optional
 
 import grpc
 
@@ -16,6 +17,7 @@ from . import _messages as wire
 from . import _transport, _vectors
 from ._failures import NoExamples, NotFinite, is_ours, reason_of
 from ._summary import summary_of
+from ._warnings import JobWarnings, sent_to
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
 TRAINER = "demofl.v1.Trainer"
@@ -28,10 +30,11 @@ _POLL_SECONDS = 0.1
 class TrainerService:
     """Serves one trainer, one call to it at a time. A call that waits for another's end gives up when its own deadline passes."""
 
-    def __init__(self, trainer: Trainer) -> None:
+    def __init__(self, trainer: Trainer, warnings: Optional[JobWarnings] = None) -> None:
         self._trainer = trainer
         self._turn = threading.Lock()
         self._logged = set()
+        self._warnings = warnings or JobWarnings()
 
     @property
     def _measures(self) -> bool:
@@ -149,11 +152,16 @@ class TrainerService:
         """Values are left to the node, because only it knows whether differential privacy forbids declining the round."""
         return summary
 
+    @contextlib.contextmanager
     def _turn_of(self, context):
         while not self._turn.acquire(timeout=_POLL_SECONDS):
             if not context.is_active():
                 context.abort(grpc.StatusCode.CANCELLED, "the trainer was still busy with an earlier round")
-        return _Release(self._turn)
+        try:
+            with sent_to(self._warnings.add):
+                yield
+        finally:
+            self._turn.release()
 
     def _fail(self, context, party: str, what: str, error: Exception) -> None:
         """Logs an exception once for each place that raises it, and not again in every round."""
@@ -164,17 +172,6 @@ class TrainerService:
         if isinstance(error, (NoExamples, NotFinite)):
             context.set_trailing_metadata((("demofl-cause", error.cause),))
         context.abort(grpc.StatusCode.INTERNAL, f"{what}: {reason_of(error)}")
-
-
-class _Release:
-    def __init__(self, lock: threading.Lock) -> None:
-        self._lock = lock
-
-    def __enter__(self) -> None:
-        pass
-
-    def __exit__(self, *_) -> None:
-        self._lock.release()
 
 
 def _unary(method, request, response):

@@ -11,11 +11,12 @@ import pickle
 import threading
 from concurrent import futures
 from pathlib import Path
-from typing import Any, Callable, NamedTuple, Optional, Tuple
+from typing import Any, Callable, List, NamedTuple, Optional, Tuple
 
 from ._module_turns import made_alone
 from ._program import POLL_SECONDS
 from ._seeding import Seeded, seeded
+from ._warnings import Notice, deliver, sent_to
 from .trainer import Evaluation, Job, Parameters, Plan
 
 
@@ -159,11 +160,17 @@ def _submit(executor: futures.Executor, function: Callable[..., Any], call: Call
             call.plan.check()
     finally:
         future.cancel()
-    return pickle.loads(future.result())
+    result, notices = pickle.loads(future.result())
+    for notice in notices:
+        deliver(notice)
+    return result
 
 
 def _work(function: Callable[..., Any], arguments: bytes) -> bytes:
-    return _dumps(function(*pickle.loads(arguments)))
+    notices: List[Notice] = []
+    with sent_to(notices.append):
+        result = function(*pickle.loads(arguments))
+    return _dumps((result, notices))
 
 
 def _dumps(value: Any) -> bytes:

@@ -19,6 +19,7 @@ from ._script import CANCEL, FINISH, Channel
 from ._script import Script as Script  # noqa: F401
 from ._script import ScriptError as ScriptError
 from ._seeding import seeded
+from ._warnings import sent_to
 from .trainer import Evaluation, JobRefused, Parameters, Plan, TrainingCancelled
 
 
@@ -84,8 +85,8 @@ def rounds(
 
 
 def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]], channel: Channel) -> Iterator[LocalRound]:
-    with contextlib.closing(channel):
-        channel.send(evaluate is not None)
+    with contextlib.closing(channel), sent_to(channel.notices.append):
+        channel.reply(evaluate is not None)
         while request := channel.receive():
             method, arguments = request
             if method == FINISH:
@@ -94,9 +95,9 @@ def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]],
                 yield from _train(model, channel, *arguments)
             elif method == "evaluate" and evaluate is not None:
                 with seeded(arguments[1]), model.evaluation(*arguments):
-                    channel.send(_evaluation(evaluate()))
+                    channel.reply(_evaluation(evaluate()))
             elif method != CANCEL:
-                channel.send(_answer(model, method, *arguments))
+                channel.reply(_answer(model, method, *arguments))
     # The rest of the script would take a half-trained model for the result.
     raise SystemExit("demofl: the process that started this script has ended")
 
@@ -110,12 +111,12 @@ def _train(model: Exchange, channel: Channel, parameters: Parameters, plan: Plan
                 raise TrainingCancelled(f"round {plan.round} is over")
             if current._report is None:
                 raise ScriptError("the script's loop did not call report(); end each round with round.report(examples, loss=...)")
-        channel.send(update_of(model.trained(parameters), *current._report))
+        channel.reply(update_of(model.trained(parameters), *current._report))
     except (ScriptError, TrainingCancelled, ValueError) as error:
-        channel.send(error)
+        channel.reply(error)
     except GeneratorExit:  # the script has left its loop
         if current._report is None and current._refusal is not None:
-            channel.send(current._refusal)
+            channel.reply(current._refusal)
         raise
 
 

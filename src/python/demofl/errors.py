@@ -1,4 +1,4 @@
-"""The error of a run, a job or a node."""
+"""The error and the warning of a run, a job or a node."""
 
 from __future__ import annotations
 
@@ -18,3 +18,7 @@ class Error(RuntimeError):
     def __init__(self, message: str, exit_code: int = 1) -> None:
         super().__init__(message)
         self.exit_code = exit_code
+
+
+class RunWarning(UserWarning):
+    """A job's result may not be what you meant. Each text of :attr:`Result.warnings` is issued once, and Python's filters apply."""

@@ -22,6 +22,7 @@ from ._hosting import Host, as_trainer, is_table
 from ._program import FOLLOW, Process, ask
 from ._settings import JobLike, PathLike
 from ._simulated import Maker
+from ._warnings import JobWarnings, sent_to
 from .errors import Error
 from .results import Result
 from .strategy import Strategy
@@ -96,8 +97,10 @@ def run(
     place = _settings.new_folder(time.strftime("%Y%m%d-%H%M%S")) if folder is None else _settings.path_of(folder)
     is_own = folder is None or not place.exists()
     place.mkdir(parents=True, exist_ok=True)
+    issued = JobWarnings()
     try:
-        with contextlib.ExitStack() as afterwards, Host(parallel=parallel, accept_failures=accept_failures, executor=executor) as host:
+        host = Host(parallel=parallel, accept_failures=accept_failures, executor=executor, warnings=issued)
+        with sent_to(issued.add), contextlib.ExitStack() as afterwards, host:
             watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
             afterwards.enter_context(watcher.entered())
             maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"]), list(keys)), place)
@@ -136,7 +139,7 @@ def run(
         elif isinstance(error, KeyboardInterrupt):
             print(f"Interrupted. To continue, add folder={str(place)!r}, resume=True.", file=sys.stderr)
         raise
-    return result._warn_of_questions()
+    return result._with_warnings(issued)
 
 
 def describe(tables: Any, target: Optional[str] = None) -> Dict[str, Any]:

@@ -15,6 +15,7 @@ from ._hosting import Host
 from ._program import FOLLOW, Event, Process, ask
 from ._progress import Progress
 from ._settings import JobLike, PathLike
+from ._warnings import JobWarnings, sent_to
 from .errors import Error
 from .results import Result, Table, _table
 
@@ -131,6 +132,7 @@ class RemoteJob:
 
     def __init__(self, client: _Client, number: int) -> None:
         self._client, self.number = client, number
+        self._warnings = JobWarnings()
 
     @property
     def state(self) -> str:
@@ -168,7 +170,7 @@ class RemoteJob:
         """Follows :meth:`events` as :func:`run` does, then downloads the result. Neither Ctrl-C nor a timeout stops the job."""
         watcher = Progress(progress, verbose, callbacks, on_event)
         try:
-            with watcher.entered(), contextlib.closing(self.events(timeout)) as events:
+            with sent_to(self._warnings.add), watcher.entered(), contextlib.closing(self.events(timeout)) as events:
                 for event in events:
                     watcher.event(event)
         except KeyboardInterrupt:
@@ -180,7 +182,7 @@ class RemoteJob:
         """Fetches a finished job into a new or empty folder; by default a new one under ``runs``."""
         place = _settings.new_folder(f"job-{self.number}") if folder is None else _settings.path_of(folder)
         try:
-            return Result(self._ask("download", f"--out={place}")["folder"])._warn_of_questions()
+            return Result(self._ask("download", f"--out={place}")["folder"])._with_warnings(self._warnings)
         finally:
             if folder is None and place.is_dir() and not any(place.iterdir()):
                 place.rmdir()

@@ -17,6 +17,7 @@ from ._hosting import Host
 from ._program import ask
 from ._settings import PathLike, path_of
 from ._vectors import uncompiled
+from ._warnings import JobWarnings, sent_to, topic_of, warn
 from .errors import Error
 from .trainer import Parameters
 
@@ -125,7 +126,7 @@ class Result:
 
     @property
     def warnings(self) -> List[str]:
-        """The run's warnings about its data, a line for each dropped party with its rounds and the reason, and a query's warnings."""
+        """The warnings about data, settings, a local run's trainers and dropped parties. Each was also issued as a Python warning."""
         return [*self.report.get("warnings", []), *self.json.get("warnings", [])]
 
     @property
@@ -176,11 +177,19 @@ class Result:
     def _tested(self) -> List[Dict[str, Any]]:
         return [json.loads(line) for line in self._read(TESTED).splitlines()]
 
-    def _warn_of_questions(self) -> Result:
-        """Issues a warning for each column of this result that has an open question, at the line that called the package."""
-        for warning in self.warnings:
-            if "has an open question in the schema" in warning:
-                warnings.warn(warning, stacklevel=3)
+    def _with_warnings(self, issued: JobWarnings) -> Result:
+        """Adds this process's warnings to the report, and issues the report's other ones."""
+        known = set(map(topic_of, self.warnings))
+        added = [text for text in issued.texts if topic_of(text) not in known]
+        stored = self.warnings
+        if added:
+            self.report["warnings"] = [*self.report.get("warnings", []), *added]
+            temporary = self.folder / "report.json.tmp"
+            temporary.write_text(json.dumps(self.report, indent=2) + "\n", encoding="utf-8")
+            temporary.replace(self.folder / "report.json")
+        with sent_to(issued.add):
+            for text in stored:
+                warn(text)
         return self
 
     def __getitem__(self, name: str) -> Table:
