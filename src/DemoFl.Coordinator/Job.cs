@@ -81,6 +81,12 @@ public sealed record Job(
     /// <summary>The job's settings by key, for the run report.</summary>
     public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The keys that the job's author set explicitly; null if unknown.</summary>
+    internal IReadOnlyList<string>? GivenKeys { get; init; }
+
+    /// <summary>The hash of the start model, if it came from a file.</summary>
+    internal Hash256? StartHash { get; init; }
+
     /// <summary>The task that issues round requests and processes the aggregates.</summary>
     public IRoundSubject About =>
         Subject

@@ -16,6 +16,7 @@ public static class JobFactory
         QueueKeys.Apply(values.Task.Create(values), values) with
         {
             Settings = values.Texts,
+            GivenKeys = [.. values.Given.Keys],
             TaskName = values.Task.Name,
             Warnings = [.. values.Task.Warnings(values)],
             HasModel = values.Task.HasModel,

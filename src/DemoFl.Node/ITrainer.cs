@@ -42,6 +42,18 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>
     internal ValueList<string> AveragingKeys { get; init; }
 
+    /// <summary>The run that the node joins; null before a join.</summary>
+    internal RunId? Run { get; init; }
+
+    /// <summary>The job keys that the job sets explicitly; null if the server does not say.</summary>
+    internal ValueList<string>? GivenKeys { get; init; }
+
+    /// <summary>The hash of the start model in hex, or empty.</summary>
+    internal string StartSha256 { get; init; } = "";
+
+    /// <summary>The start file's fingerprint of frozen weights, or empty.</summary>
+    internal string FrozenFingerprint { get; init; } = "";
+
     /// <summary>Whether the server reads an accuracy's remainder, and training figures of the received model.</summary>
     internal bool ReadsExtendedFigures { get; init; }
 

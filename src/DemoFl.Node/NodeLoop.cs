@@ -212,6 +212,11 @@ internal sealed class NodeLoop : IDisposable
         }
 
         var message = ServerFrames.FromWire(frame, _session.Run, _parties, VerifyServer);
+        if (message is ServerMessage.RoundCommitted commit && _session.Job.HasWeights)
+        {
+            (_options.Trainer as Trainers.ExternalTrainer)?.Committed(_session.Run, commit.ModelHash);
+        }
+
         if (message is ServerMessage.RoundOpened { Spec.Participants: var parties })
         {
             // The roster may also have come from the owner's file, and a server may ignore it.

@@ -32,6 +32,10 @@ internal static class ServerCommand
     {
         Description = "Do not wait for a faulty party to recover. For use by a parent process that starts the parties.", Hidden = true,
     };
+    private static readonly Option<string?> GivenKeys = new("--given-keys")
+    {
+        Description = "The job keys that the user has set. For use by a parent process that passes every key.", Hidden = true,
+    };
     private static readonly ServerOptions Server = new();
 
     public static Command Create()
@@ -50,6 +54,7 @@ internal static class ServerCommand
             """)
         {
             JobPath, new ConfigOption(), Set, Service, KeepJobs, Cluster, ClusterPort, BeginWithMajority, Repeatable, WaitForAll, LocalRun,
+            GivenKeys,
         };
         Server.AddTo(command);
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -76,6 +81,7 @@ internal static class ServerCommand
         }
 
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
+        string[]? givenKeys = parsed.GetValue(GivenKeys)?.Split(',', StringSplitOptions.RemoveEmptyEntries);
         using var heap = SmallHeap.Keep();
         return await Server.RunAsync(parsed, service, ready =>
         {
@@ -87,7 +93,7 @@ internal static class ServerCommand
             };
             return servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
                 : service ? JobHost.RunAsync(ready)
-                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable), parsed.GetValue(WaitForAll));
+                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable), parsed.GetValue(WaitForAll), givenKeys);
         });
     }
 }

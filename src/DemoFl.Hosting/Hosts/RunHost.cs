@@ -12,7 +12,8 @@ namespace DemoFl.Hosting;
 internal static class RunHost
 {
     /// <summary>Runs until the job is done or somebody stops it.</summary>
-    public static Task<int> RunAsync(ReadyServer ready, JobValues values, bool isRepeatable = false, bool waitsForAll = false)
+    public static Task<int> RunAsync(
+        ReadyServer ready, JobValues values, bool isRepeatable = false, bool waitsForAll = false, string[]? givenKeys = null)
     {
         RequireSameJob(ready.Settings, values);
         IRunObserver observer = ready.Events is { } events ? events : new RunLines(Console.Out, ready.Names);
@@ -45,6 +46,7 @@ internal static class RunHost
         Relay.Job Make(JobValues settings)
         {
             var job = JobFactory.Make(settings);
+            job = job with { GivenKeys = givenKeys ?? job.GivenKeys };
             var training = job.Rules.Training with { IsRepeatable = isRepeatable };
             return job with { Rules = job.Rules with { Training = training, GathersOnResume = waitsForAll } };
         }

@@ -172,6 +172,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         [
             "server", "--port", "0", "--folder", options.Folder, "--key", _identities.KeyFileOf(ServerName), "--roster", _identities.RosterFile, "--json",
             "--exit-with-input", "--log", options.Log.ToString(), "--keep-checkpoints", $"{new KeptCheckpoints(options.OlderCheckpoints)}", .. job.Texts.SelectMany(t => new[] { "--set", $"{t.Key}={t.Value}" }),
+            "--given-keys", string.Join(',', job.Given.Keys),
             "--local-run", .. _repeatable, .. FixedDeadlines.Apply(options.Folder, job) ? ["--set", $"{DeadlineKeys.Cap.Key}=0s"] : (string[])[],
         ];
         arguments = options.Resume ? arguments.Concat(["--resume", "--wait-for-all"]) : arguments;

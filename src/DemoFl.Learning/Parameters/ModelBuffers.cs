@@ -14,6 +14,8 @@ internal sealed partial class ModelBuffers
     private const string BuffersKey = "buffers",
         VariancesKey = "variances";
 
+    private const string FingerprintKey = "frozen_fingerprint";
+
     /// <summary>Takes the buffers that the metadata lists, or without such a list those that have a usual name.</summary>
     /// <remarks>A buffer that only sounds like a variance is none if it is negative in the start model.</remarks>
     /// <exception cref="InvalidDataException">A list is malformed, or names an unknown tensor.</exception>
@@ -27,7 +29,7 @@ internal sealed partial class ModelBuffers
         Names = [.. buffers.Select(t => t.Name)];
         Ranges = [.. buffers.Select(t => t.Range)];
         Variances = [.. buffers.Where(t => variances.Contains(t.Name) || IsVariance(t.Name, t.Range)).Select(t => t.Range)];
-        Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey).ToDictionary();
+        Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey or FingerprintKey).ToDictionary();
 
         bool IsVariance(string name, Range range) =>
             UsualVariance().IsMatch(name)
@@ -40,8 +42,11 @@ internal sealed partial class ModelBuffers
 
     public IReadOnlyList<Range> Variances { get; }
 
-    /// <summary>The lists as they were given. Checkpoints repeat them, so that another job can start from one.</summary>
+    /// <summary>The lists and the fingerprint as given. Checkpoints repeat them, so that another job can start from one.</summary>
     public IReadOnlyDictionary<string, string> Metadata { get; }
+
+    /// <summary>The fingerprint of the frozen weights that the file leaves out, or empty. Only trainers interpret it.</summary>
+    public string FrozenFingerprint => Metadata.GetValueOrDefault(FingerprintKey, "");
 
     private static HashSet<string>? Listed(ParameterLayout layout, IReadOnlyDictionary<string, string> metadata, string key)
     {

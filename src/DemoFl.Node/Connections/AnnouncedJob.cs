@@ -7,6 +7,7 @@ namespace DemoFl.Node.Connections;
 internal static class AnnouncedJob
 {
     private const int MaxKeys = 32;
+    private const int MaxGivenKeys = 1024;
     private const int MaxSide = 65_536;
     private const int MaxClasses = 65_536;
 
@@ -47,6 +48,12 @@ internal static class AnnouncedJob
             throw new WireFormatException($"job.layout {job.Layout} is not known.");
         }
 
+        if (job.FrozenFingerprint.Length > WireLimits.MaxFingerprintBytes)
+        {
+            throw new WireFormatException($"job.frozen_fingerprint has more than {WireLimits.MaxFingerprintBytes} bytes.");
+        }
+
+        var givenKeys = Field.List(job.GivenKeys, "job.given_keys", MaxGivenKeys, key => Field.Text(key, "job.given_keys"));
         int dimension = Field.Int(job.Dimension, "job.dimension", RoundSpec.MaxDimension);
         return tensors.Length == dimension
             ? new JobTerms(
@@ -58,6 +65,9 @@ internal static class AnnouncedJob
                 Noise = SubjectOrders.FromWire(job.Noise), HybridOnly = job.HybridOnly,
                 AveragingKeys = new(
                     Field.List(job.AveragingKeys, "job.averaging_keys", MaxKeys, key => Field.Text(key, "job.averaging_keys"))),
+                GivenKeys = job.KnowsGivenKeys ? new ValueList<string>(givenKeys) : null,
+                StartSha256 = Field.Text(job.StartSha256, "job.start_sha256"),
+                FrozenFingerprint = job.FrozenFingerprint,
                 Plan = job.Plan,
                 ReadsExtendedFigures = job.ExtendedFigures,
                 LeastUploadTime = job.LeastUploadMs == 0 ? null : Field.Milliseconds(job.LeastUploadMs, "job.least_upload_ms"),

@@ -100,7 +100,7 @@ internal sealed class ServerSession : IDisposable
             var (run, accepted) = await ProveAsync(options, roster, looks, bound, control, memories, turn.Answered, either.Token);
             var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
             var server = TrustedServer(roster, accepted);
-            var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job"));
+            var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job")) with { Run = run };
             var keyHash = Hash256.Of(server.PublicKey.Span);
             options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash, job.Filter));
             options = options.Jobs?.Equip(options, JobOffer.Of(run, job, accepted)) ?? options;

@@ -37,6 +37,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
     private readonly TimeProvider _clock = clock ?? TimeProvider.System;
     private GrpcChannel _channel = address.Open();
     private JobTerms? _job;
+    private DescribeRequest? _described;
+    private (RunId Run, Hash256 Model)? _lastCommit;
     private FixedColumns? _columns;
     private bool _measures;
     private bool _onlyStreams;
@@ -90,9 +92,8 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
 
         (_job, _columns) = (job, FixedColumns.Of(job.Model, job.Input, job.Classes, job.Tensors));
         _onlyStreams = false;
-        var request = new DescribeRequest { Party = party, Model = job.Model, Tensors = { TensorsOf(job.Tensors) } };
-        request.AveragingKeys.AddRange(job.AveragingKeys);
-        request.PerExample = job.Noise?.Unit == PrivacyUnit.Record;
+        _described = RequestOf(job);
+        var request = new DescribeRequest(_described) { Tensors = { TensorsOf(job.Tensors) } };
         try
         {
             var description = await Client.DescribeAsync(request, Options(DescribeDeadline, cancellation));
@@ -196,6 +197,9 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
     }
 
+    /// <summary>Notes a run's newest model, by which the trainer recognises a later job that starts from the run's result.</summary>
+    internal void Committed(RunId run, Hash256 model) => _lastCommit = (run, model);
+
     /// <summary>Another party's trainer at the same address. It uses this one's connection, and needs no disposing.</summary>
     internal ExternalTrainer For(string other)
     {
@@ -260,12 +264,20 @@ public sealed class ExternalTrainer(string party, TrainerAddress address, ILogge
         }
     }
 
+    private DescribeRequest RequestOf(JobTerms job) => new()
+    {
+        Party = party, Model = job.Model, PerExample = job.Noise?.Unit == PrivacyUnit.Record, AveragingKeys = { job.AveragingKeys },
+        Run = job.Run?.ToString() ?? "", GivenKeys = { job.GivenKeys.GetValueOrDefault() }, KnowsGivenKeys = job.GivenKeys is not null,
+        StartSha256 = job.StartSha256, FrozenFingerprint = job.FrozenFingerprint,
+        LastRun = _lastCommit?.Run.ToString() ?? "", LastModelSha256 = _lastCommit?.Model.ToString() ?? "",
+    };
+
     private TrainHeader Header(RoundSpec spec, JobTerms job) => Header(spec, job, PlanOf(spec, party));
 
     private TrainHeader Header(RoundOrder spec, JobTerms job, LocalPlan plan) => new()
     {
         Party = party, Model = job.Model, Round = spec.Round.Value, Plan = plan, Tensors = { TensorsOf(job.Tensors) },
-        ByteLength = sizeof(float) * (ulong)job.Dimension,
+        ByteLength = sizeof(float) * (ulong)job.Dimension, Job = _described,
     };
 
     private CallOptions Options(TimeSpan deadline, CancellationToken cancellation) =>

@@ -13,6 +13,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
 
     private readonly ScratchFolder _scratch = store.NewScratch();
     private ParsedJob? _parsed;
+    private IEnumerable<string> _givenKeys = [];
 
     /// <summary>Reads a submission and its files, and completes its settings.</summary>
     /// <exception cref="JobRefusedException">The upload is malformed.</exception>
@@ -20,6 +21,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
     {
         var sent = (await NextAsync())?.Submission ?? throw new JobRefusedException("An upload must begin with the job's settings.");
         _parsed = desk.Read(sent.Settings);
+        _givenKeys = sent.Settings.Keys;
         var job = new JobSubmission
         {
             Name = sent.Name,
@@ -59,6 +61,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             input.Keep(Path.Combine(folder, input.Name), _scratch.Path);
         }
 
+        _givenKeys = job.GivenKeys;
         return new JobSubmission { Name = job.Name, Settings = { job.Settings } };
     }
 
@@ -78,6 +81,7 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             Name = request.Name,
             Request = request.Request,
             Settings = { request.Settings },
+            GivenKeys = { _givenKeys },
             Inputs = { JobFolder.InputsIn(_scratch.Path).Select(name => JobFolder.Describe(_scratch.Path, name)) },
             Author = caller.Name,
             Purpose = job.Purpose,

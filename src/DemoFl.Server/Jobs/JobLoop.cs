@@ -125,6 +125,9 @@ internal sealed class JobLoop(
         try
         {
             job = await runner.LoadAsync(entry, stop) with { Number = entry.Number, Name = entry.Name, Author = entry.Author };
+
+            // The stored settings include the defaults.
+            job = job with { GivenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null };
             _disk.Expect(job);
             using var events = new JobEventLog(store.FolderOf(entry.Number));
             if (!_suspended.TryGetValue(TurnsOf(entry), out int nodes))

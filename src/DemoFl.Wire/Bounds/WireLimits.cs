@@ -24,6 +24,9 @@ public static class WireLimits
     /// <summary>The longest reason or name, in characters.</summary>
     public const int MaxText = 1024;
 
+    /// <summary>The longest fingerprint of a model's frozen weights, in bytes of UTF-8.</summary>
+    internal const int MaxFingerprintBytes = 512 * 1024;
+
     /// <summary>What the notes of members that agree come to, in bytes: with the rest of a snapshot it fits into one message.</summary>
     public const int MaxSnapshotContent = 7 * 256 * 1024;
 

@@ -13,7 +13,9 @@ _TENSOR = {"Tensor": [(1, "name", "string"), (2, "dimensions", "uint32", True)]}
 _TRAINER = {
     "DescribeRequest": [
         (1, "party", "string"), (2, "model", "string"), (3, "tensors", ".Tensor", True), (4, "per_example", "bool"),
-        (5, "averaging_keys", "string", True),
+        (5, "averaging_keys", "string", True), (6, "run", "string"), (7, "given_keys", "string", True), (8, "knows_given_keys", "bool"),
+        (9, "start_sha256", "string"), (10, "frozen_fingerprint", "string"), (11, "last_run", "string"),
+        (12, "last_model_sha256", "string"),
     ],
     "TrainerDescription": [
         (1, "objection", "string"), (2, "tensors", ".Tensor", True), (3, "statistics", "bool"), (4, "evaluates", "bool"),
@@ -27,7 +29,7 @@ _TRAINER = {
     ],
     "TrainHeader": [
         (1, "party", "string"), (2, "model", "string"), (3, "round", "uint64"), (4, "plan", ".LocalPlan"), (5, "tensors", ".Tensor", True),
-        (6, "byte_length", "uint64"), (7, "window", ".SharedWindow"),
+        (6, "byte_length", "uint64"), (7, "window", ".SharedWindow"), (8, "job", ".DescribeRequest"),
     ],
     "SharedWindow": [(1, "process", "uint32"), (2, "file", "uint32"), (3, "name", "string"), (4, "byte_length", "uint32")],
     "TrainRequest": [

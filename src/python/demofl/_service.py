@@ -73,7 +73,7 @@ class TrainerService:
 
     def describe(self, request, context):
         """What the trainer says to the federation's job."""
-        job = Job(request.party, request.model, _vectors.shapes_of(request.tensors), request.per_example, tuple(request.averaging_keys))
+        job = _job_of(request, _vectors.shapes_of(request.tensors))
         with self._turn_of(context):
             try:
                 shapes = self._trainer.describe(job)
@@ -176,6 +176,12 @@ class TrainerService:
 
 def _unary(method, request, response):
     return grpc.unary_unary_rpc_method_handler(method, request_deserializer=request.FromString, response_serializer=response.SerializeToString)
+
+
+def _job_of(request, shapes) -> Job:
+    return Job(
+        request.party, request.model, shapes, request.per_example, tuple(request.averaging_keys), run=request.run,
+        keys=tuple(request.given_keys) if request.knows_given_keys else None, frozen_fingerprint=request.frozen_fingerprint)
 
 
 def _plan_of(header, context) -> Plan:

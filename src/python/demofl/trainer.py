@@ -39,6 +39,15 @@ class Job:
     averaging_keys: Tuple[str, ...] = ()
     """The job keys by which the next model differs from the exact mean of all parties' models, such as ``fraction`` or ``compress``."""
 
+    run: str = ""
+    """Identifies the run, also after a resume. Empty from an older node."""
+
+    keys: Optional[Tuple[str, ...]] = None
+    """The job keys that the job sets explicitly, such as ``lr`` or ``weight-decay``. None from an older node or server."""
+
+    frozen_fingerprint: str = field(default="", repr=False)
+    """The start file's fingerprint of the frozen weights that it leaves out; empty if it has none."""
+
 
 @dataclass(frozen=True)
 class Plan:

@@ -76,6 +76,11 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, ReadOnlyM
         file.Position = 0;
         var (layout, values, metadata) = Safetensors.Load(file);
         layout = new ParameterLayout(layout.Tensors) { Buffers = new ModelBuffers(layout, metadata, values.Values) };
+        if (Encoding.UTF8.GetByteCount(layout.Buffers.FrozenFingerprint) > WireLimits.MaxFingerprintBytes)
+        {
+            throw new InvalidDataException("its fingerprint of frozen weights is too long. Write the file again with save_start().");
+        }
+
         file.Position = 0;
         return new StartModel(path, layout, values.Values, Convert.ToHexStringLower(SHA256.HashData(file)));
     }

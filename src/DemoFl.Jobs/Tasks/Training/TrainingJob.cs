@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 
@@ -17,7 +18,11 @@ internal static class TrainingJob
             values.Model == TrainingPlan.ExternalModel
                 ? new Job(text, start!.Layout, start.Values, RoundRules.Of(values, start.Layout.Length))
                 : BuiltIn(values, text, start);
-        return job with { Rules = job.Rules with { Options = new(job.Parameters.Tensors.Count) } };
+        return job with
+        {
+            Rules = job.Rules with { Options = new(job.Parameters.Tensors.Count) },
+            StartHash = start is null ? null : new Blob(job.Start).Hash,
+        };
     }
 
     /// <summary>Changes the options of a job that averages updates. Other jobs have none.</summary>
