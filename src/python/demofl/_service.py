@@ -16,7 +16,9 @@ import grpc
 from . import _messages as wire
 from . import _transport, _vectors
 from ._failures import NoExamples, NotFinite, is_ours, reason_of
+from ._ignored_keys import read_by
 from ._summary import summary_of
+from ._unchanged import ChangeCheck
 from ._warnings import JobWarnings, sent_to
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Plan, Trainer, TrainingCancelled, Update
 
@@ -35,6 +37,7 @@ class TrainerService:
         self._turn = threading.Lock()
         self._logged = set()
         self._warnings = warnings or JobWarnings()
+        self._change = ChangeCheck()
 
     @property
     def _measures(self) -> bool:
@@ -75,6 +78,8 @@ class TrainerService:
         """What the trainer says to the federation's job."""
         job = _job_of(request, _vectors.shapes_of(request.tensors))
         with self._turn_of(context):
+            self._warnings.begin(job)
+            self._change = ChangeCheck()
             try:
                 shapes = self._trainer.describe(job)
             except JobRefused as refusal:
@@ -138,15 +143,25 @@ class TrainerService:
                     pieces = _vectors.pack(summed.gradients, shapes)
                     lost = {} if summed.not_finite is None else {summed.not_finite: math.nan}
                     return self._checked({**summed.gradients, **lost}, summary), pieces
-                update = self._trainer.train(parameters, plan)
+                self._change.before(parameters, plan)
+                update = self._update(parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
                 pieces = _vectors.pack(update.parameters, shapes)
+                self._change.after(update, plan)
                 return self._checked(update.parameters, summary_of(update)), pieces
             except TrainingCancelled as error:
                 context.abort(grpc.StatusCode.CANCELLED, str(error))
             except Exception as error:  # likewise
                 self._fail(context, plan.party, f"training in round {plan.round}", error)
+
+    def _update(self, parameters, plan):
+        """This package's trainers know which job keys they ignore. For any other, the fields that it reads tell."""
+        train = self._trainer.train
+        if str(getattr(train, "__module__", "")).startswith("demofl."):
+            return train(parameters, plan)
+        with read_by("the trainer's train()", plan) as tracked:
+            return train(parameters, tracked)
 
     def _checked(self, tensors, summary):
         """Values are left to the node, because only it knows whether differential privacy forbids declining the round."""

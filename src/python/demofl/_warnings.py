@@ -9,27 +9,34 @@ import sys
 import threading
 import traceback
 import warnings
-from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple, Type
+from typing import Callable, Dict, Iterator, List, NamedTuple, Optional, Tuple, Type, Union
 
 from .errors import RunWarning
-from .trainer import Plan
+from .trainer import Job, Plan
 
 
 class Observation(NamedTuple):
-    """A value that a party saw in a training round."""
+    """A value that a party saw in a training round. It holds if the party's previous round had the same."""
 
     party: str
     round_index: int
     value: object
 
 
+class KeyState(NamedTuple):
+    """Whether the job sets a key explicitly. It never holds with a node that does not tell."""
+
+    key: str
+    is_set: bool
+
+
 class Notice(NamedTuple):
-    """A warning. A job issues one for each ``topic``. One with an ``observation`` is due only if another round repeats that."""
+    """A warning. A job issues one for each ``topic``, and only if the ``condition`` holds."""
 
     text: str
     category: Type[Warning]
     topic: str
-    observation: Optional[Observation] = None
+    condition: Union[Observation, KeyState, None] = None
 
 
 _lock = threading.Lock()
@@ -44,6 +51,16 @@ def warn(text: str, category: Type[Warning] = RunWarning) -> None:
 def warn_if_repeated(text: str, plan: Plan, value: object) -> None:
     """Warns if the party saw the same value in its previous round. The job remembers it, because a trainer may last for only one call."""
     deliver(Notice(text, RunWarning, topic_of(text), Observation(plan.party, plan.index, value)))
+
+
+def warn_if_set(key: str, text: str) -> None:
+    """Warns if the job sets the key explicitly."""
+    deliver(Notice(text, RunWarning, topic_of(text), KeyState(key, is_set=True)))
+
+
+def warn_if_default(key: str, text: str) -> None:
+    """Warns if the job leaves the key at its default."""
+    deliver(Notice(text, RunWarning, topic_of(text), KeyState(key, is_set=False)))
 
 
 def deliver(notice: Notice) -> None:
@@ -75,17 +92,20 @@ class JobWarnings:
         self._file, self._line, self._module = _users_line()
         self._issued: Dict[str, str] = {}
         self._observed: Dict[Tuple[str, str], Observation] = {}
+        self._job: Optional[Job] = None
 
     @property
     def texts(self) -> List[str]:
         with _lock:
             return list(self._issued.values())
 
-    def clear(self) -> None:
-        """Begins another job."""
+    def begin(self, job: Job) -> None:
+        """Takes the job's keys, and forgets the warnings of another run."""
         with _lock:
-            self._issued.clear()
-            self._observed.clear()
+            if self._job is not None and self._job.run != job.run:
+                self._issued.clear()
+                self._observed.clear()
+            self._job = job
 
     def add(self, notice: Notice) -> None:
         with _lock:
@@ -96,9 +116,11 @@ class JobWarnings:
         warnings.warn_explicit(notice.text, notice.category, self._file, self._line, self._module)
 
     def _is_due(self, notice: Notice) -> bool:
-        now = notice.observation
+        now = notice.condition
         if now is None:
             return True
+        if isinstance(now, KeyState):
+            return self._job is not None and self._job.keys is not None and (now.key in self._job.keys) == now.is_set
         before = self._observed.get((notice.topic, now.party))
         self._observed[notice.topic, now.party] = now
         return before is not None and before.round_index != now.round_index and before.value == now.value

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Callable, Mapping, Optional
 
+from ._ignored_keys import read_by
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
 
@@ -32,7 +33,8 @@ class FunctionTrainer:
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """Calls the function."""
-        return self._function(parameters, plan)
+        with read_by("the trainer's function", plan) as tracked:
+            return self._function(parameters, tracked)
 
     def evaluate(self, parameters: Parameters, plan: Plan) -> Evaluation:
         """Calls the function given as ``evaluate``."""

@@ -15,6 +15,7 @@ from typing import Any, Callable, Iterator, Mapping, MutableMapping, Optional, S
 
 from ._exchange import ArrayExchange, Exchange
 from ._figures import count_of, figures_of, update_of
+from ._ignored_keys import read_by
 from ._script import CANCEL, FINISH, Channel
 from ._script import Script as Script  # noqa: F401
 from ._script import ScriptError as ScriptError
@@ -105,7 +106,8 @@ def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]],
 def _train(model: Exchange, channel: Channel, parameters: Parameters, plan: Plan) -> Iterator[LocalRound]:
     current = LocalRound(plan, channel.poll)
     try:
-        with seeded(plan), model.training(parameters, plan):
+        with seeded(plan), model.training(parameters, plan), read_by("the script's loop", plan) as tracked:
+            current.plan = tracked
             yield current
             if current.cancelled:
                 raise TrainingCancelled(f"round {plan.round} is over")

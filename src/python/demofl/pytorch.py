@@ -121,7 +121,8 @@ class PyTorchTrainer:
         objective = Objective(loss, reduction, None if correct is count_correct else correct, metrics or {})
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
-        self._optimizer, self._sample_count = factory_of(optimizer, schedule is not None), sample_count
+        self._optimizer = sgd if optimizer is sgd else factory_of(optimizer, schedule is not None)
+        self._sample_count = sample_count
         self._is_uncoupled = self._has_lost_examples = False
         self.standardizes = isinstance(getattr(model, "scaling", None), Scaling)
         self.evaluates = holdout is not None

@@ -30,15 +30,22 @@ class ClassWeights(TorchFunctionMode):
         self.seen: List[torch.Tensor] = []
 
     def __torch_function__(self, func: Any, types: Any, args: Sequence[Any] = (), kwargs: Optional[Dict[str, Any]] = None) -> Any:
-        if func in (functional.cross_entropy, functional.nll_loss):
-            call = inspect.signature(func).bind(*args, **(kwargs or {}))
-            call.apply_defaults()
-            given = call.arguments
-            is_mean = given["reduction"] == "mean" and given["size_average"] is None and given["reduce"] is None
-            if given["weight"] is not None and is_mean and not given["target"].is_floating_point():
-                self.seen.append(given["weight"])
-                return func(**{**given, "reduction": "sum"}) / (given["target"] != given["ignore_index"]).sum()
+        given = class_mean_arguments(func, args, kwargs)
+        if given is not None and given["weight"] is not None:
+            self.seen.append(given["weight"])
+            return func(**{**given, "reduction": "sum"}) / (given["target"] != given["ignore_index"]).sum()
         return func(*args, **(kwargs or {}))
+
+
+def class_mean_arguments(func: Any, args: Sequence[Any], kwargs: Optional[Dict[str, Any]]) -> Optional[Dict[str, Any]]:
+    """A call's arguments by name, if it is PyTorch's mean cross-entropy or NLL of class indices."""
+    if func not in (functional.cross_entropy, functional.nll_loss):
+        return None
+    call = inspect.signature(func).bind(*args, **(kwargs or {}))
+    call.apply_defaults()
+    given = call.arguments
+    is_mean = given["reduction"] == "mean" and given["size_average"] is None and given["reduce"] is None
+    return given if is_mean and not given["target"].is_floating_point() else None
 
 
 class Probe(NamedTuple):

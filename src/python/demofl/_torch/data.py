@@ -31,12 +31,17 @@ class Source:
 
     def __init__(self, role: str, data: Any, collate_fn: Optional[Collate]) -> None:
         self._role, self._data, self._collate_fn = role, data, collate_fn
-        self._indexed = _is_indexed(data)
-        if not self._indexed and not isinstance(data, (DataLoader, IterableDataset)):
+        self.is_indexed = _is_indexed(data)
+        if not self.is_indexed and not isinstance(data, (DataLoader, IterableDataset)):
             raise TypeError(
                 f"the {role} is a {type(data).__name__}; give a Dataset with __len__ and __getitem__, an IterableDataset or a DataLoader")
-        if self._indexed and len(data) == 0:
+        if self.is_indexed and len(data) == 0:
             raise ValueError(f"the {role} is empty")
+
+    @property
+    def loader(self) -> Optional[DataLoader]:
+        """The data, if it is the owner's DataLoader."""
+        return self._data if isinstance(self._data, DataLoader) else None
 
     def batches(self, size: int, order: Optional[torch.Generator] = None) -> Iterator[Batch]:
         """One epoch. ``order`` shuffles a map-style dataset. A DataLoader keeps its own batch size and order."""
@@ -50,7 +55,7 @@ class Source:
     def batch_count(self, size: int, drop_single: bool) -> Optional[int]:
         """The batches of an :class:`Epoch`; None if the data does not tell."""
         data = self._data
-        if self._indexed:
+        if self.is_indexed:
             count = len(data)
         elif isinstance(data, DataLoader) and (count := _drawn(data)):
             batches: Any = data.batch_sampler
@@ -63,7 +68,7 @@ class Source:
     def sample_count(self, seen: int) -> int:
         """The party's weight, given the examples ``seen`` in one epoch. Oversampling does not raise it above the dataset's length."""
         data = self._data
-        if self._indexed:
+        if self.is_indexed:
             return len(data)
         if not isinstance(data, DataLoader) or data.batch_sampler is None or not _is_indexed(data.dataset):
             return seen
@@ -115,7 +120,7 @@ class Source:
         else:
             collate = self._collate_fn or default_collate
             yield from DataLoader(
-                data, batch_size=size, shuffle=self._indexed and order is not None, generator=order or torch.Generator(),
+                data, batch_size=size, shuffle=self.is_indexed and order is not None, generator=order or torch.Generator(),
                 collate_fn=lambda examples: Batch(collate(examples), len(examples)))
 
 

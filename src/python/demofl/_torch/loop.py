@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Iterable, List, Optional, Tuple
 
 import numpy as np
 import torch
 
 from ..trainer import Evaluation, Plan
+from .batch_checks import CheckedBatches
 from .data import Batch, Epoch, Source, shuffler_of, to_device, trains_batch_norm
 from .forward import Forward
 from .objective import NO_EXAMPLES, Objective
 from .steps import Proximal, Steps
+from .weighted_loss import WeightedLoss
 
 _STATISTICS_BATCH = 256
 _Result = Tuple[torch.Tensor, Any, Any]  # loss, output, target
@@ -33,12 +36,13 @@ class Loop:
     ) -> Tuple[Evaluation, int]:
         """The figures of the last epoch or of all ``steps``, if ``measure``, and the sample count. FedProx applies to ``shared``."""
         order, proximal, scheduler = shuffler_of(plan), Proximal(shared, plan.proximal), steps.scheduler_of(optimizer, plan)
+        batches = CheckedBatches(data, plan, steps.count)
         batch_norm = trains_batch_norm(self.model)
         for parameter in self.model.parameters():
             parameter.grad = None  # with a stale gradient, the optimizer would move a frozen weight
         total, seen, taken = NO_EXAMPLES, 0, 0
         for number in range(1, plan.epochs + 1) if steps.count is None else itertools.count(1):
-            epoch = Epoch(data.batches(plan.batch_size, order), drop_single=batch_norm)
+            epoch = Epoch(batches.epoch(order), drop_single=batch_norm)
             for batch in epoch:
                 plan.check()
                 result = self._step(batch, optimizer, proximal, steps.max_grad_norm)
@@ -46,19 +50,30 @@ class Loop:
                     scheduler.step()
                 if measure and (number == plan.epochs or steps.count is not None):
                     total = self.objective.add(total, batch.size, *result)
-                if (taken := taken + 1) == steps.count:
+                taken += 1
+                if taken == steps.count:
+                    batches.finish()
                     return total, data.sample_count(max(seen, epoch.examples))
             seen = epoch.examples
+        batches.finish()
         return total, data.sample_count(seen)
 
     @torch.no_grad()
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
         """The figures over all of ``data``, in batches of the plan's size, which is known to fit in memory."""
-        total = NO_EXAMPLES
+        total, weighted = NO_EXAMPLES, WeightedLoss()
         for batch in data.batches(max(plan.batch_size, 1)):
             plan.check()
-            total = self.objective.add(total, batch.size, *self.run(batch))
-        return total
+            with weighted.within(self.model) if self.objective.is_in_module else contextlib.nullcontext():
+                output, target = self._forward(batch)
+            with weighted:
+                loss = self.objective.loss(output, target)
+            weighted.add(loss.item(), batch.size)
+            total = self.objective.add(total, batch.size, loss, output, target)
+        mean = weighted.mean()
+        if mean is None or self.objective.is_summed:
+            return total
+        return replace(total, loss_sum=mean * total.evaluated)
 
     @torch.no_grad()
     def features(self, data: Source, plan: Plan) -> np.ndarray:
@@ -78,11 +93,14 @@ class Loop:
 
     def run(self, batch: Batch) -> _Result:
         """A batch's loss, output and target."""
+        output, target = self._forward(batch)
+        return self.objective.loss(output, target), output, target
+
+    def _forward(self, batch: Batch) -> Tuple[Any, Any]:
         pair = self.forward(self.model, to_device(batch.content, self.device))
         if not isinstance(pair, (tuple, list)) or len(pair) != 2:
             raise TypeError(f"forward= must return (output, target), not {type(pair).__name__}")
-        output, target = pair
-        return self.objective.loss(output, target), output, target
+        return pair[0], pair[1]
 
     def _step(self, batch: Batch, optimizer: torch.optim.Optimizer, proximal: Proximal, max_norm: Optional[float]) -> _Result:
         first: List[_Result] = []

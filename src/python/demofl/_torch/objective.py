@@ -29,8 +29,9 @@ class Objective:
             raise TypeError("metrics= takes a dict of functions, such as {'dice': demofl.pytorch.dice}")
         check_metric_names(metrics)
         self._loss, self._correct, self._metrics = loss, correct, dict(metrics)
+        self.is_in_module = loss is None
         function, keywords = getattr(loss, "func", loss), getattr(loss, "keywords", {})  # unwraps functools.partial
-        self._summed = (reduction or keywords.get("reduction") or getattr(function, "reduction", None)) == "sum"
+        self.is_summed = (reduction or keywords.get("reduction") or getattr(function, "reduction", None)) == "sum"
         self._takes_logits = str(getattr(function, "__module__", "")).startswith("torch.nn.")
         self._threshold = _binary_threshold(function)
 
@@ -47,7 +48,7 @@ class Objective:
                 raise ValueError("loss=None needs a module that returns a scalar or an output with 'loss'; give labels or a loss function")
         if loss.dim() == 0:
             return loss
-        return loss.sum() if self._summed else loss.mean()
+        return loss.sum() if self.is_summed else loss.mean()
 
     @torch.no_grad()
     def add(self, total: Evaluation, size: int, loss: torch.Tensor, output: Any, target: Any) -> Evaluation:
@@ -68,7 +69,8 @@ class Objective:
                 raise ValueError("correct= must count examples, from 0 to the batch size; report pixels or tokens with metrics=")
             correct = total.correct + right
             measured = correct > 0  # the function may return 0 for "no accuracy"
-        return Evaluation(total.loss_sum + loss.item() * (1 if self._summed else size), correct, total.evaluated + size, metrics, measured)
+        loss_sum = total.loss_sum + loss.item() * (1 if self.is_summed else size)
+        return Evaluation(loss_sum, correct, total.evaluated + size, metrics, measured)
 
 
 def logits_of(output: Any) -> Any:

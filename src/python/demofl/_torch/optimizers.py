@@ -8,9 +8,15 @@ from typing import Any, Callable, Dict, Iterable
 
 import torch
 
+from .._ignored_keys import FIELDS, read_by
+from .._warnings import warn_if_default, warn_if_set
 from ..trainer import Plan
 
 OptimizerFactory = Callable[[Iterable[torch.nn.Parameter], Plan], torch.optim.Optimizer]
+
+_KEYS = ("lr", "momentum", "weight-decay")
+_SUITED_TO_DEFAULT = (torch.optim.SGD, torch.optim.ASGD, torch.optim.Adagrad)
+_UNUSUAL_FACTOR = 4
 
 
 def factory_of(optimizer: Any, is_scheduled: bool) -> OptimizerFactory:
@@ -19,16 +25,44 @@ def factory_of(optimizer: Any, is_scheduled: bool) -> OptimizerFactory:
     if isinstance(kind, type) and issubclass(kind, torch.optim.Optimizer) and "plan" not in inspect.signature(kind).parameters:
         if is_scheduled and "lr" in given:
             raise ValueError("optimizer= has its own lr, so schedule= would have no effect; leave one of them out")
-        return functools.partial(_make, optimizer, kind, given)  # unlike a closure, it can be pickled
+        return functools.partial(_of_class, optimizer, kind, given, is_scheduled)  # unlike a closure, it can be pickled
     if not callable(optimizer) or not _takes_two_arguments(optimizer):
         raise TypeError(
             "optimizer= takes a class such as torch.optim.Adam, a functools.partial of one, or a function of (parameters, plan); "
             "each round makes a new optimiser")
-    return optimizer  # type: ignore[no-any-return]
+    return functools.partial(_of_function, optimizer, is_scheduled)
 
 
-def _make(optimizer: Any, kind: type, given: Dict[str, Any], parameters: Iterable[torch.nn.Parameter], plan: Plan) -> Any:
+def _of_class(
+    optimizer: Any, kind: type, given: Dict[str, Any], is_scheduled: bool, parameters: Iterable[torch.nn.Parameter], plan: Plan,
+) -> Any:
+    for key in _KEYS:
+        wanted = getattr(plan, FIELDS[key])
+        if given.get(key.replace("-", "_"), wanted) != wanted:
+            warn_if_set(key, f"The job sets {key}, but optimizer= has its own value, which takes precedence. Leave one of them out.")
+    if "lr" not in given and not is_scheduled:
+        _warn_of_default_rate(kind, plan)
     return optimizer(parameters, **_settings(kind, given, plan))
+
+
+def _of_function(function: Any, is_scheduled: bool, parameters: Iterable[torch.nn.Parameter], plan: Plan) -> Any:
+    with read_by("the function of optimizer=", plan, _KEYS) as tracked:
+        optimizer = function(parameters, tracked)
+    # The same object, because an equal number may be the user's own choice.
+    if getattr(optimizer, "defaults", {}).get("lr") is plan.learning_rate and not is_scheduled:
+        _warn_of_default_rate(type(optimizer), plan)
+    return optimizer
+
+
+def _warn_of_default_rate(kind: type, plan: Plan) -> None:
+    usual = getattr(inspect.signature(kind).parameters.get("lr"), "default", None)
+    if issubclass(kind, _SUITED_TO_DEFAULT) or not isinstance(usual, (int, float)):
+        return
+    if not usual / _UNUSUAL_FACTOR <= plan.learning_rate <= usual * _UNUSUAL_FACTOR:
+        warn_if_default(
+            "lr",
+            f"{kind.__name__} trains with the job's default lr of {plan.learning_rate:g}, which is meant for SGD. Its usual rate is "
+            f"{usual:g}. Set lr in the job.")
 
 
 def _settings(kind: type, given: Dict[str, Any], plan: Plan) -> Dict[str, float]:

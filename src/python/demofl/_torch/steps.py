@@ -10,6 +10,8 @@ from typing import Any, Callable, Iterable, List, Optional, Tuple
 
 import torch
 
+from .._ignored_keys import read_by
+from .._warnings import warn_if_repeated
 from ..trainer import Plan
 
 Scheduler = Callable[..., Any]
@@ -33,12 +35,16 @@ class Steps:
         if self.scheduler is not None and not callable(self.scheduler):
             raise TypeError(
                 "scheduler= takes a function such as lambda optimizer: StepLR(optimizer, 10), because each round makes a new optimiser")
+        kind = getattr(self.scheduler, "func", self.scheduler)  # unwraps functools.partial
+        if isinstance(kind, type):
+            _require_no_metric(kind)
 
     def scheduled(self, plan: Plan) -> Plan:
         """The plan with the round's learning rate."""
         if self.schedule is None:
             return plan
-        rate = float(self.schedule(plan))
+        with read_by("schedule=", plan, ["lr"]) as tracked:
+            rate = float(self.schedule(tracked))
         if not 0 <= rate < math.inf:
             raise ValueError(f"schedule= gave the learning rate {rate} at index {plan.index}; it must be finite and 0 or more")
         return dataclasses.replace(plan, learning_rate=rate)
@@ -48,9 +54,28 @@ class Steps:
         if self.scheduler is None:
             return None
         arguments = list(inspect.signature(self.scheduler).parameters.values())[1:2]
-        if isinstance(self.scheduler, type) or not any(a.name == "plan" or a.default is a.empty for a in arguments):
-            return self.scheduler(optimizer)
-        return self.scheduler(optimizer, plan)
+        takes_plan = not isinstance(self.scheduler, type) and any(a.name == "plan" or a.default is a.empty for a in arguments)
+        scheduler = self.scheduler(optimizer, plan) if takes_plan else self.scheduler(optimizer)
+        _require_no_metric(type(scheduler))
+        if not takes_plan and self.schedule is None:
+            warn_if_repeated(
+                "The learning rate scheduler restarts in each round, so its warm-up or decay repeats. Pass scheduler=lambda optimizer, "
+                "plan: ..., and continue from plan.index. In that form, a restart gives no warning.",
+                plan, [float(group["lr"]) for group in optimizer.param_groups])
+        return scheduler
+
+
+def _require_no_metric(scheduler: type) -> None:
+    """Refuses a class such as ``ReduceLROnPlateau``, whose ``step`` needs an argument."""
+    step = getattr(scheduler, "step", None)
+    if not inspect.isfunction(step):
+        return
+    arguments = list(inspect.signature(step).parameters.values())[1:]
+    needed = [a.name for a in arguments if a.default is a.empty and a.kind is a.POSITIONAL_OR_KEYWORD]
+    if needed:
+        raise ValueError(
+            f"scheduler= cannot be a {scheduler.__name__}, whose step() needs '{needed[0]}': a scheduler lasts for one round, and steps "
+            "after every batch; lower the rate by round with schedule=lambda plan: ..., or end at a plateau with the job's patience")
 
 
 class Proximal:

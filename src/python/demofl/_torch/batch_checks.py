@@ -1,0 +1,73 @@
+"""Warns where a round's batches are not those that the job or the user expects."""
+
+from __future__ import annotations
+
+import contextlib
+import pickle
+import zlib
+from typing import Any, Iterator, Mapping, Optional
+
+import torch
+from torch.utils.data import DataLoader, SequentialSampler
+
+from .._warnings import warn_if_repeated, warn_if_set
+from ..trainer import Plan
+from .data import Batch, Source
+
+
+class CheckedBatches:
+    """One round's training batches. ``steps`` is the trainer's option."""
+
+    def __init__(self, source: Source, plan: Plan, steps: Optional[int]) -> None:
+        self._source, self._plan, self._steps = source, plan, steps
+        self._may_skip_rows = steps is not None and not source.is_indexed
+        self._read = self._checksum = 0
+
+    def epoch(self, order: torch.Generator) -> Iterator[Batch]:
+        for batch in self._source.batches(self._plan.batch_size, order):
+            self._read += 1
+            if self._may_skip_rows and self._read in (1, 2, self._steps):
+                self._checksum = _checksum(batch.content, self._checksum)
+            yield batch
+        self._may_skip_rows = False
+
+    def finish(self) -> None:
+        """Issues the warnings, after the round's last step."""
+        plan, loader = self._plan, self._source.loader
+        if self._steps is not None and plan.epochs != 1:
+            warn_if_set("epochs", "The job sets epochs, which the trainer's steps= replaces. Leave one of them out.")
+        if loader is not None and getattr(loader.batch_sampler, "batch_size", None) != plan.batch_size:
+            warn_if_set(
+                "batch", "The job sets batch, but a DataLoader keeps its own batch size. Give the trainer the Dataset, or leave batch out.")
+        if not self._may_skip_rows or self._has_read_all():
+            return
+        # Random augmentation changes the batches, but not the order of a sequential sampler.
+        is_sequential = loader is not None and _is_sequential(loader)
+        if is_sequential or self._checksum != 0:
+            warn_if_repeated(
+                "With steps=, every round trains on the same first batches, and never on the rest of the data. Pass shuffle=True to "
+                "the DataLoader, or let the dataset shuffle itself with a new seed for each pass.",
+                plan, None if is_sequential else self._checksum)
+
+    def _has_read_all(self) -> bool:
+        count = self._source.batch_count(self._plan.batch_size, drop_single=True)
+        if count is None and self._source.loader is not None:
+            with contextlib.suppress(TypeError):  # a stream has no length
+                count = len(self._source.loader)
+        return count is not None and self._read >= count
+
+
+def _is_sequential(loader: DataLoader) -> bool:
+    return isinstance(getattr(loader.batch_sampler, "sampler", None), SequentialSampler)
+
+
+def _checksum(value: Any, running: int) -> int:
+    """Continues a CRC over the dense tensors and texts of a nested batch."""
+    if torch.is_tensor(value) and value.layout == torch.strided and not (value.is_nested or value.is_quantized):
+        return zlib.crc32(value.detach().cpu().flatten().clone(memory_format=torch.contiguous_format).view(torch.uint8).numpy(), running)
+    if isinstance(value, (str, bytes)):
+        return zlib.crc32(pickle.dumps(value), running)
+    if isinstance(value, (Mapping, list, tuple)):
+        for item in value.values() if isinstance(value, Mapping) else value:
+            running = _checksum(item, running)
+    return running

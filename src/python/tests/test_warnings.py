@@ -1,0 +1,87 @@
+"""A job's warnings: once in each job, for any kind of trainer, and in the result."""
+
+import dataclasses
+import json
+import pickle
+import types
+import warnings
+from concurrent.futures import ThreadPoolExecutor
+from threading import RLock
+
+import numpy as np
+import pytest
+
+import demofl
+from demofl import _messages as wire
+from demofl._ignored_keys import TrackedPlan
+from demofl._simulated import Shipped
+from demofl._warnings import JobWarnings, sent_to, warn
+from demofl.arrays import FunctionTrainer
+
+MODEL = {"w": np.ones(3), "norm.running_mean": np.zeros(2)}
+
+
+def stepping(name, step=lambda plan: plan.learning_rate):
+    def train(parameters, plan):
+        parameters[name][-1] += step(plan)
+        return demofl.Update(parameters, 1, 0, 0, 0)
+
+    return train
+
+
+def fixed_rate(parameters, plan):
+    return stepping("w", lambda _: 1)(parameters, plan)
+
+
+def warnings_of(caller, run="first", rounds=3):
+    with warnings.catch_warnings(record=True) as caught:
+        warnings.simplefilter("default")
+        caller._describe(wire.DescribeRequest(party="ada", run=run, given_keys=["lr"], knows_given_keys=True), timeout=60)
+        for number in range(1, rounds + 1):
+            caller.train(MODEL, round=number, rounds=rounds)
+    return [str(warning.message) for warning in caught if warning.category is demofl.RunWarning]
+
+
+@pytest.mark.parametrize("rounds", [1, 3])
+@pytest.mark.parametrize("train", [stepping("w", lambda plan: 0 * plan.learning_rate), stepping("norm.running_mean")])
+def test_unchanged_weights_warn(serve, train, rounds):
+    (text,) = warnings_of(serve(FunctionTrainer(train)), rounds=rounds)
+
+    assert "ada returns the weights that it received" in text
+
+
+@pytest.mark.parametrize("steps", [(1, 1, 1), (0, 1, 1), (1, 0, 0)])
+def test_warm_up_and_convergence_do_not_warn(serve, steps):
+    assert warnings_of(serve(FunctionTrainer(stepping("w", lambda plan: steps[plan.index - 1] * plan.learning_rate)))) == []
+
+
+def test_ignored_key_warns_once_in_each_job(serve):
+    with ThreadPoolExecutor(1) as executor:
+        custom = types.SimpleNamespace(describe=lambda job: None, train=fixed_rate)
+        for caller in map(serve, [custom, FunctionTrainer(fixed_rate), Shipped(FunctionTrainer(fixed_rate), executor, RLock())]):
+            (first,), resumed, second = warnings_of(caller), warnings_of(caller), warnings_of(caller, "second")
+
+            assert "The job sets lr" in first and resumed == [] and second == [first]
+
+
+def test_tracked_plan_serves_as_the_plan():
+    plan = demofl.Plan("a", 1, 1, 8, 0.1, 0, 0, 0, 7, cancelled=bool)
+    tracked = TrackedPlan.of(plan)
+
+    assert tracked.epochs == 1 and "epochs" in tracked.fields_read and "momentum" not in tracked.fields_read
+    assert plan == tracked == pickle.loads(pickle.dumps(tracked)) and hash(plan) == hash(tracked)
+    assert vars(dataclasses.replace(tracked, epochs=2)) == {**vars(plan), "epochs": 2}
+
+
+def test_result_issues_each_warning_once_and_keeps_those_of_python(tmp_path):
+    (tmp_path / "report.json").write_text(json.dumps({"warnings": ["Shown during the run.", "Only in the report."]}))
+    (tmp_path / "result.json").write_text(json.dumps({"warnings": ["Of the query."]}))
+    issued = JobWarnings()
+
+    with pytest.warns(demofl.RunWarning) as caught, sent_to(issued.add):
+        warn("shown during the run")
+        warn("Of a trainer.")
+        demofl.Result(tmp_path)._with_warnings(issued)
+
+    assert [warning.filename for warning in caught] == [__file__] * 4
+    assert demofl.Result(tmp_path).warnings == ["Shown during the run.", "Only in the report.", "Of a trainer.", "Of the query."]
