@@ -11,7 +11,9 @@ A *trainer* holds a party's model and data. Adapters: :mod:`demofl.pytorch`, :mo
 :class:`Strategy` replaces the server's step. :func:`partition` splits a dataset for an experiment.
 """
 
-from . import scaling, trees
+import importlib as _importlib
+
+from . import arrays, client, scaling, trees
 from .local import describe, run
 from .partitions import partition
 from .results import Result
@@ -27,3 +29,10 @@ __all__ = [
     "RunWarning", "Server", "Service", "Strategy", "Trainer", "TrainingCancelled", "Update", "connect", "describe", "join", "partition",
     "run", "scaling", "serve", "start", "trees",
 ]
+
+
+def __getattr__(name: str):
+    """Imports the modules for optional frameworks on first use."""
+    if name in ("lightning", "pytorch", "scikit", "tracking"):
+        return _importlib.import_module(f".{name}", __name__)
+    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

@@ -5,10 +5,10 @@ from __future__ import annotations
 import argparse
 import contextlib
 import importlib
-import importlib.util
 import logging
 import sys
 
+from ._user_files import import_file
 from .serving import AddressError, serve
 
 
@@ -17,11 +17,7 @@ def _load(spec: str):
     if not place:
         place, name = spec, "trainer"
     if place.endswith(".py"):
-        found = importlib.util.spec_from_file_location("demofl_user_model", place)
-        assert found and found.loader, "a name that ends in .py has both"
-        module = importlib.util.module_from_spec(found)
-        sys.modules[found.name] = module
-        found.loader.exec_module(module)
+        module = import_file(place)
     else:
         module = importlib.import_module(place)
     return getattr(module, name)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import multiprocessing
 import os
 import pickle
 import select
@@ -39,6 +40,10 @@ class Channel:
     def inherited() -> Channel:
         """The script's end. It can be taken once."""
         handle = os.environ.pop(_SOCKET_VARIABLE, None)
+        if handle is None and multiprocessing.current_process().name != "MainProcess":
+            raise RuntimeError(
+                "a worker process, such as a DataLoader's, has imported this script and reached rounds(); "
+                'put the loop over rounds() under if __name__ == "__main__":')
         if handle is None:
             raise RuntimeError(
                 "this script is not part of a federation; call rounds() once, and start the script by passing "
