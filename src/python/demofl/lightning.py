@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from typing import Any, Dict, Iterable, Optional, Sequence, Tuple
+from typing import Any, Dict, Iterable, NamedTuple, Optional, Sequence, Tuple
 
 import torch
 
@@ -17,25 +17,34 @@ from .trainer import Evaluation, Job, JobRefused, Plan, Shape
 _SET_HERE = ("max_epochs", "min_epochs", "max_steps", "gradient_clip_val", "limit_val_batches", "num_sanity_val_steps")
 
 
+class _ScaledState(NamedTuple):
+    """The state of a party that trains with a gradient scaler."""
+
+    tensors: Any
+    loss_scale: Dict[int, Dict[str, Any]]
+
+
 class LightningTrainer(PyTorchTrainer):
     """Runs Lightning's ``Trainer.fit`` in each round, for the job's ``epochs`` with its ``batch`` and ``proximal``.
 
     model
-        A module of ``lightning`` or ``pytorch_lightning``. Its ``configure_optimizers`` is called in every round, so the job's ``lr``,
-        ``momentum`` and ``weight-decay`` do not apply, and schedulers restart.
+        A module of ``lightning`` or ``pytorch_lightning``. Its ``configure_optimizers`` is called in every round, and can read the
+        round's :class:`~demofl.Plan` from ``self.trainer.plan``. The job's ``lr``, ``momentum`` and ``weight-decay`` apply only that way.
     holdout
         Data for ``validation_step``, which logs ``val_loss`` or returns the loss, and may log ``val_acc`` or ``val_accuracy``.
     metrics
         The names of further values that ``validation_step`` logs, as ``NAME`` or ``val_NAME``. Parties' values are averaged by examples.
     steps, max_grad_norm
         Lightning's ``max_steps``, in place of the job's ``epochs``, and its ``gradient_clip_val``.
+    restart_schedulers
+        The module's schedulers are meant to restart in each round, so that gives no warning.
     options
         Other arguments of Lightning's ``Trainer``, such as ``accumulate_grad_batches``, ``precision``, ``callbacks`` or ``accelerator``,
-        which is ``"cpu"`` by default.
+        which is ``"cpu"`` by default. More than one device is refused.
 
     The training loss is the one that ``training_step`` returns, or else its logged ``train_loss`` or ``loss``. ``steps`` counts the steps
     of all optimisers, and ``max_grad_norm`` needs automatic optimisation. Lightning's logger, checkpoints and progress bar are off by
-    default.
+    default, and it loads no checkpoint by itself. The loss scale of ``16-mixed`` continues from round to round within a job.
 
     The other arguments, and the tensors that are averaged, are those of :class:`~demofl.pytorch.PyTorchTrainer`.
     """
@@ -45,11 +54,12 @@ class LightningTrainer(PyTorchTrainer):
     def __init__(
         self, model: torch.nn.Module, dataset: Data, *, holdout: Optional[Data] = None, metrics: Sequence[str] = (),
         steps: Optional[int] = None, max_grad_norm: Optional[float] = None, local: Patterns = (), local_path: Optional[str] = None,
-        shared: Patterns = (), collate_fn: Optional[Collate] = None, sample_count: Optional[int] = None, **options: Any,
+        shared: Patterns = (), collate_fn: Optional[Collate] = None, sample_count: Optional[int] = None, restart_schedulers: bool = False,
+        **options: Any,
     ) -> None:
         names = [metrics] if isinstance(metrics, str) else list(metrics)
         check_metric_names(names)
-        self._lightning = LightningLoop(model, names, options)
+        self._lightning = LightningLoop(model, names, options, restart_schedulers)
         for name in options:
             if name in _SET_HERE:
                 raise ValueError(f"{name}= is set in each round; use the job's epochs, or steps=, max_grad_norm= and holdout=")
@@ -63,7 +73,22 @@ class LightningTrainer(PyTorchTrainer):
         """Also refuses differential privacy per record, which needs each example's gradient."""
         if job.per_example:
             raise JobRefused("training_step gives no per-example gradients; use PyTorchTrainer, or set unit to owner in the job")
-        return super().describe(job)
+        shapes = super().describe(job)
+        self._lightning.begin(job)
+        return shapes
+
+    def party_state(self) -> Any:
+        """Also has the loss scale of ``16-mixed``."""
+        tensors = super().party_state()
+        states = self._lightning.loss_scale.states
+        return _ScaledState(tensors, states) if states else tensors
+
+    def load_party_state(self, state: Any) -> None:
+        """Continues from another trainer's :meth:`party_state`."""
+        scaled = state if isinstance(state, _ScaledState) else _ScaledState(state, {})
+        self._lightning.loss_scale.states = scaled.loss_scale
+        if scaled.tensors is not None:
+            super().load_party_state(scaled.tensors)
 
     def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
         return self._lightning.train(self._dataset, shared, plan, self._steps)

@@ -1,10 +1,12 @@
 """LightningTrainer beside a plain PyTorch loop."""
 
 import importlib.util
+import pickle
 
 import pytest
 
 import demofl
+from demofl._warnings import JobWarnings, sent_to
 
 if importlib.util.find_spec("lightning") is None:  # before PyTorch, which takes seconds to load
     pytest.skip("needs Lightning: run scripts/test-deps --frameworks", allow_module_level=True)
@@ -131,3 +133,105 @@ def test_refusals():
     for given, options, words in [(model.net, {}, "no LightningModule"), (model, {"max_epochs": 1}, "epochs"), (model, {"lr": 1}, "lr=")]:
         with pytest.raises((TypeError, ValueError), match=words):
             LightningTrainer(given, PAIRS, **options)
+
+
+@pytest.mark.parametrize("options", [{"devices": 2}, {"devices": [0, 1]}, {"num_nodes": 2}])
+def test_several_devices_are_refused_at_once(options):
+    with pytest.raises(ValueError, match="select 2 devices"):
+        LightningTrainer(module(nn.Linear(3, 2)), PAIRS, **options)
+
+
+def test_several_devices_that_lightning_finds_are_refused_before_it_starts_processes(monkeypatch):
+    monkeypatch.setattr(lightning.pytorch.accelerators.CPUAccelerator, "auto_device_count", staticmethod(lambda: 2))
+    monkeypatch.setattr(lightning.Trainer, "fit", lambda *_: pytest.fail("fit was called"))
+
+    with pytest.raises(ValueError, match="select 2 devices"):
+        train(LightningTrainer(module(nn.Linear(3, 2)), PAIRS, devices="auto"))
+
+
+@pytest.mark.parametrize("tasks, file", [("4", "other.ckpt"), ("1", "hpc_ckpt_1.ckpt")])
+def test_neither_slurm_nor_a_stray_checkpoint_changes_a_round(tasks, file, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    train(LightningTrainer(module(nn.Linear(3, 2), on_train_end=lambda self: self.trainer.save_checkpoint(file)), PAIRS))
+    monkeypatch.setenv("SLURM_NTASKS", tasks)
+    monkeypatch.setenv("SLURM_JOB_NAME", "party")
+    model = module(nn.Linear(3, 2))
+    state, loss = plain_loop(model), F.cross_entropy(model(X), Y).item()
+
+    update = train(LightningTrainer(model, PAIRS, holdout=PAIRS))
+
+    assert_matches(update.parameters, state)
+    assert update.loss_sum == pytest.approx(12 * loss)
+
+
+def float16(scale):
+    """Lightning chooses 16-mixed only on a GPU, but its plugin also works on a CPU."""
+    return lightning.pytorch.plugins.MixedPrecision("16-mixed", "cpu", torch.amp.GradScaler("cpu", init_scale=scale))
+
+
+@pytest.mark.parametrize("fused", [False, True])
+def test_fedprox_with_a_gradient_scaler_equals_a_plain_loop(fused):
+    def training_step(self, batch):
+        with torch.autocast("cpu", enabled=False):
+            return Classifier.training_step(self, batch)
+
+    model = module(
+        nn.Linear(3, 2), training_step=training_step,
+        configure_optimizers=lambda self: torch.optim.SGD(self.parameters(), 0.1, fused=fused))
+    start = [weight.detach().clone() for weight in model.parameters()]
+    state = plain_loop(model, loss=lambda own, x, y: F.cross_entropy(own(x), y) + sum(
+        (a - b).square().sum() for a, b in zip(own.parameters(), start)))
+
+    assert_matches(train(LightningTrainer(model, PAIRS, plugins=float16(1024)), proximal=2).parameters, state)
+
+
+@pytest.mark.parametrize("is_remade", [False, True])
+def test_the_loss_scale_continues_within_a_job(is_remade):
+    scales = []
+    model = module(nn.Linear(3, 2), on_train_start=lambda self: scales.append(self.trainer.scaler.get_scale()))
+    trainer = LightningTrainer(model, PAIRS, plugins=float16(2 ** 40))  # each of a round's two steps overflows, and halves the scale
+    start = start_of(trainer)
+
+    for run, indices in [("first", (1, 2, 2, 4)), ("second", (5,))]:
+        job = demofl.Job("a", "external", {}, run=run)
+        trainer.describe(job)
+        for index in indices:
+            trainer.train(start, plan(round=index))
+            if is_remade:
+                state = pickle.dumps(trainer.party_state())
+                trainer = LightningTrainer(model, PAIRS, plugins=float16(2 ** 40))
+                trainer.describe(job)
+                trainer.load_party_state(pickle.loads(state))
+
+    assert scales == [2 ** 40, 2 ** 38, 2 ** 38, 2 ** 36, 2 ** 40]
+
+
+def warnings_of(configure_optimizers, keys=(), options={}, **values):
+    trainer = LightningTrainer(module(nn.Linear(3, 2), configure_optimizers=configure_optimizers), PAIRS, **options)
+    start, issued = start_of(trainer), JobWarnings()
+    with sent_to(issued.add):
+        trainer.describe(demofl.Job("a", "external", {}, keys=keys))
+        for index in (1, 2, 3):
+            trainer.train(start, plan(round=index, **values))
+    return [text.partition(",")[0] for text in issued.texts]
+
+
+def test_job_keys_warn_unless_the_optimiser_follows_them():
+    def following(self):
+        return torch.optim.SGD(self.parameters(), self.trainer.plan.learning_rate / 2)
+
+    keys, fixed = ("lr", "momentum", "weight-decay", "epochs", "batch"), Classifier.configure_optimizers
+
+    assert warnings_of(fixed, keys, learning_rate=0.3, weight_decay=0.1) == ["The job sets lr", "The job sets weight-decay"]
+    assert warnings_of(following, keys, learning_rate=0.3, momentum=0.9) == ["The job sets momentum"]
+    assert warnings_of(fixed, keys) == warnings_of(fixed, None, learning_rate=0.3) == []
+
+
+def test_a_scheduler_that_restarts_warns_unless_that_is_meant():
+    def restarting(self, rate=0.1):
+        optimizer = torch.optim.SGD(self.parameters(), rate)
+        return [optimizer], [StepLR(optimizer, 5)]
+
+    assert warnings_of(restarting) == ["The LightningModule's learning rate scheduler restarts in each round"]
+    assert warnings_of(restarting, options={"restart_schedulers": True}) == []
+    assert warnings_of(lambda self: restarting(self, 0.1 if self.trainer.plan.index < 3 else 0.01)) == []

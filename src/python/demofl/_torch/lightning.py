@@ -7,13 +7,15 @@ import contextlib
 import importlib
 import logging
 import threading
-from typing import Any, Callable, Deque, Iterable, Iterator, Mapping, Optional, Sequence, Tuple
+from typing import Any, Callable, Deque, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 import torch
 
 from .._figures import figures_of
-from ..trainer import Evaluation, Plan
+from ..trainer import Evaluation, Job, Plan
 from .data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
+from .lightning_settings import OptimizerSettings, TrackedPlan
+from .loss_scale import LossScale, gradient_scale
 from .steps import Proximal, Steps
 
 _QUIET = {"logger": False, "enable_checkpointing": False, "enable_progress_bar": False, "enable_model_summary": False}
@@ -22,17 +24,31 @@ _QUIET = {"logger": False, "enable_checkpointing": False, "enable_progress_bar":
 class LightningLoop:
     """The caller loads the module and sets its mode."""
 
-    def __init__(self, model: Any, metrics: Sequence[str], options: Mapping[str, Any]) -> None:
+    def __init__(self, model: Any, metrics: Sequence[str], options: Mapping[str, Any], restart_schedulers: bool) -> None:
         bases = [base.__module__ for base in type(model).__mro__ if base.__name__ == "LightningModule"]
         if not bases:
             raise TypeError(f"the model is a {type(model).__name__} and no LightningModule; use demofl.pytorch.PyTorchTrainer")
         self._package = bases[-1].partition(".core.")[0]
         self._model, self._metrics, self._options = model, metrics, dict(options)
+        self._restart_schedulers = restart_schedulers
+        self._run = ""
+        self._job_keys: Tuple[str, ...] = ()
+        self.loss_scale = LossScale()
+        devices = options.get("devices", 1)
+        count = devices if isinstance(devices, int) else len(_listed(devices))  # "auto" and -1 depend on the machine that trains
+        _require_one_device(count * options.get("num_nodes", 1))
 
     @property
     def package(self) -> Any:
         """``lightning.pytorch`` or ``pytorch_lightning``: their classes do not mix."""
         return importlib.import_module(self._package)
+
+    def begin(self, job: Job) -> None:
+        """Takes the job's keys. Another run starts with a new loss scale."""
+        if job.run != self._run:
+            self.loss_scale = LossScale()
+        self._run = job.run
+        self._job_keys = job.keys or ()
 
     def train(self, data: Source, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps) -> Tuple[Evaluation, int]:
         """The loss of the last epoch, or of all ``steps``, and the sample count."""
@@ -40,6 +56,7 @@ class LightningLoop:
         length = data.batch_count(plan.batch_size, trains_batch_norm(self._model))
         feed = _feed(lambda: data.batches(plan.batch_size, order), length, plan)
         losses = _Losses()
+        settings = OptimizerSettings(plan)
 
         def after_batch(trainer: Any, module: Any, output: Any, *_: Any) -> None:
             size, loss = feed.sizes.popleft(), _loss_of(output)
@@ -48,13 +65,21 @@ class LightningLoop:
             if steps.count is not None or trainer.current_epoch == plan.epochs - 1:
                 losses.add(_first(trainer.callback_metrics, "train_loss", "loss") if loss is None else loss, size)
 
-        hooks = {"on_train_batch_end": after_batch, "on_before_optimizer_step": lambda _, __, optimizer: proximal.add_gradient(optimizer)}
+        def before_step(trainer: Any, module: Any, optimizer: torch.optim.Optimizer) -> None:
+            if plan.proximal:
+                proximal.add_gradient(optimizer, gradient_scale(trainer.scaler, optimizer))
+
+        hooks = {"on_train_start": settings.record, "on_train_batch_end": after_batch, "on_before_optimizer_step": before_step}
         limits = {"max_epochs": plan.epochs} if steps.count is None else {"max_epochs": -1, "max_steps": int(steps.count)}
         # The trainer validates apart from fit, which would otherwise warn that it has no data for validation_step.
         validates = type(self._model).validation_step is not self.package.LightningModule.validation_step
         self._model.zero_grad(set_to_none=True)
-        with self._trainer(hooks, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
-            trainer.fit(self._model, feed, [] if validates else None)
+        with self._trainer(plan, hooks, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
+            with self.loss_scale.continued(trainer.scaler, plan.index):
+                trainer.fit(self._model, feed, [] if validates else None)
+        settings.warn_of_ignored(self._job_keys, trainer.plan.fields_read)
+        if not self._restart_schedulers:
+            settings.warn_of_restart(trainer.plan.fields_read)
         return figures_of(losses.examples, {"loss": losses.mean}), data.sample_count(feed.examples)
 
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
@@ -62,7 +87,7 @@ class LightningLoop:
         size = max(plan.batch_size, 1)
         feed, losses = _feed(lambda: data.batches(size), data.batch_count(size, False), plan), _Losses()
         hooks = {"on_validation_batch_end": lambda _, __, output, *___: losses.add(_loss_of(output), feed.sizes.popleft())}
-        with self._trainer(hooks) as trainer:
+        with self._trainer(plan, hooks) as trainer:
             trainer.validate(self._model, feed, verbose=False)
             logged = dict(trainer.callback_metrics)
         loss = _first(logged, "val_loss", "loss")
@@ -74,15 +99,29 @@ class LightningLoop:
         return figures_of(feed.examples, {**means, "accuracy": _first(logged, "val_acc", "val_accuracy", "accuracy")})
 
     @contextlib.contextmanager
-    def _trainer(self, hooks: Mapping[str, Any], **settings: Any) -> Iterator[Any]:
-        own = self._options.get("callbacks") or []
-        callbacks = [self.package.callbacks.LambdaCallback(**hooks), *(own if isinstance(own, (list, tuple)) else [own])]
+    def _trainer(self, plan: Plan, hooks: Mapping[str, Any], **settings: Any) -> Iterator[Any]:
+        callbacks = [self.package.callbacks.LambdaCallback(**hooks), *_listed(self._options.get("callbacks"))]
         options = {**_QUIET, "accelerator": "cpu", "devices": 1, **self._options, **settings, "callbacks": callbacks}
+        options["plugins"] = self._plugins()
         with _without_notes():
+            trainer = self.package.Trainer(num_sanity_val_steps=0, **options)
+            _require_one_device(trainer.num_devices * trainer.num_nodes)
+            # Under Slurm, Lightning would load any hpc_ckpt_*.ckpt in its folder over the global model. No option prevents that.
+            trainer._checkpoint_connector._user_managed = True
+            trainer.plan = TrackedPlan(plan)
             try:
-                yield self.package.Trainer(num_sanity_val_steps=0, **options)
+                yield trainer
             finally:
                 self._model.trainer = None
+
+    def _plugins(self) -> List[Any]:
+        """A party is one process. Lightning would take it for a rank of the Slurm, LSF or MPI job that it runs in."""
+        environments = importlib.import_module(f"{self._package}.plugins.environments")
+        plugins = _listed(self._options.get("plugins"))
+        given = [*plugins, getattr(self._options.get("strategy"), "cluster_environment", None)]
+        if not any(isinstance(plugin, environments.ClusterEnvironment) for plugin in given):
+            plugins.append(environments.LightningEnvironment())
+        return plugins
 
 
 class _Feed:
@@ -127,6 +166,19 @@ class _Losses:
     def add(self, loss: Optional[float], size: int) -> None:
         if loss is not None:
             self._sum, self.examples = self._sum + loss * size, self.examples + size
+
+
+def _listed(option: Any) -> List[Any]:
+    if option is None:
+        return []
+    return list(option) if isinstance(option, (list, tuple)) else [option]
+
+
+def _require_one_device(count: int) -> None:
+    if count > 1:
+        raise ValueError(
+            f"devices= and num_nodes= select {count} devices, and a party trains on one, because Lightning would start a copy of the "
+            "party's process for each; pass devices=1, or a GPU's index as in devices=[1]")
 
 
 def _feed(batches: Callable[[], Iterable[Batch]], length: Optional[int], plan: Plan) -> _Feed:

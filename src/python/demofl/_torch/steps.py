@@ -86,12 +86,12 @@ class Proximal:
         self._anchors: List[Tuple[torch.Tensor, torch.Tensor]] = [
             (weight, weight.detach().clone()) for weight in set(shared) if mu > 0 and weight.requires_grad]
 
-    def add_gradient(self, optimizer: Optional[torch.optim.Optimizer] = None) -> None:
-        """Where a module has several optimisers, only to the weights of the one that is about to step."""
+    def add_gradient(self, optimizer: Optional[torch.optim.Optimizer] = None, scale: float = 1.0) -> None:
+        """Where a module has several optimisers, only to the weights of the one that is about to step. ``scale`` is the loss scale."""
         own = None if optimizer is None else {weight for group in optimizer.param_groups for weight in group["params"]}
         for weight, anchor in self._anchors:
             if own is None or weight in own:
-                pull = (weight.detach() - anchor.to(weight.device)).mul_(self._mu)
+                pull = (weight.detach() - anchor.to(weight.device)).mul_(self._mu * scale)
                 weight.grad = pull if weight.grad is None else pull.add_(weight.grad)
 
     def value(self) -> Any:
