@@ -6,20 +6,24 @@ import copy
 import importlib
 import inspect
 import logging
+import re
 import secrets
 from typing import Any, Dict, Iterator, List, Mapping, NamedTuple, Union
 
 import numpy as np
 
+from ._warnings import warn
 from .trainer import Parameters
 
 _log = logging.getLogger("demofl")
 _WEIGHT = "num-examples"
 _TESTED = "1.26 and 1.30"
+_NEWEST_TESTED = (1, 30)
 _SECAGG_MODS = ("secagg_mod", "secaggplus_mod")
 
 # Flower moves its names between releases. The first of these modules that has a name provides it.
 _MODULES = ("flwr.app", "flwr.clientapp", "flwr.common", "flwr.client")
+_IDENTITY_MODULE = "flwr.supercore.task_identity"
 _COMPAT_MODULES = ("flwr.compat.common.recorddict_compat", "flwr.common.recorddict_compat")
 
 
@@ -54,6 +58,15 @@ class Names:
 def is_a(candidate: object, *names: str) -> bool:
     """``isinstance`` for Flower's classes, without importing Flower."""
     return any(base.__name__ in names and base.__module__.startswith("flwr.") for base in type(candidate).__mro__)
+
+
+def warn_if_untested() -> None:
+    """Calling a ClientApp depends on Flower's private names, whose meaning may change without an error."""
+    version = _version()
+    if tuple(map(int, re.findall(r"\d+", version)[:2])) > _NEWEST_TESTED:
+        warn(
+            f"Flower {version} is newer than the versions that DemoFl is tested with, {_TESTED}. Install one of those, or compare a short "
+            "run with Flower's own result and then ignore this warning with warnings.filterwarnings.")
 
 
 def caller_of(client: Any, node_config: Mapping[str, Any], run_config: Mapping[str, Any]) -> Union[NumPyCaller, AppCaller]:
@@ -154,6 +167,7 @@ class AppCaller:
         return Reply({name: array.numpy() for name, array in trained.items()}, metrics.pop(_WEIGHT), metrics)
 
     def _send(self, kind: str, index: int, content: Any) -> Any:
+        _set_task_identity()
         reply = self._app(self._flwr.Message(content, self._context.node_id, kind, group_id=str(index)), self._context)
         if not is_a(reply, "Message"):
             raise TypeError(f"the ClientApp's {kind} function must return a Message, not a {type(reply).__name__}")
@@ -170,7 +184,8 @@ class ClientFnCaller(AppCaller):
         self._compat = Names(*_COMPAT_MODULES)
         # The node must know before the first round whether the client evaluates, and only the client's class tells.
         client_fn = dict(_captured(app._call)).get("client_fn")
-        client = client_fn(copy.deepcopy(self._context)) if client_fn else None
+        context = self._flwr.Context(0, self._context.node_id, dict(node_config), self._flwr.RecordDict(), dict(run_config))
+        client = client_fn(context) if client_fn else None
         self.evaluates = client is None or _overrides(getattr(client, "numpy_client", client), "evaluate")
 
     def initial(self) -> List[np.ndarray]:
@@ -203,10 +218,26 @@ def _captured(call: Any) -> Iterator[Any]:
                 yield from _captured(cell.cell_contents)
 
 
+def _set_task_identity() -> None:
+    """From Flower 1.38, a Message takes its sender from the process's TaskIdentity. One that Flower itself has set is kept."""
+    try:
+        identity = importlib.import_module(_IDENTITY_MODULE).TaskIdentity
+    except ModuleNotFoundError:
+        return
+    for name, value in {"run_id": 0, "node_id": 0, "task_id": 1}.items():
+        try:
+            getattr(identity, name)
+        except RuntimeError:
+            setattr(identity, name, value)
+
+
+def _version() -> str:
+    return getattr(importlib.import_module("flwr"), "__version__", "unknown")
+
+
 def _untested(name: str) -> ImportError:
-    version = getattr(importlib.import_module("flwr"), "__version__", "unknown")
     return ImportError(
-        f"Flower {version} has no {name}, which DemoFl needs to call a ClientApp; install one of the tested versions, {_TESTED}, "
+        f"Flower {_version()} has no {name}, which DemoFl needs to call a ClientApp; install one of the tested versions, {_TESTED}, "
         "or pass a NumPyClient")
 
 

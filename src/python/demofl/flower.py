@@ -7,18 +7,20 @@ import os
 import pathlib
 import pkgutil
 import sys
-import warnings
 from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Tuple, Union
 
 from . import safetensors
 from ._figures import count_of, figures_of, update_of
 from ._flower_buffers import buffers_of, unrecognised
-from ._flower_clients import Reply, caller_of, is_a
+from ._flower_clients import AppCaller, Reply, caller_of, is_a, warn_if_untested
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
+from ._warnings import warn
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
 Config = Union[Mapping[str, Any], Callable[[int], Mapping[str, Any]], None]
 """A dict, or a function of the round's number, like Flower's ``on_fit_config_fn``."""
+
+_IGNORED_KEYS = ("lr", "epochs", "batch", "momentum", "weight-decay")
 
 
 class FlowerTrainer:
@@ -53,11 +55,18 @@ class FlowerTrainer:
         self.evaluates = self._client.evaluates
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:
-        """The initial model's shapes, if there is one."""
+        """The initial model's shapes, if there is one. Warns of job keys that do not reach the client."""
+        if isinstance(self._client, AppCaller):
+            warn_if_untested()
+        ignored = [key for key in _IGNORED_KEYS if key in (job.keys or ())]
+        if ignored:
+            warn(
+                f"The job sets {', '.join(ignored)}, which a Flower client ignores. Move each value to the job's config or the trainer's "
+                "run_config=, under the name that the client reads.")
         if (doubtful := unrecognised(self._initial, self._buffers.get("buffers", ()))) and "server-optimizer" in job.averaging_keys:
-            warnings.warn(
-                f"array {doubtful[0]} may be a batch norm's variance, which the server optimiser must not step; pass initial= as a dict "
-                "with the arrays' names, such as moving_mean and moving_variance")
+            warn(
+                f"Array {doubtful[0]} may be a batch norm's variance, which the server optimiser must not step. Pass initial= as a dict "
+                "with the arrays' names, such as moving_mean and moving_variance.")
         return shapes_of(self._initial) or None
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:

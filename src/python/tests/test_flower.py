@@ -26,6 +26,7 @@ else:
     NumPyClient = type("NumPyClient", (), {"__module__": "flwr.client", "evaluate": lambda *_: None, "get_parameters": lambda *_, **__: []})
     NumPyClient.evaluate.__module__ = NumPyClient.__module__
 
+JOB = demofl.Job("ada", "external", {})
 MODEL = {"w": np.array([2, 4], np.float32)}
 FORMS = [lambda client: client] + [pytest.param(form, marks=needs_flower) for form in (
     lambda client: client.to_client(), lambda client: lambda context: client.to_client(),
@@ -59,7 +60,7 @@ def test_a_client_gets_its_own_order_and_dtypes_and_the_config(form, tmp_path):
     update = trainer.train(model, plan(2, proximal=0.1, config={"lr": 9, "adam": {"beta": 0.9}}))
 
     assert {name: array.tolist() for name, array in safetensors.load(tmp_path / "start").items()} == {"0": [1, 1], "1": 7, "3": [1]}
-    assert trainer.describe(None) == {"0": (2,), "1": (), "3": (1,)}
+    assert trainer.describe(JOB) == {"0": (2,), "1": (), "3": (1,)}
     assert [array.dtype for array in client.received] == [np.float64, np.int64, np.float64, np.float64]
     assert client.config == {"lr": 0.5, "adam.beta": 0.9, "server-round": 2, "proximal-mu": 0.1, "proximal_mu": 0.1}
     assert {name: array.tolist() for name, array in update.parameters.items()} == {"0": [3, 5], "1": 4, "3": [2.5]}
@@ -75,7 +76,7 @@ def test_a_client_with_only_fit_gets_the_jobs_tensors_in_numeric_order(form, tmp
     update = trainer.train({name: np.float32([name]) for name in sorted(map(str, range(12)))}, plan())
 
     assert np.concatenate(client.received).tolist() == list(range(12)) and update.parameters["10"] == 11
-    assert not trainer.evaluates and trainer.describe(None) is None
+    assert not trainer.evaluates and trainer.describe(JOB) is None
     with pytest.raises(ValueError, match="initial="):
         trainer.save_start(tmp_path / "start")
 
@@ -137,6 +138,16 @@ def test_a_client_without_training_examples_has_weight_0():
     client = type("Empty", (Complete,), {"fit": lambda _, arrays, config: (arrays, 0, {"loss": float("nan")})})()
 
     assert FlowerTrainer(client, initial=MODEL).train(MODEL, plan()).sample_count == 0
+
+
+@pytest.mark.filterwarnings("error")
+def test_job_keys_that_do_not_reach_the_client_warn():
+    trainer = FlowerTrainer(Fitting())
+
+    for keys in (None, ("rounds", "config", "proximal")):
+        trainer.describe(demofl.Job("ada", "external", {}, keys=keys))
+    with pytest.warns(demofl.RunWarning, match="sets lr, batch, which a Flower client ignores"):
+        trainer.describe(demofl.Job("ada", "external", {}, keys=("batch", "lr", "rounds")))
 
 
 def app_of(train):
