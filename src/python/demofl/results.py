@@ -81,10 +81,15 @@ class Result:
         """The final or the best model as PyTorch tensors, without the ``_orig_mod.`` that ``torch.compile`` adds to names.
 
         Frozen, local and tied tensors may be missing, which ``load_state_dict`` accepts with ``strict=False``.
+        PEFT's loaders expect other names and skip these, so give them the folder of :meth:`save_adapter`.
         """
-        if (arrays := self.best if best else self.model) is None:
-            raise Error(f"{self.folder} has no {'best' if best else 'trained'} model of tensors.", 2)
+        arrays = self._tensors(best)
         return {uncompiled(name): importlib.import_module("torch").tensor(array) for name, array in arrays.items()}
+
+    def save_adapter(self, model: Any, folder: PathLike, *, best: bool = False) -> None:
+        """Loads the final or the best tensors into a PEFT model like the parties', and saves it for ``PeftModel.from_pretrained``."""
+        from ._torch.peft import save_adapter
+        save_adapter(model, self._tensors(best), str(path_of(folder)))
 
     @functools.cached_property
     def best(self) -> Optional[Parameters]:
@@ -173,6 +178,12 @@ class Result:
         """An evaluation round saves its model again, and that file may be the one that is left."""
         rows = sorted([*(self.report.get("rounds") or []), *(self.report.get("evaluations") or [])], key=lambda row: row["round"])
         return {step_of(row): self.folder / checkpoint_of(row) for row in rows if (self.folder / checkpoint_of(row)).is_file()}
+
+    def _tensors(self, best: bool) -> Parameters:
+        arrays = self.best if best else self.model
+        if arrays is None:
+            raise Error(f"{self.folder} has no {'best' if best else 'trained'} model of tensors.", 2)
+        return arrays
 
     def _tested(self) -> List[Dict[str, Any]]:
         return [json.loads(line) for line in self._read(TESTED).splitlines()]
