@@ -14,7 +14,8 @@ namespace DemoFl.Coordinator;
 
 /// <summary>
 /// Event loop of the coordinator's state machine: feeds it inputs and time, and executes its effects in order. Slow work (aggregation,
-/// checkpoints, evaluation) runs in <see cref="RoundWork"/> and returns as an input.
+/// checkpoints, evaluation) runs in <see cref="RoundWork"/> and returns as an input. Other threads read snapshots of the machine, or its
+/// view through <see cref="Look"/>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CoordinatorLoop(
@@ -41,11 +42,12 @@ public sealed class CoordinatorLoop(
     private readonly DroppedParties _dropped = new();
     private readonly RoundBroadcaster _orders = new();
     private readonly TaskCompletionSource<OutdatedRunException> _outdated = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private FederationStatus? _status;
+    private volatile MachineSnapshot _snapshot = MachineSnapshot.Of(machine);
+    private volatile FederationStatus _status = StatusOf(machine, job.Rules, durable.Run, sessions, work);
     private (bool Succeeded, string Reason)? _outcome;
 
-    /// <summary>Status snapshot for operators; replaced after every step.</summary>
-    public FederationStatus Status => _status ?? Snapshot();
+    /// <summary>Status snapshot for operators; replaced after the effects of every step.</summary>
+    public FederationStatus Status => _status;
 
     /// <summary>Awaited before the nodes hear that the run has succeeded.</summary>
     internal Func<Task>? BeforeSuccess { get; set; }
@@ -54,10 +56,10 @@ public sealed class CoordinatorLoop(
     public int Waiting => _inbox.Waiting;
 
     /// <summary>The leader set L after the last step.</summary>
-    public LeaderSet? Leaders => machine.Leaders;
+    public LeaderSet? Leaders => _snapshot.Leaders;
 
     /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>
-    public string? SgdOnlyObjection => machine.SgdOnlyObjection;
+    public string? SgdOnlyObjection => _snapshot.SgdOnlyObjection;
 
     /// <summary>Inspects the state machine between two steps, from any thread. The callback blocks the loop, so it must be quick.</summary>
     public void Look(Action<CoordinatorView> see)
@@ -69,7 +71,7 @@ public sealed class CoordinatorLoop(
     }
 
     /// <summary>W_t of the open round, or null.</summary>
-    public ModelSnapshot? ModelOf(Round round) => round == machine.Round ? work.Model : null;
+    public ModelSnapshot? ModelOf(Round round) => round == _snapshot.Round ? work.Model : null;
 
     /// <summary>The full party list of a recent round, or null.</summary>
     public PartyChanges? PartiesOf(Round round) => _orders.PartiesOf(round);
@@ -80,7 +82,7 @@ public sealed class CoordinatorLoop(
     /// <summary>Whether this run head proves the journal stale. If so, the run cannot continue under its id.</summary>
     public bool IsOutdatedBy(Protocol.RunHead head)
     {
-        var (term, round) = (new Term(Status.Term), new Round(Status.Round));
+        var (term, round, _, _) = _snapshot;
         if (head.IsBeyond(term, round))
         {
             _outdated.TrySetResult(new OutdatedRunException(durable.Folder, term, round, head));
@@ -171,6 +173,8 @@ public sealed class CoordinatorLoop(
                 machine.Step(input, _inbox.Now, _effects);
             }
 
+            // Before the effects, because a node asks for a round's model as soon as it hears of the round.
+            _snapshot = MachineSnapshot.Of(machine);
             foreach (var effect in _effects)
             {
                 await CarryAsync(effect);
@@ -178,7 +182,7 @@ public sealed class CoordinatorLoop(
             }
 
             _effects.Clear();
-            _status = Snapshot();
+            _status = StatusOf(machine, job.Rules, durable.Run, sessions, work);
         }
 
         await work.FinishAsync();
@@ -298,15 +302,15 @@ public sealed class CoordinatorLoop(
         return frame;
     }
 
-    private FederationStatus Snapshot() =>
+    private static FederationStatus StatusOf(CoordinatorMachine machine, CoordinatorRules rules, RunId run, SessionTable sessions, RoundWork work) =>
         new()
         {
-            Run = Field.Of(durable.Run),
+            Run = Field.Of(run),
             Phase = machine.Phase.ToString(),
             Term = machine.Term.Value,
             Round = machine.Round.Value,
             RoundsCommitted = (uint)machine.CommittedRounds,
-            RoundsWanted = (uint)Math.Max(job.Rules.AllRounds, machine.CommittedRounds),
+            RoundsWanted = (uint)Math.Max(rules.AllRounds, machine.CommittedRounds),
             Progress = StatusFigures.ToWire(work.Progress),
             NodesPresent = (uint)machine.Nodes.Present,
             NodesKeyed = (uint)machine.Nodes.Keyed,
@@ -314,4 +318,11 @@ public sealed class CoordinatorLoop(
             Loss = work.Latest?.Loss ?? double.NaN,
             Accuracy = work.Latest?.Accuracy ?? double.NaN,
         };
+
+    /// <summary>The part of the machine's state that request handlers need, as of one step.</summary>
+    private sealed record MachineSnapshot(Term Term, Round Round, LeaderSet? Leaders, string? SgdOnlyObjection)
+    {
+        public static MachineSnapshot Of(CoordinatorMachine machine) =>
+            new(machine.Term, machine.Round, machine.Leaders, machine.SgdOnlyObjection);
+    }
 }
