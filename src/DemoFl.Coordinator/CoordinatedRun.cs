@@ -41,7 +41,7 @@ public sealed class CoordinatedRun : IDisposable
             progress.LastTerm,
             progress.LastRound,
             progress.CommittedRounds,
-            job.About.Next(CommitRecords.StateOf(progress, job)),
+            job.Definition.NextAfter(progress),
             progress.Unfinished
         );
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));

@@ -1,10 +1,10 @@
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Rounds;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Identity;
-using DemoFl.Learning;
 using DemoFl.Relay;
 using DemoFl.V1;
 using DemoFl.Wire;
@@ -48,6 +48,8 @@ public sealed class CoordinatorLoop(
 
     /// <summary>Status snapshot for operators; replaced after the effects of every step.</summary>
     public FederationStatus Status => _status;
+
+    internal RunDefinition Definition => job.Definition;
 
     /// <summary>Awaited before the nodes hear that the run has succeeded.</summary>
     internal Func<Task>? BeforeSuccess { get; set; }
@@ -115,39 +117,11 @@ public sealed class CoordinatorLoop(
         {
             Session = Google.Protobuf.ByteString.CopyFromUtf8(session.Token),
             Server = new V1.Credentials { Name = self.Name, PublicKey = Field.Of(self.Key.PublicKey) },
-            Job = new V1.Job
-            {
-                Model = job.Rules.Training.Model,
-                Channels = (uint)Input.Channels,
-                Height = (uint)Input.Height,
-                Width = (uint)Input.Width,
-                Classes = (uint)(job.Model?.Classes ?? 0),
-                Dimension = (uint)job.Parameters.Length,
-                Layout = (V1.Layout)job.Rules.Layout,
-                Leaders = (uint)job.Rules.EffectiveLeaders,
-                KMin = (uint)job.Rules.KMin,
-                Subject = job.Subject?.Name ?? "",
-                Table = job.Table?.Text ?? "",
-                Plan = job.Plan,
-                Noise = SubjectOrders.ToWire(job.Rules.Noise),
-                HybridOnly = job.Rules.HybridKeys,
-                AveragingKeys = { job.AveragingKeys },
-                GivenKeys = { job.GivenKeys ?? [] },
-                KnowsGivenKeys = job.GivenKeys is not null,
-                StartSha256 = job.StartHash?.ToString() ?? "",
-                FrozenFingerprint = job.Parameters.Buffers.FrozenFingerprint,
-                ExtendedFigures = true,
-                LeastUploadMs = job.Rules.DeadlineCap is null ? 0 : (ulong)job.Rules.UploadDeadline.TotalMilliseconds,
-                Brief = session.ChoosesDataset ? JobBriefs.Of(job, session.WantsSettings) : null,
-                Tensors = { job.Parameters.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
-            },
+            Job = JobAnnouncement.Of(job, session.ChoosesDataset, session.WantsSettings),
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
             Availability = job.Rules.Backoff is { WaitsForOutages: true },
         };
-
-    /// <summary>The model's input shape; empty for an external model.</summary>
-    private InputShape Input => job.Model?.Input ?? default;
 
     /// <summary>Runs until the state machine finishes. An exception means that a durable write failed.</summary>
     /// <param name="stop">Requests a graceful stop.</param>
@@ -159,7 +133,7 @@ public sealed class CoordinatorLoop(
             this
         );
         work.Begin();
-        foreach (string warning in job.Warnings)
+        foreach (string warning in job.Description.Warnings)
         {
             Report(new CoordinatorEvent.Warning(warning.TrimEnd('.')));
         }
@@ -274,7 +248,7 @@ public sealed class CoordinatorLoop(
             case CoordinatorEffect.Report m:
                 // A job that names its sites reports every round that lacks one, and not only the first.
                 var recorded = _dropped.Record(m.Event);
-                Report(job.Sites.Count > 0 && m.Event is CoordinatorEvent.Dropped ? m.Event : recorded);
+                Report(job.Description.Sites.Count > 0 && m.Event is CoordinatorEvent.Dropped ? m.Event : recorded);
                 work.On(m.Event);
                 break;
             case CoordinatorEffect.Finish m:

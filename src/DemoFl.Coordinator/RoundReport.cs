@@ -14,6 +14,9 @@ public sealed record RoundReport(
     /// <summary>What the round was about, where that was not training; null where it was.</summary>
     public string? Subject { get; init; }
 
+    /// <summary>Whether the parties measured a model in this round.</summary>
+    internal bool HasPartyFigures => Subject is null && Stage == TrainingStage.Training;
+
     /// <summary>What the round's subject has to show, or null.</summary>
     public Plot? Plot { get; init; }
 

@@ -16,7 +16,7 @@ internal sealed class CommittedProgress(Job job, ModelSnapshot start, ModelShelf
         var clip = new ClipState(job.Rules.Encoding.Clip, 0);
         var initial = new RunProgress(job.Rules.Run, state.LastTerm, state.LastRound, state.CommittedRounds, start.Hash, clip, null, start)
         {
-            Moments = Moments.Begin(job.Rules.Training.Server, job.Parameters),
+            Moments = job.Definition.InitialMoments(),
         };
         if (state.Round is not { Result: var result } last)
         {

@@ -49,7 +49,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
             Rules = job.Rules with
             {
                 Run = Run, Election = ElectionMode.Voted, MinimumNodes = settings.Peers.Members.Length,
-                GatheringPatience = job.TakesLatecomers || settings.BeginsWithMajority ? settings.GatheringPatience : null,
+                GatheringPatience = job.Definition.TakesLatecomers || settings.BeginsWithMajority ? settings.GatheringPatience : null,
             },
         };
         (_journal, var progress) = OpenJournal();
@@ -168,7 +168,7 @@ internal sealed class InstitutionParts : IAsyncDisposable
         Server = server, Name = _self.Name, Key = Settings.Key, Trust = trust, Trainer = Settings.Trainer, Policy = Settings.Policy, Owner = Settings.Owner,
         Record = Settings.Record, Incarnation = new Incarnation(BitConverter.ToUInt128(RandomNumberGenerator.GetBytes(16))),
         Peers = [.. Settings.Peers.Members.Where(m => m != _self).Select(m => m.Id)], OpenCourier = () => new DirectCourier(_self.Id, Others, _post.Open()),
-        KnownModel = _job.HasWeights ? Models.ValuesOf : null,
+        KnownModel = _job.Definition.HasWeights ? Models.ValuesOf : null,
         Subjects = Settings.Subjects, AllowedByName = Settings.AllowedByName, Books = Settings.Books, SealedModels = Settings.SealedModels,
     };
 

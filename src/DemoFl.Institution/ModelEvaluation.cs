@@ -37,9 +37,9 @@ internal sealed class ModelEvaluation(Job job, ModelSnapshot start, ModelShelf m
     {
         var (result, model) = (agreed.Result, models.Find(agreed.Result.Model));
         var judged = new Judgement(double.NaN, double.NaN);
-        if (!job.HasWeights)
+        if (!job.Definition.HasWeights)
         {
-            var progress = model is null ? null : job.About.ProgressOf(new SubjectState(model.Blob));
+            var progress = model is null ? null : job.Definition.CreateRounds().ProgressOf(new SubjectState(model.Blob));
             observer.On(new InstitutionEvent.RoundAgreed(agreed.Round, result, judged.Loss, judged.Accuracy) { Progress = progress });
             return;
         }

@@ -1,4 +1,3 @@
-using DemoFl.Coordinator.Storage;
 using DemoFl.Protocol;
 
 namespace DemoFl.Institution;
@@ -35,7 +34,7 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
         {
             _stored = round.Round;
             Decide();
-            if (job is { HasWeights: true, Rules.Groups: 0 })
+            if (job.Definition.FollowsSchedule)
             {
                 FollowSchedule(round.Result, committedRounds);
             }
@@ -69,7 +68,7 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
             return;
         }
 
-        var next = job.About.Next(CommitRecords.StateOf(progress.Of(state), job));
+        var next = job.Definition.NextAfter(progress.Of(state));
         var question = (next as NextStep.Ask)?.Question;
         NextStep?[] earlyEnds = [(question as TrainingQuestion)?.IfSkipped, question?.Until?.End, _announced];
         var end = next as NextStep.End ?? earlyEnds.OfType<NextStep.End>().FirstOrDefault(e => Agreement.RunEnded.For(e.Reason) == entry);

@@ -12,16 +12,18 @@ public static class JobFactory
     /// </exception>
     /// <exception cref="InvalidDataException">The dataset or initial model is malformed.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    public static Job Make(JobValues values) =>
-        QueueKeys.Apply(values.Task.Create(values), values) with
+    public static Job Make(JobValues values)
+    {
+        var task = values.Task;
+        var job = task.Create(values);
+        return job with
         {
             Settings = values.Texts,
-            GivenKeys = [.. values.Given.Keys],
-            TaskName = values.Task.Name,
-            Warnings = [.. values.Task.Warnings(values)],
-            HasModel = values.Task.HasModel,
-            RunsBetweenRounds = values.Task.RunsBetweenRounds,
+            Submission = new() { GivenKeys = [.. values.Given.Keys] },
+            Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds),
+            Description = QueueKeys.Apply(job.Description, values) with { Warnings = [.. task.Warnings(values)] },
         };
+    }
 
     /// <summary>Builds a non-training job.</summary>
     /// <param name="values">The job's settings; training settings are ignored.</param>

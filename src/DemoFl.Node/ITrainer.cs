@@ -24,6 +24,12 @@ public sealed record JobTerms(string Model, InputShape Input, int Classes, Param
     /// <summary>Whether the rounds carry a vector of weights, which the node's trainer updates.</summary>
     internal bool HasWeights => Subject is null;
 
+    /// <summary>The name of the job's rounds, for messages.</summary>
+    internal string Label => Subject ?? Declarations.Training;
+
+    /// <summary>The declaration of the job's main rounds.</summary>
+    internal Declaration Declaration => Subject is null ? Declarations.OfTraining(Noise) : Declarations.OfSubject(Subject);
+
     /// <summary>What is learned from tables, and which columns they have; null where the server does not say.</summary>
     public TableTask? Table { get; init; }
 

@@ -13,13 +13,24 @@ public sealed class MachineOwnerTests
 
     /// <summary>The coordinator's view is live, so keeping it is keeping the machine.</summary>
     private static readonly Type[] Machines =
-        [typeof(CoordinatorMachine), typeof(CoordinatorView), typeof(NodeMachine), typeof(ConsensusMachine)];
+    [
+        typeof(CoordinatorMachine),
+        typeof(CoordinatorView),
+        typeof(NodeMachine),
+        typeof(ConsensusMachine),
+    ];
 
     private static readonly Type[] Owners =
-        [typeof(Mesh.Consensus.ConsensusLoop), typeof(Coordinator.CoordinatorLoop), typeof(Node.NodeLoop)];
+    [
+        typeof(Mesh.Consensus.ConsensusLoop),
+        typeof(Coordinator.CoordinatorLoop),
+        typeof(Node.NodeLoop),
+    ];
 
-    private static readonly Dictionary<short, OpCode> OpCodesByValue =
-        typeof(OpCodes).GetFields().Select(field => (OpCode)field.GetValue(null)!).ToDictionary(code => code.Value);
+    private static readonly Dictionary<short, OpCode> OpCodesByValue = typeof(OpCodes)
+        .GetFields()
+        .Select(field => (OpCode)field.GetValue(null)!)
+        .ToDictionary(code => code.Value);
 
     public static TheoryData<Type> Loops => new(Owners);
 

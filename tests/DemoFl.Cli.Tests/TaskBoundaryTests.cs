@@ -12,20 +12,34 @@ public sealed partial class TaskBoundaryTests
         "DemoFl.Trees/",
         "/JobValues.",
         "DemoFl.Coordinator/Job.cs",
+        "DemoFl.Coordinator/Definitions/TrainingDefinition.cs",
         "DemoFl.Node/ITrainer.cs",
         "/JobEntry.cs",
         "/Compatibility/",
         "/obj/",
     ];
 
+    private static readonly string[] Hosts =
+    [
+        "DemoFl.Coordinator",
+        "DemoFl.Node",
+        "DemoFl.Mesh",
+        "DemoFl.Server",
+        "DemoFl.Institution",
+        "DemoFl.Hosting",
+    ];
+
     [Fact]
-    public void Source_OutsideTasksAndFacades_NeverAsksForAJobsKind() =>
-        Assert.Empty(
-            from path in Directory.EnumerateFiles(Path.Combine(Repository.Root, "src"), "*.cs", SearchOption.AllDirectories)
-            where !MayKnow.Any(path.Replace('\\', '/').Contains)
-            from line in File.ReadLines(path).Index()
-            where Kind().IsMatch(line.Item)
-            select $"{Path.GetFileName(path)}:{line.Index + 1}"
+    public void Source_OutsideTasksAndFacades_NeverAsksForAJobsKind() => Assert.Empty(LinesWith(Kind(), ""));
+
+    [Fact]
+    public void Hosts_NeverUseTheTypesOfOneTask() => Assert.Empty(Hosts.SelectMany(host => LinesWith(TaskType(), host)));
+
+    /// <summary>A node checks each of the protocol's two round requests against the job that it joined.</summary>
+    [Fact]
+    public void Hosts_TellRoundRequestsApart_OnlyToValidateThem() =>
+        Assert.All(Hosts.SelectMany(host => LinesWith(RequestType(), host)), line =>
+            Assert.StartsWith("AnnouncedJob.cs:", line, StringComparison.Ordinal)
         );
 
     [Theory]
@@ -37,12 +51,55 @@ public sealed partial class TaskBoundaryTests
     [InlineData("job is { Subject: null, Rules.Groups: 0 }")]
     [InlineData("job.Model == TreeRun.Subject")]
     [InlineData("job.TaskName != \"trees\"")]
+    [InlineData("task is CoxTask")]
+    [InlineData("job.Subject?.Name")]
+    [InlineData("job.Subject ?? \"training\"")]
+    [InlineData("welcome.Job.Subject.Length == 0")]
+    [InlineData("job.Definition.Handler is \"\"")]
+    [InlineData("job.Definition is SumsDefinition")]
+    [InlineData("report is { Subject: null }")]
     public void Pattern_EachWayToAsk_IsRecognised(string line) => Assert.Matches(Kind(), line);
 
+    [Theory]
+    [InlineData("step.State is TrainingState { History: { } history }")]
+    [InlineData("rounds as TreeRun")]
+    [InlineData("job.Parameters.Length")]
+    [InlineData("job.Begin is { } begin")]
+    [InlineData("(trainer as Node.TableTrainer)?.MinRows")]
+    [InlineData("view.Plan is null ? [] : [StudyPlan.Name]")]
+    [InlineData("TreesFile.Read(path)")]
+    public void Pattern_EachUseOfATasksType_IsRecognised(string line) => Assert.Matches(TaskType(), line);
+
+    [Theory]
+    [InlineData("(order as RoundSpec)?.Training")]
+    [InlineData("effect is { Spec: RoundSpec { Purpose: RoundPurpose.Calibration } }")]
+    [InlineData("SubjectOrder other => other.Terms.Subject,")]
+    [InlineData("((SubjectOrder)order).Terms")]
+    public void Pattern_EachTestOfARequestsType_IsRecognised(string line) => Assert.Matches(RequestType(), line);
+
+    private static IEnumerable<string> LinesWith(Regex pattern, string project) =>
+        from path in Directory.EnumerateFiles(Path.Combine(Repository.Root, "src", project), "*.cs", SearchOption.AllDirectories)
+        where !MayKnow.Any(path.Replace('\\', '/').Contains)
+        from line in File.ReadLines(path).Index()
+        where pattern.IsMatch(line.Item)
+        select $"{Path.GetFileName(path)}:{line.Index + 1}";
+
     [GeneratedRegex(
-        @"\bIs(Ledger|Private|Query|Coopetitive)\b|\b(is|as|not|or|Task:) (Training|Trees|Ledger|Query|Study)Task\b"
-            + @"|(job|Job|Terms)\.Subject is (not )?null|job is \{ Subject:|[=!]= (TreeRun\.Subject|TreeKeys\.|LedgerLayout\.)"
-            + @"|(TaskName|Task\.Name) ([=!]=|is) "
+        @"\bIs(Ledger|Private|Query|Coopetitive)\b|\b(is|as|not|or|case|Task:) (?!TableTask)[A-Z]\w+Task\b"
+            + @"|(job|Job|Terms)\.Subject( (is|is not|==|!=) null|\?\.| \?\? ""training|\.Length == 0)|job is \{ Subject:|\{ Subject: null"
+            + @"|[=!]= (TreeRun\.Subject|TreeKeys\.|LedgerLayout\.)|(TaskName|Task\.Name|Definition\.Handler) ([=!]=|is) "
+            + @"|(?<!class )\b(Training|Sums)Definition\b"
     )]
     private static partial Regex Kind();
+
+    [GeneratedRegex(
+        @"\b(Training|Tree|Plan|Study)State\b|\b(is|as|not|or|case) (Training|Table|\w*Tree|Study|Plan)Run\b"
+            + @"|[jJ]ob\.(Parameters|Begin|About)\b|\bas (Node\.)?TableTrainer\b|\[StudyPlan\.Name\]|\bTreesFile\."
+    )]
+    private static partial Regex TaskType();
+
+    [GeneratedRegex(
+        @"(\b(is|as|not|or|case) |: )(RoundSpec|SubjectOrder)\b|\((RoundSpec|SubjectOrder)\)|^\s*(RoundSpec|SubjectOrder) .*=>"
+    )]
+    private static partial Regex RequestType();
 }

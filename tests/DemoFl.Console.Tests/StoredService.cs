@@ -65,7 +65,7 @@ internal sealed class StoredService : IJobDesk, IAsyncDisposable
 
     bool IJobDesk.IsDefault(string key, string value) => key == "parties";
 
-    TreeOutline? IJobDesk.Tree(string folder, int index) =>
+    TreeOutline? IJobDesk.Tree(IReadOnlyDictionary<string, string> settings, string folder, int index) =>
         new(2, 1, [new($"age < {60 + index}", MissingIsYes: true, 1, 0), new(null, false, 0, -0.5f), new(null, false, 0, 0.25f)]);
 
     public Relay.Job Make(IReadOnlyDictionary<string, string> settings) => throw new NotSupportedException();

@@ -18,7 +18,17 @@ public sealed class CoordinatorLoopTests
         using var stored = RunFolder.Create(folder["run"], job, start, 0.5);
         var progress = new RunProgress(stored.Run, default, default, 0, start.Hash, new ClipState(0.5, 0), null, start);
         var handler = new EarlyRequest();
-        using var run = new CoordinatedRun(job, ("server", key), new JournaledRun(stored, job), progress, 0, [handler], handler, NullLoggerFactory.Instance, Some.Clock());
+        using var run = new CoordinatedRun(
+            job,
+            ("server", key),
+            new JournaledRun(stored, job),
+            progress,
+            0,
+            [handler],
+            handler,
+            NullLoggerFactory.Instance,
+            Some.Clock()
+        );
         handler.Loop = run.Loop;
 
         var running = run.RunAsync(CancellationToken.None, failover.Token);

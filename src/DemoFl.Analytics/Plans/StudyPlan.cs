@@ -100,7 +100,7 @@ internal sealed record PlannedQuestion(string Name, string[] Sites, StudyQuestio
 {
     /// <summary>The declaration of the same question outside a plan, which reveals as much.</summary>
     [JsonIgnore]
-    public Declaration Declaration => Declarations.Of(StudyQuestion.SubjectOf(Keys.Task, isStrict: false), noise: null);
+    public Declaration Declaration => Declarations.OfSubject(StudyQuestion.SubjectOf(Keys.Task, isStrict: false));
 
     public static PlannedQuestion Of(string name, IEnumerable<string> sites, StudyQuestion question) =>
         new(name, [.. sites.Order(StringComparer.Ordinal)], question with { Schema = "", IsStrict = false, MinRows = 0 });

@@ -122,7 +122,7 @@ internal static class InstitutionCommand
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         IInstitutionObserver observer = events is not null
             ? new InstitutionEventLines(events)
-            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.HasWeights);
+            : new InstitutionLines(Console.Out, peers.Members.Length - 1, NodeNames.Of(peers.Roster), trains: job.Definition.HasWeights);
         using var export = new OtlpExport("demofl-institution", name);
         await using var metrics = await MetricsPort.OpenAsync(parsed.GetValue(Metrics), events);
         await using var institution = await Institution.Institution.StartAsync(settings, job, observer, ConsoleLog.At(parsed.GetValue(Level)));

@@ -18,8 +18,8 @@ public sealed class RoundWork(
     private readonly TaskCompletionSource<Exception> _fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _work = Task.CompletedTask;
     private Task _evaluation = Task.CompletedTask;
-    private readonly IRoundSubject _subject = job.About;
-    private SubjectState _state = CommitRecords.StateOf(progress, job);
+    private readonly IRoundSubject _subject = job.Definition.CreateRounds();
+    private SubjectState _state = job.Definition.Restore(progress);
     private RoundOrder? _committed;
     private Aggregate? _closing = progress.ClosingSum;
     private Release? _release;
@@ -30,7 +30,7 @@ public sealed class RoundWork(
     public ModelSnapshot Model { get; private set; } = progress.Model!;
 
     /// <summary>The progress after the newest commit; null if the task counts protocol rounds.</summary>
-    internal TaskProgress? Progress { get; private set; } = job.About.ProgressOf(CommitRecords.StateOf(progress, job));
+    internal TaskProgress? Progress { get; private set; } = job.Definition.CreateRounds().ProgressOf(job.Definition.Restore(progress));
 
     /// <summary>The newest evaluated round.</summary>
     public RoundReport? Latest { get; private set; }
@@ -111,7 +111,7 @@ public sealed class RoundWork(
         _closing = sum is null ? Aggregate.OfUploads(effect.Spec, uploads) : await sum.OfAsync(uploads);
 
         // A calibration is of no use after a restart: parties keep their updates only while they stay connected.
-        if (effect is { Leaders: not null, Spec: not RoundSpec { Purpose: RoundPurpose.Calibration } } && _closing is RingAggregate ring)
+        if (effect.Leaders is not null && !effect.Spec.IsCalibration() && _closing is RingAggregate ring)
         {
             await durable.KeepAsync(effect, ring);
         }
@@ -128,18 +128,18 @@ public sealed class RoundWork(
     {
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
         var step = _subject.Take(_state, order, _closing!.Plus(sums).Over(parties));
+        var commit = job.Definition.CommitOf(order.Round, parties, step);
         var (best, received) = (Task.CompletedTask, Model);
-        if (step.State is TrainingState { History: { Measured: { } measured } history } && history.MeasuredRound != order.Round)
+        if (commit.Received is var (round, quality))
         {
             // The parties evaluated the model that they received. It is saved beside the checkpoint, before the commit replaces it.
-            best = HeavyWork.OnThreadOfItsOwn(() => durable.Consider(history.MeasuredRound, received, measured));
+            best = HeavyWork.OnThreadOfItsOwn(() => durable.Consider(round, received, quality));
         }
 
         var model = new ModelSnapshot(step.State, Model);
         try
         {
-            var record = CommitRecords.Of(order.Round, parties, step, job);
-            await durable.CommitAsync(record, effect.Intersection, model, (step.State as TrainingState)?.Moments, best);
+            await durable.CommitAsync(commit.Record, effect.Intersection, model, commit.Moments, best);
         }
         finally
         {
@@ -220,12 +220,12 @@ public sealed class RoundWork(
         return new RoundReport(
             committed.Round, committed.Selected, committed.Intersection, job.Rules.EffectiveLeaders, committed.Took.TotalSeconds, report.HeldOut.Loss,
             report.HeldOut.Accuracy, training.Loss, training.Accuracy, (double)totals.Clipped / ((double)committed.Intersection * order.Length), count,
-            (order as RoundSpec)?.Training.Stage ?? default)
+            order.LocalTraining()?.Stage ?? default)
         {
-            Subject = (order as SubjectOrder)?.Terms.Subject, Plot = report.Plot, Drawing = report.Drawing,
+            Subject = order.Handler(), Plot = report.Plot, Drawing = report.Drawing,
             IsValidation = totals.Source == MetricSource.Validation, Metrics = totals.Metrics, Progress = _subject.ProgressOf(state),
             IsAsReceived = totals.IsAsReceived,
-            IsExact = order is RoundSpec spec ? spec.Details is { IsExact: true } : null,
+            IsExact = order.AveragesExactly(),
         };
     }
 

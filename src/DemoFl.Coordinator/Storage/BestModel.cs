@@ -74,7 +74,7 @@ public sealed class BestModel
             metadata["validation"] = "true";
         }
 
-        CheckpointFile.Write(_path, job.Parameters, () => model.Parameters, metadata);
+        CheckpointFile.Write(_path, AnswerTensor.OrWeightsOf(job), () => model.Parameters, metadata);
         (Round, _judged) = (round, judged);
     }
 

@@ -1,5 +1,4 @@
 using DemoFl.Learning;
-using DemoFl.Sharing;
 using DemoFl.V1;
 using DemoFl.Wire;
 using Google.Protobuf;
@@ -35,10 +34,7 @@ public sealed class ModelSnapshot
     }
 
     /// <summary>The job's initial state.</summary>
-    public static ModelSnapshot StartOf(Job job) =>
-        job.Begin is { } begin ? new ModelSnapshot(begin)
-        : LargeVectors.IsLarge(job.Start.Length) ? new ModelSnapshot(new Blob(job.Start))
-        : new ModelSnapshot(job.Start.Span);
+    public static ModelSnapshot StartOf(Job job) => job.Definition.InitialState();
 
     /// <summary>The content, up to 2 GiB.</summary>
     public ReadOnlyMemory<byte> Bytes => Blob.Bytes;

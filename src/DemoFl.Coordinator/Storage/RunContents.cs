@@ -21,7 +21,7 @@ public sealed class RunContents
 
     public RunContents(string path, Job job)
     {
-        (_path, _job, _extension) = (path, job, StateFiles.ExtensionOf(job));
+        (_path, _job, _extension) = (path, job, job.Definition.StateExtension);
         (_states, _moments) = (
             new CheckpointSeries(PathOf(RunFiles.Checkpoints), _extension),
             new CheckpointSeries(PathOf(RunFiles.Moments))
@@ -47,7 +47,7 @@ public sealed class RunContents
     public string Save(ulong round, ModelSnapshot state)
     {
         string name = CheckpointSeries.NameOf(round, _extension);
-        StateFiles.Write(_job, _states.PathOf(name), state, round);
+        _job.Definition.WriteState(_states.PathOf(name), state, StateFiles.MetadataOf(_job, round));
         return name;
     }
 
@@ -71,7 +71,7 @@ public sealed class RunContents
     /// <summary>Loads a round's resulting state, committed or not; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
     public ModelSnapshot? FindState(ulong round) =>
-        PathOfState(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? StateFiles.Read(_job, path) : null;
+        PathOfState(CheckpointSeries.NameOf(round, _extension)) is var path && File.Exists(path) ? _job.Definition.ReadState(path) : null;
 
     /// <summary>Loads a round's server optimiser state; null if there is none.</summary>
     /// <exception cref="InvalidDataException">It is damaged, or another job's; the message names the file.</exception>
@@ -122,7 +122,7 @@ public sealed class RunContents
     private ModelSnapshot LoadState(RunProgress progress, ModelSnapshot start)
     {
         string? path = progress.Checkpoint is { } name ? _states.PathOf(name) : null;
-        var state = path is null ? start : StateFiles.Read(_job, path);
+        var state = path is null ? start : _job.Definition.ReadState(path);
         return state.Hash == progress.ModelHash
             ? state
             : throw new InvalidDataException(
@@ -147,7 +147,7 @@ public sealed class RunContents
             : throw new InvalidDataException($"{path} is not the server optimiser's state that the journal committed.");
     }
 
-    private Moments? Begin() => Moments.Begin(_job.Rules.Training.Server, _job.Parameters);
+    private Moments? Begin() => _job.Definition.InitialMoments();
 
     private static Moments ReadMoments(string path, ParameterLayout layout) =>
         new(layout, StateFiles.ReadTensors(path, layout, "the job's server optimiser"));

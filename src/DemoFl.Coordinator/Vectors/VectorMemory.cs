@@ -1,4 +1,4 @@
-using DemoFl.Sharing;
+using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Vectors;
 
@@ -27,7 +27,7 @@ internal sealed class VectorMemory(long totalBytes)
     /// the server below twice the model plus 300 MB. An accumulator of 64-bit words takes both models, and the process itself 100 MB.
     /// </summary>
     public static long AllowanceOf(RoundOrder order, long budget) =>
-        order is not RoundSpec || !LargeVectors.IsLarge(order.Length) || budget > DefaultBytes ? long.MaxValue
+        !order.HasLargeUpdates() || budget > DefaultBytes ? long.MaxValue
         : order is { IsInRing: true, RingBits: <= 32 } ? Math.Min(SpareBytes + ((long)order.Length * sizeof(float)), 2 * SpareBytes)
         : SpareBytes;
 

@@ -4,7 +4,6 @@ using DemoFl.Jobs;
 using DemoFl.Relay;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
-using DemoFl.Trees;
 
 namespace DemoFl.Hosting;
 
@@ -54,7 +53,8 @@ internal sealed class JobDesk : IJobDesk
 
     bool IJobDesk.IsDefault(string key, string value) => JobSettings.All.Any(s => s.Key == key && s.Default == value);
 
-    TreeOutline? IJobDesk.Tree(string folder, int index) => TreeOutlines.Of(TreesFile.Read(Path.Combine(folder, TreesFile.Json)), index);
+    TreeOutline? IJobDesk.Tree(IReadOnlyDictionary<string, string> settings, string folder, int index) =>
+        Release2Submission.TaskOf(settings).TreesIn(folder) is { } trees ? TreeOutlines.Of(trees, index) : null;
 
     public IRunObserver Observe(TextWriter events) => new EventLines(events);
 

@@ -46,7 +46,7 @@ internal static class RunHost
         Relay.Job Make(JobValues settings)
         {
             var job = JobFactory.Make(settings);
-            job = job with { GivenKeys = givenKeys ?? job.GivenKeys };
+            job = job with { Submission = new() { GivenKeys = givenKeys ?? job.Submission.GivenKeys } };
             var training = job.Rules.Training with { IsRepeatable = isRepeatable };
             return job with { Rules = job.Rules with { Training = training, GathersOnResume = waitsForAll } };
         }

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;
@@ -61,13 +62,8 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
         var spending = First.SpendingOf(0, owner.Budget);
         if (First is LocalDataset local)
         {
-            var trainer = local.TrainerFor(0, default, spending);
-            if (trainer is TableTrainer { Log: { } log } table)
-            {
-                (table.Log, table.MinRows) = (log with { MinRows = minRows }, minRows);
-            }
-
-            return trainer;
+            var log = spending is null ? null : new PreparationLog(() => spending.Book, minRows, Author: "");
+            return local.TrainerFor(0, default, minRows, log, spending);
         }
 
         _trainers[0].Spending = spending;

@@ -39,10 +39,11 @@ internal sealed class LocalDataset : NodeDataset
         return new(name => columns.GetOrAdd(name, n => source.ReadColumn(party, n)), () => source.TableOf(party), minRows, keepsBook);
     }
 
-    public override ITrainer TrainerFor(int party, RunId run) => TrainerFor(party, run, spending: null);
+    public override ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log) =>
+        TrainerFor(party, run, minRows, log, spending: null);
 
     /// <summary>Makes a trainer that carries its own privacy budget.</summary>
-    public ITrainer TrainerFor(int party, RunId run, SpendingRule? spending)
+    public ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log, SpendingRule? spending)
     {
         if (_loaded is not null)
         {
@@ -64,6 +65,8 @@ internal sealed class LocalDataset : NodeDataset
             return new TableTrainer(_parties[party], job => version.PartsFor(job)[party], _turns)
             {
                 Spending = spending,
+                MinRows = minRows,
+                Log = log,
                 Source = _source.IsTable
                     ? () => (_source with { Limits = _source.Limits with { TrainingShare = 1 } }).TableOf(party)
                     : null,

@@ -10,8 +10,8 @@ namespace DemoFl.Hosting.Nodes;
 /// <summary>A dataset that the parties of one process offer. Each party has its index. Thread-safe.</summary>
 internal abstract class NodeDataset
 {
-    /// <summary>Makes a party's trainer for one run.</summary>
-    public abstract ITrainer TrainerFor(int party, RunId run);
+    /// <summary>Makes a party's trainer for one run. The minimum count and the log apply if it reads a table.</summary>
+    public abstract ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log);
 
     /// <summary>A party's view of the data for one job's queries.</summary>
     public abstract PartyDataset ViewFor(int party, int minRows, bool keepsBook);
@@ -33,7 +33,7 @@ internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IR
     public static PartyDataset View(int minRows, bool keepsBook) =>
         new(_ => throw new NoAnswerException(NoTable), () => throw new NoAnswerException(NoTable), minRows, keepsBook);
 
-    public override ITrainer TrainerFor(int party, RunId run) => trainers[party];
+    public override ITrainer TrainerFor(int party, RunId run, int minRows, PreparationLog? log) => trainers[party];
 
     public override PartyDataset ViewFor(int party, int minRows, bool keepsBook) => View(minRows, keepsBook);
 

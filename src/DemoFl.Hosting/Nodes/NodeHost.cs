@@ -107,7 +107,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             for (int party = 0; party < Count; party++)
             {
                 keys.Add(KeyOf(NameOf(party)));
-                var trainer = datasets.First.TrainerFor(party, default);
+                var trainer = datasets.First.TrainerFor(party, default, MinRows, log: null);
                 var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
                 var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);

@@ -1,4 +1,3 @@
-using DemoFl.Analytics.Plans;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node.Owner;
@@ -49,22 +48,15 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
             );
         var (written, budget) = (dataset.LastWrite(), host.Owner.Budget);
         var view = ViewOf(dataset, offer);
-        var trainer = dataset.TrainerFor(party, offer.Run);
-        (trainer as Node.TableTrainer)?.MinRows = host.MinRows;
-        if (trainer is Node.TableTrainer table && host.KeepsBook)
-        {
-            table.Log = new(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author);
-        }
-
+        var log = new PreparationLog(() => dataset.SpendingOf(party, budget)!.Book, host.MinRows, offer.Brief.Author);
+        var trainer = dataset.TrainerFor(party, offer.Run, host.MinRows, host.KeepsBook ? log : null);
+        var decidedByJob = TaskRegistry.All.Where(task => task.HasOwnApproval(view)).Select(task => task.Name);
         SpendingRule? spending = null;
         return new JobData(
             host.Owner.RulesOf(_name),
             host.FloorsNow,
             trainer,
-            TaskRegistry.HandlersFor(
-                [.. host.Owner.Subjects, .. host.Allowed, .. view.Plan is null ? [] : (string[])[StudyPlan.Name]],
-                view
-            ),
+            TaskRegistry.HandlersFor([.. host.Owner.Subjects, .. host.Allowed, .. decidedByJob], view),
             () => spending ??= dataset.SpendingOf(party, host.KeepsBook ? budget : null),
             () => dataset.LastWrite() != written
         );

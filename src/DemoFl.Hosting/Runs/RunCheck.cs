@@ -119,7 +119,7 @@ internal sealed class RunCheck
             }
 
             bool awaitsStart = job.Start == LocalParties.StartIn(options.Folder) && options.Parties[0].IsScript;
-            int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Parameters.Length;
+            int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Definition.LongestAnswer;
             return new PartiesPlan(job, options.Parties, values, options.Folder);
         }
         catch (Exception e) when (Refusals.IsExpected(e))

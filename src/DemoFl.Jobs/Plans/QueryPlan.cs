@@ -10,12 +10,12 @@ internal sealed record QueryPlan(JobValues Values, Relay.Job Job, string Folder)
 
     public long Memory => ((1 + Math.Min(Values.Processes, Values.Parties)) * IRunPlan.RuntimeBytes) + (3 * Values.Parties * BytesUp);
 
-    private long BytesUp => (long)Job.Parameters.Length * sizeof(long);
+    private long BytesUp => (long)Job.Definition.LongestAnswer * sizeof(long);
 
     public JsonObject ToJson() =>
         new()
         {
-            ["task"] = Job.TaskName,
+            ["task"] = Job.Definition.Task.Name,
             ["data"] = Values.Data,
             ["parties"] = Values.Parties,
             ["rounds"] = Job.Rules.Rounds,
@@ -27,7 +27,7 @@ internal sealed record QueryPlan(JobValues Values, Relay.Job Job, string Folder)
 
     public void Write(TextWriter output)
     {
-        output.WriteLine(IRunPlan.Line("task", $"{Job.TaskName}, in up to {Job.Rules.Rounds:N0} secure aggregations"));
+        output.WriteLine(IRunPlan.Line("task", $"{Job.Definition.Task.Name}, in up to {Job.Rules.Rounds:N0} secure aggregations"));
         output.WriteLine(IRunPlan.Line("data", $"{TextTable.Printable(Values.Data)}, dealt to {Values.Parties:N0} parties"));
         output.WriteLine(IRunPlan.Line("party", $"up to {Bytes.Show(BytesUp)} a round"));
         output.WriteLine(IRunPlan.Line("folder", $"{TextTable.Printable(Folder)}"));

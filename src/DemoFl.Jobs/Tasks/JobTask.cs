@@ -81,6 +81,9 @@ internal abstract class JobTask
     /// <summary>The name that owners must allow for this job; null if nodes take part by default.</summary>
     public virtual string? ConsentFor(JobValues values) => Name;
 
+    /// <summary>Whether the owner decides on this job by itself, so that the task need not be allowed by name.</summary>
+    public virtual bool HasOwnApproval(PartyDataset dataset) => false;
+
     /// <summary>The declaration of the job's main rounds: that of its level, or else the one that new jobs use outside the levels.</summary>
     public virtual Declaration DeclarationOf(JobValues values)
     {
@@ -137,6 +140,9 @@ internal abstract class JobTask
 
     /// <summary>Reads the tables from the last checkpoint of a run that succeeded; null if the result is a model.</summary>
     public virtual TaskResult? Result(string checkpoint) => null;
+
+    /// <summary>Reads the trees that <see cref="Export"/> wrote, for drawing; null if the result has none.</summary>
+    public virtual Trees.BoostedTrees? TreesIn(string folder) => null;
 
     /// <summary>Tells people where the model or the result is.</summary>
     public virtual string Location(bool succeeded, string? checkpoint) => $"Model: {checkpoint ?? "none committed"}";

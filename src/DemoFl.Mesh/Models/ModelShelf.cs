@@ -1,6 +1,5 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
-using DemoFl.Wire;
 
 namespace DemoFl.Mesh.Models;
 
@@ -79,7 +78,7 @@ public sealed class ModelShelf
             CheckpointFile.Write(_moments.PathOf(name), MomentsLayout, () => moments.Parameters, StateFiles.MetadataOf(_job, round.Value));
         }
 
-        StateFiles.Write(_job, PathOf(round), model, round.Value);
+        _job.Definition.WriteState(PathOf(round), model, StateFiles.MetadataOf(_job, round.Value));
         Keep(round, model, moments);
     }
 
@@ -118,7 +117,7 @@ public sealed class ModelShelf
     {
         string name = CheckpointSeries.NameOf(round.Round.Value);
         string path = PathOf(round.Round);
-        var model = Read(() => StateFiles.Read(_job, path), round.Result.Model);
+        var model = Read(() => _job.Definition.ReadState(path), round.Result.Model);
         var moments = round.Result.Moments is { } hash ? Read(() => new(CheckpointFile.Load(_moments.PathOf(name)).Values), hash) : null;
         if (model is null || (moments is null && round.Result.Moments is not null))
         {
@@ -141,16 +140,17 @@ public sealed class ModelShelf
     }
 
     /// <summary>So many values belong to what a hash of this kind names.</summary>
-    public int LengthOf(bool moments) => moments ? MomentsLayout.Length : _job.Parameters.Length;
+    public int LengthOf(bool moments) => moments ? MomentsLayout.Length : _job.Definition.LongestAnswer;
 
     /// <summary>The size limit for a fetched model, task state or optimiser state.</summary>
-    internal long MaxBytesOf(bool moments) => _job.HasWeights ? (long)LengthOf(moments) * sizeof(float) : WireLimits.MaxContentBytes;
+    internal long MaxBytesOf(bool moments) =>
+        moments && _job.Definition.MomentsLayout is { } layout ? (long)layout.Length * sizeof(float) : _job.Definition.MaxStateBytes;
 
-    private string Extension => StateFiles.ExtensionOf(_job);
+    private string Extension => _job.Definition.StateExtension;
 
     private string PathOf(Round round) => _checkpoints.PathOf(CheckpointSeries.NameOf(round.Value, Extension));
 
-    private ParameterLayout MomentsLayout => Moments.OptimizerOf(_job.Rules.Training.Server)!.StateLayout(_job.Parameters);
+    private ParameterLayout MomentsLayout => _job.Definition.MomentsLayout!;
 
     private static ModelSnapshot? Read(Func<ModelSnapshot> read, Hash256 expected)
     {

@@ -18,8 +18,8 @@ internal static class AnnouncedJob
         order.Noise != job.Noise ? "the round's noise parameters differ from those of the job that this node joined"
         : job.Noise is not null && Declarations.Of(order).Protection != Protection.Dp
             ? $"the round's task is {order.Terms.Subject}, without the job's differential privacy noise"
-        : Declarations.Of(order).Task != Declarations.Of(job.Subject, job.Noise).Task || (Declarations.Of(order).IsTraining && !Trains(job, order))
-            ? $"the round's task is {order.Terms.Subject}, but this node joined a job for {job.Subject ?? "training"}"
+        : Declarations.Of(order).Task != job.Declaration.Task || (Declarations.Of(order).IsTraining && !Trains(job, order))
+            ? $"the round's task is {order.Terms.Subject}, but this node joined a job for {job.Label}"
         : job.HasWeights ? null
         : order.Length > job.Dimension ? $"the round asks for {order.Length} values, but the job that this node joined allows {job.Dimension} at most"
         : null;
@@ -30,7 +30,7 @@ internal static class AnnouncedJob
 
     private static string? Objection(JobTerms job, RoundSpec order) =>
         job.Noise is not null ? "the round trains without noise, but this node joined a job with differential privacy"
-        : !job.HasWeights ? $"the round's task is training, but this node joined a job for {job.Subject}"
+        : !job.HasWeights ? $"the round's task is training, but this node joined a job for {job.Label}"
         : order.Training.Dimension != job.Dimension
             ? $"the round has {order.Training.Dimension} parameters, but the job that this node joined has {job.Dimension}"
         : order.Training.Table != (job.Table is { IsAgreed: true } table ? table.Hash : null) ? "the round's columns differ from those of the job that this node joined"

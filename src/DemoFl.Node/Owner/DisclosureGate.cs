@@ -47,7 +47,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <summary>Why the node takes no role in a job, not even a leader's; or null.</summary>
     public PartyRefusal? AtJoin(string server, Hash256 serverKey, RunId run, JobTerms job)
     {
-        var (declared, facts) = (Declarations.Of(job.Subject, job.Noise), FactsOf(job));
+        var (declared, facts) = (job.Declaration, FactsOf(job));
 
         // A query's level is refused in its first round, so that the analyst hears the cause and does not wait for parties.
         var refusals = declared.IsTraining ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
@@ -60,7 +60,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>Why the node would decline the rounds of a job that it may join, or null.</summary>
     public PartyRefusal? AsParty(JobTerms job) =>
-        NotAllowed(Declarations.Of(job.Subject, job.Noise)) ?? OwnerRules.Refusal([.. _rules.Policy.Refuses(FactsOf(job))]);
+        NotAllowed(job.Declaration) ?? OwnerRules.Refusal([.. _rules.Policy.Refuses(FactsOf(job))]);
 
     /// <summary>Notes that the node has joined a job.</summary>
     /// <exception cref="RecordException">The note cannot be stored.</exception>

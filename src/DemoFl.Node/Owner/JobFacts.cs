@@ -43,7 +43,7 @@ public sealed record JobFacts
     internal PrivacySpending? Cost { get; init; }
 
     /// <summary>What a server announces at the join.</summary>
-    public static JobFacts Of(JobTerms job) => Of(Declarations.Of(job.Subject, job.Noise), job.Layout) with
+    public static JobFacts Of(JobTerms job) => Of(job.Declaration, job.Layout) with
     {
         Model = job.HasWeights ? WithoutScaling(job.Model) : null, Leaders = job.Delivery.HasLeaders ? job.Leaders : null, KMin = job.KMin,
         Standardizes = job.HasWeights && job.Noise is null && MeasuresColumns(job.Model), HasNoise = job.Noise is not null,
@@ -64,7 +64,7 @@ public sealed record JobFacts
             HasNoise = order.Noise is not null, Leaders = leaders?.Seats.Length, KMin = order.KMin, UploadDeadline = order.UploadDeadline,
             Epochs = order.Noise?.Plan?.Epochs,
         };
-        return order is RoundSpec { Training: var plan }
+        return order.LocalTraining() is { } plan
             ? facts with
             {
                 Model = WithoutScaling(plan.Model), Epochs = plan.Epochs, Standardizes = plan.Stage != TrainingStage.Training || MeasuresColumns(plan.Model),

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Learning;
 
 namespace DemoFl.Node.Owner;
 
@@ -61,8 +62,8 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
     [
         ("run", spec.Run.ToString()), ("round", Number(spec.Round.Value)), ("layout", spec.Delivery.Name), ("to", to),
         ("length", byteLength), ("sha256", hash.ToString()),
-        ("purpose", spec is RoundSpec { Purpose: not RoundPurpose.Update and var purpose } ? $"{purpose}".ToLowerInvariant() : null),
-        ("task", (spec as SubjectOrder)?.Terms.Subject),
+        ("purpose", spec.Measurement() is { } purpose ? $"{purpose}".ToLowerInvariant() : null),
+        ("task", spec.Handler()),
     ]);
 
     /// <summary>The party's gradient for a block of a ledger.</summary>

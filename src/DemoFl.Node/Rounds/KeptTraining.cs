@@ -28,7 +28,7 @@ internal sealed class KeptTraining
         if (!order.AsksForTraining || subject is not ITrainingSubject steps)
         {
             // An evaluation needs the trainer.
-            await (order is RoundSpec ? InterruptAsync().WaitAsync(cancellation) : Task.CompletedTask);
+            await (order.LocalTraining() is not null ? InterruptAsync().WaitAsync(cancellation) : Task.CompletedTask);
             return await subject.AnswerAsync(order, content, cancellation);
         }
 

@@ -59,7 +59,7 @@ internal sealed class RoundTasks(
 
     public void Prepare(RoundOrder spec)
     {
-        if (!_hasWarned && spec is SubjectOrder && Declarations.Of(spec) is { Protection: Protection.Release2 } old)
+        if (!_hasWarned && spec.Handler() is not null && Declarations.Of(spec) is { Protection: Protection.Release2 } old)
         {
             _hasWarned = true;
             Log.OldRounds(logger, options.Name, old.Consent(spec.Layout));
@@ -117,7 +117,7 @@ internal sealed class RoundTasks(
         round.Submitted.TrySetResult();
 
         // The round after a calibration reuses its update, and an institution has the model already.
-        if (session.OffersPrefetch && spec is not RoundSpec { Purpose: RoundPurpose.Calibration } && options.KnownModel is null)
+        if (session.OffersPrefetch && !spec.IsCalibration() && options.KnownModel is null)
         {
             _streams.Downloads.Prefetch(after: spec.Round);
         }

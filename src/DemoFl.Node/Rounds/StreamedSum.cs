@@ -13,7 +13,7 @@ internal sealed class StreamedSum(RoundOrder spec, IReadOnlyList<MaskSeed> masks
     public OutgoingVector Vector => new(spec.LongByteLength, offset => new(HeavyWork.OnThreadOfItsOwn(() => ChunkFrom(offset))));
 
     /// <summary>Whether a round's sums are streamed. Other tasks add noise to the whole sum, or compute on it.</summary>
-    public static bool Serves(RoundOrder order) => order is RoundSpec && LargeVectors.IsLarge(order.Length);
+    public static bool Serves(RoundOrder order) => order.HasLargeUpdates();
 
     public RingVector SumLanes()
     {

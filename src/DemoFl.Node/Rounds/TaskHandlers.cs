@@ -10,7 +10,7 @@ namespace DemoFl.Node.Rounds;
 internal sealed class TaskHandlers(JobTerms job, IPartySubject training, IReadOnlyDictionary<string, IPartySubject> others)
 {
     /// <summary>The round's handler; null if this party does not answer the task. It may still lead such rounds.</summary>
-    public IPartySubject? Of(RoundOrder order) => order is SubjectOrder other ? others.GetValueOrDefault(other.Terms.Subject) : training;
+    public IPartySubject? Of(RoundOrder order) => order.Handler() is { } name ? others.GetValueOrDefault(name) : training;
 
     /// <summary>The leader's handler for three-party computation; null if the round's sums are revealed.</summary>
     public IJointSubject? JointOf(RoundOrder order) => Of(order) as IJointSubject;
@@ -26,7 +26,7 @@ internal sealed class TaskHandlers(JobTerms job, IPartySubject training, IReadOn
             return null;
         }
 
-        string reason = $"the node's trainer cannot answer a round of {((SubjectOrder)order).Terms.Subject}; start the node with --data";
+        string reason = $"the node's trainer cannot answer a round of {order.Handler()}; start the node with --data";
         return new PartyRefusal(reason, reason);
     }
 }

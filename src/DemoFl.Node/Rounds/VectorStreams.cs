@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Sharing;
 using DemoFl.V1;
@@ -27,7 +28,7 @@ internal sealed class VectorStreams(ServerSession session, SpareVectors spares)
     /// <summary>W_t, checked against the hash that the round's specification signs.</summary>
     public async Task<float[]> FetchModelAsync(RoundOrder spec, CancellationToken cancellation)
     {
-        float[] model = spares.TakeParameters((spec as RoundSpec)?.Training.Dimension ?? spec.Length);
+        float[] model = spares.TakeParameters(spec.LocalTraining()?.Dimension ?? spec.Length);
         long byteLength = (long)model.Length * sizeof(float);
         long received = await FetchAsync(spec, default, (piece, at) =>
         {

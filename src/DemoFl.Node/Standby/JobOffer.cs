@@ -20,7 +20,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
     /// <summary>The name of the job's dataset; null for the unnamed one.</summary>
     public string? Dataset => Brief.Dataset.Length > 0 ? Brief.Dataset : null;
 
-    public Declaration Declaration => Declarations.Of(Terms.Subject, Terms.Noise);
+    public Declaration Declaration => Terms.Declaration;
 
     /// <exception cref="WireFormatException">A field is out of its bounds.</exception>
     public static JobOffer Of(RunId run, JobTerms terms, JoinAccepted accepted)
@@ -30,7 +30,7 @@ internal sealed record JobOffer(RunId Run, JobTerms Terms, JobBrief Brief, Hash2
         {
             Number = sent.Number,
             Name = Field.Text(sent.Name, "brief.name"),
-            Task = sent.Task.Length > 0 ? Field.Text(sent.Task, "brief.task") : Declarations.Of(terms.Subject, terms.Noise).Task,
+            Task = sent.Task.Length > 0 ? Field.Text(sent.Task, "brief.task") : terms.Declaration.Task,
             Author = Field.Text(sent.Author, "brief.author"),
             Purpose = Field.Text(sent.Purpose, "brief.purpose"),
             Dataset = sent.Dataset.Length > 0 ? NodeReports.DatasetName(sent.Dataset) : "",

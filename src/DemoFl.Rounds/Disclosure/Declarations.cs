@@ -38,13 +38,16 @@ internal static class Declarations
         };
 
     /// <summary>The declaration of an announced job. An unknown subject counts as revealing exact sums.</summary>
-    /// <param name="subject">The job's subject; null for training.</param>
-    /// <param name="noise">The job's noise parameters, or null.</param>
-    public static Declaration Of(string? subject, NoiseTerms? noise) =>
-        subject is not null ? Find(Find(subject)?.Successor ?? subject) ?? Unknown(subject)
-        : noise is null ? TrainingDeclarations.Averaging
-        : noise.Plan is null ? TrainingDeclarations.Private
-        : TrainingDeclarations.PrivateTrainer;
+    public static Declaration OfSubject(string subject) => Find(Find(subject)?.Successor ?? subject) ?? Unknown(subject);
+
+    /// <summary>The declaration of an announced training job, with or without noise.</summary>
+    public static Declaration OfTraining(NoiseTerms? noise) =>
+        noise switch
+        {
+            null => TrainingDeclarations.Averaging,
+            { Plan: null } => TrainingDeclarations.Private,
+            _ => TrainingDeclarations.PrivateTrainer,
+        };
 
     private static Declaration Unknown(string subject) =>
         new(subject, subject, Protection.ByName)

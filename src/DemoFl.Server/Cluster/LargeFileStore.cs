@@ -44,7 +44,7 @@ internal sealed class LargeFileStore(IClusterWork work, StagedFiles staged, ILog
                 job.Contents.Save(file.Round, content);
                 break;
             case LargeFileKind.Moments:
-                var layout = Moments.OptimizerOf(job.Job.Rules.Training.Server)!.StateLayout(job.Job.Parameters);
+                var layout = job.Job.Definition.MomentsLayout!;
                 job.Contents.Save(file.Round, new Moments(layout, content.Blob));
                 break;
             case LargeFileKind.Sum:

@@ -23,7 +23,7 @@ internal sealed partial class JoinHandshake
     /// <summary>Whether the job announces a study plan.</summary>
     public bool HasPlan { get; init; }
 
-    /// <inheritdoc cref="Job.Dataset"/>
+    /// <summary>The name of the job's dataset; empty for each node's unnamed one.</summary>
     public string Dataset { get; init; } = "";
 
     /// <inheritdoc cref="CoordinatorMachine.SgdOnlyObjection"/>

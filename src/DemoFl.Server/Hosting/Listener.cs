@@ -121,7 +121,7 @@ public sealed class Listener : IAsyncDisposable
     public async Task CoordinateAsync(Job job, IDurableRun durable, RunProgress progress, IRunObserver observer, CancellationToken office)
     {
         // An institution has one dataset, which its owner names beside the job.
-        job = job with { Dataset = "" };
+        job = job with { Description = job.Description with { Dataset = "" } };
         using var run = new LiveRun(
             _web.Services.GetRequiredService<ServerSettings>(), job, durable, progress, observer, this, _web.Services.GetRequiredService<TimeProvider>());
         Current.Run = run;

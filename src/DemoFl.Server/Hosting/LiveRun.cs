@@ -53,7 +53,7 @@ internal sealed class LiveRun : IDisposable
         }
 
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
-        job = job with { Rules = job.Rules with { Sites = job.Sites } };
+        job = job with { Rules = job.Rules with { Sites = job.Description.Sites } };
         _run = new CoordinatedRun(
             job with
             {
@@ -78,13 +78,13 @@ internal sealed class LiveRun : IDisposable
             new JoinHandshake(settings, durable.Run, clock)
             {
                 Members = listener.Members,
-                Needs = NeedsOf(job),
-                Sites = job.Sites,
+                Needs = job.Definition.Requirement,
+                Sites = job.Description.Sites,
                 Meets = (node, name) => Contacts[node] = name,
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
-                Dataset = job.Dataset,
-                HasPlan = job.Plan.Length > 0,
+                Dataset = job.Description.Dataset,
+                HasPlan = job.Description.Plan.Length > 0,
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,
                 OfEarlierRelease = loop.Report,
@@ -95,7 +95,7 @@ internal sealed class LiveRun : IDisposable
             sessions,
             loop,
             new HeartbeatPump(loop, traffic, keepAlives, audit, () => new BeatTimer(_meter.BeatTime, clock)),
-            new VectorTransfer(loop, vectors, traffic) { DiskIsFull = job.Number > 0 ? _run.Fail : null },
+            new VectorTransfer(loop, vectors, traffic) { DiskIsFull = job.Submission.Number > 0 ? _run.Fail : null },
             vectors,
             traffic,
             keepAlives,
@@ -166,14 +166,6 @@ internal sealed class LiveRun : IDisposable
         _meter.Dispose();
         _run.Dispose();
     }
-
-    private static string? NeedsOf(Job job) =>
-        !job.HasWeights ? $"asks for a {job.About.Name}"
-        : job.Rules.Noise is not null ? "adds noise to its sums"
-        : job.Table is { IsAgreed: true } ? "matches the columns of tables by their names"
-        : job.Rules.Encoding.IsRotated ? "compresses its updates"
-        : job.Rules.Groups > 0 ? "splits its parties into groups"
-        : null;
 
     /// <summary>Forwards the coordinator loop's activity to the console and the audit log.</summary>
     private sealed class LoopWatcher(RunFeed feed, AuditLog audit) : ILoopWatcher

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Protocol;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
@@ -65,7 +64,7 @@ public sealed class Server : IAsyncDisposable
             var listener = await Listener.StartAsync(settings, folder.AuditPath, logging, time);
             var report = new ReportFile(settings.Folder, job.Settings, time);
             var live = new LiveRun(settings, run, new JournaledRun(folder, run), progress, report.And(observer), listener, time);
-            return new Server(listener, folder, live, report, job.HasModel);
+            return new Server(listener, folder, live, report, job.Definition.Task.HasModel);
         }
         catch
         {
@@ -142,6 +141,6 @@ public sealed class Server : IAsyncDisposable
 
         var folder = RunFolder.Create(settings.Folder, job, start, clip, retention);
         var progress = new RunProgress(folder.Run, default, default, 0, start.Hash, new ClipState(clip, 0), null, start);
-        return (folder, progress with { Moments = Moments.Begin(job.Rules.Training.Server, job.Parameters) });
+        return (folder, progress with { Moments = job.Definition.InitialMoments() });
     }
 }

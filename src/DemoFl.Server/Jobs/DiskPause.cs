@@ -28,7 +28,7 @@ internal sealed class DiskPause(JobStore store, Listener listener, TimeProvider 
     public bool Covers(Exception failure) => store.Cluster is null && FullDisk.Caused(failure);
 
     /// <summary>Sets the space that ends a pause to that of one round of this job.</summary>
-    public void Expect(Job job) => _room = SmallFiles + ((long)BytesPerParameter * job.Parameters.Length);
+    public void Expect(Job job) => _room = SmallFiles + ((long)BytesPerParameter * job.Definition.LongestAnswer);
 
     /// <summary>Notes that the queue has made progress.</summary>
     public void Reset() => Count = 0;

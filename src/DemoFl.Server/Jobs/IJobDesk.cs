@@ -24,7 +24,7 @@ public interface IJobDesk
 
     /// <summary>A tree of the model in a job's folder, by its zero-based index; null if there is no such tree.</summary>
     /// <exception cref="IOException">The folder has no tree model.</exception>
-    internal Pages.TreeOutline? Tree(string folder, int index) => null;
+    internal Pages.TreeOutline? Tree(IReadOnlyDictionary<string, string> settings, string folder, int index) => null;
 
     /// <summary>Writes what happens in a run as JSON objects, one a line, each at once.</summary>
     IRunObserver Observe(TextWriter events);

@@ -84,8 +84,8 @@ internal sealed class JobIntake(JobStore store, IJobDesk desk, Caller caller, Ti
             GivenKeys = { _givenKeys },
             Inputs = { JobFolder.InputsIn(_scratch.Path).Select(name => JobFolder.Describe(_scratch.Path, name)) },
             Author = caller.Name,
-            Purpose = job.Purpose,
-            RunsBetweenRounds = job.RunsBetweenRounds,
+            Purpose = job.Description.Purpose,
+            RunsBetweenRounds = job.Definition.Task.RunsBetweenRounds,
             Parties = (uint)job.Rules.MinimumNodes,
         };
         var checkedJob = new JobSubmission

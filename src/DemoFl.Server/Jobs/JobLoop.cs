@@ -124,10 +124,10 @@ internal sealed class JobLoop(
         Job? job = null;
         try
         {
-            job = await runner.LoadAsync(entry, stop) with { Number = entry.Number, Name = entry.Name, Author = entry.Author };
-
             // The stored settings include the defaults.
-            job = job with { GivenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null };
+            var givenKeys = entry.GivenKeys.Count > 0 ? entry.GivenKeys : null;
+            job = await runner.LoadAsync(entry, stop);
+            job = job with { Submission = new(entry.Number, entry.Name, entry.Author) { GivenKeys = givenKeys } };
             _disk.Expect(job);
             using var events = new JobEventLog(store.FolderOf(entry.Number));
             if (!_suspended.TryGetValue(TurnsOf(entry), out int nodes))
@@ -212,7 +212,7 @@ internal sealed class JobLoop(
             if (waiting.Length > 0 && clock.GetUtcNow() >= state.Deadline)
             {
                 // The job may have waited in the queue meanwhile, so its parties get a last chance.
-                if (state.Stalled >= JobSchedule.Grace || state.Stalled >= job.GatherDeadline)
+                if (state.Stalled >= JobSchedule.Grace || state.Stalled >= job.Description.GatherDeadline)
                 {
                     run.Stop(TimeSpan.Zero);
                     return (JobState.Failed, $"gather-deadline passed: {waiting}");

@@ -122,8 +122,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         // Training that has committed rounds is worth keeping, however long its parties are away.
         var deadline =
-            job.GatherDeadline > TimeSpan.Zero && (job.RunsBetweenRounds || status.RoundsCommitted == 0)
-                ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs)) + job.GatherDeadline
+            job.Description.GatherDeadline > TimeSpan.Zero && (job.Definition.Task.RunsBetweenRounds || status.RoundsCommitted == 0)
+                ? DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(entry.StartedUnixMs, entry.ResumedUnixMs))
+                    + job.Description.GatherDeadline
                 : (DateTimeOffset?)null;
         var state = new TurnState(_hasAdvanced, clock.GetElapsedTime(_lastProgress), IsBlocked: false, deadline);
         bool isRegrouping = status.Phase == nameof(CoordinatorPhase.Regrouping);
@@ -134,8 +135,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         var present = run.Sessions.All.Select(s => s.Credentials.Name).ToHashSet();
         var online = sites.Names.ToHashSet();
-        var holds = sites.HoldsOf(job.Number);
-        var absent = (job.Sites.Count > 0 ? job.Sites : online.Union(holds.Keys)).Except(present).ToArray();
+        var holds = sites.HoldsOf(job.Submission.Number);
+        var absent = (job.Description.Sites.Count > 0 ? job.Description.Sites : online.Union(holds.Keys)).Except(present).ToArray();
 
         // A resumed run starts by itself when its wait for the previous parties ends.
         bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
@@ -181,7 +182,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         Waits = [.. reasons.Select(r => new JobWait(r.Key, DropReasons.IsDiskFault(r.Value) ? JobWait.NodeDisk : JobWait.Trainer))];
         var (stalled, counts) = (clock.GetUtcNow() - fault.First, fault.Last.AttemptsLeft is not null);
         bool isIdle = isPaused && !counts;
-        var deadline = isIdle && job.GatherDeadline > TimeSpan.Zero ? Outage + job.GatherDeadline : null;
+        var deadline = isIdle && job.Description.GatherDeadline > TimeSpan.Zero ? Outage + job.Description.GatherDeadline : null;
         var state = new TurnState(_hasAdvanced, stalled, isIdle && stalled >= JobSchedule.Grace, deadline) { CountsAborts = counts };
         return (state, $"too few parties can answer{Clauses(reasons)}");
     }

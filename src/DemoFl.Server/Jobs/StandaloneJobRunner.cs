@@ -26,16 +26,16 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
             _facts.Remove(finished);
         }
 
-        _facts.TryAdd(job.Number, new ReplicatedFacts(server, agree: null, listener.Tokens));
+        _facts.TryAdd(job.Submission.Number, new ReplicatedFacts(server, agree: null, listener.Tokens));
         while (true)
         {
             try
             {
-                return await RunAsync(store.FolderOf(job.Number), job, observer, stop);
+                return await RunAsync(store.FolderOf(job.Submission.Number), job, observer, stop);
             }
             catch (OutdatedRunException)
             {
-                RunBackup.Renew(store.FolderOf(job.Number));
+                RunBackup.Renew(store.FolderOf(job.Submission.Number));
             }
         }
     }
@@ -48,7 +48,16 @@ internal sealed class StandaloneJobRunner(ServerSettings server, JobStore store,
         {
             var begun = job with { Rules = job.Rules with { Run = folder.Run }, Start = default };
             var (report, durable) = (new ReportFile(path, job.Settings, clock), new JournaledRun(folder, begun));
-            using var run = new LiveRun(settings, begun, durable, progress, report.And(observer), listener, clock, _facts[job.Number]);
+            using var run = new LiveRun(
+                settings,
+                begun,
+                durable,
+                progress,
+                report.And(observer),
+                listener,
+                clock,
+                _facts[job.Submission.Number]
+            );
             listener.Current.Run = run;
             try
             {

@@ -111,11 +111,8 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
         return route switch
         {
             [_] => WriteAsync(http, JobDetails.Of(jobs, job), ResultsJson.Default.JobDetail),
-            [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(folder, index) is { } tree => WriteAsync(
-                http,
-                tree,
-                ResultsJson.Default.TreeOutline
-            ),
+            [_, "trees", var text] when NumberOf(text) is { } index && jobs.Desk?.Tree(job.Settings, folder, index) is { } tree =>
+                WriteAsync(http, tree, ResultsJson.Default.TreeOutline),
             [_, "files", var name] when jobs.Store.FilesOf(job).Any(f => f.Name == name) => DownloadAsync(http, caller!, job, folder, name),
             _ => NotFoundAsync(http, "The job has no such file or tree."),
         };

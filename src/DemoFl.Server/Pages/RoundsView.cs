@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Reports;
+using DemoFl.Learning;
 using DemoFl.Protocol;
 
 namespace DemoFl.Relay.Pages;
@@ -22,7 +23,7 @@ internal sealed class RoundsView(Ledger<ulong, RoundRow> rows)
         switch (happened)
         {
             case CoordinatorEvent.RoundStarted m:
-                Open(m.Spec.Round, KindOf(m.Spec), m.Spec.Participants.Length, RoundStage.Uploading, at);
+                Open(m.Spec.Round, m.Spec.Label(), m.Spec.Participants.Length, RoundStage.Uploading, at);
                 break;
             case CoordinatorEvent.RoundTakenUp m:
                 Open(m.Round, nameof(TrainingStage.Training), 0, RoundStage.Releasing, at);
@@ -60,7 +61,7 @@ internal sealed class RoundsView(Ledger<ulong, RoundRow> rows)
     {
         Loss = Known(report.Loss), Accuracy = Known(report.Accuracy), TrainingLoss = Known(report.TrainingLoss),
         TrainingAccuracy = Known(Judgement.ShareOf(report.TrainingAccuracy)),
-        Figures = report is { Subject: null, Stage: TrainingStage.Training } ? MetricText.OfRound(report) : null,
+        Figures = report.HasPartyFigures ? MetricText.OfRound(report) : null,
         Up = report.Traffic.Up, Down = report.Traffic.Down, Plot = report.Plot, IsDrawn = report.Drawing is null ? null : true,
     });
 
@@ -70,13 +71,6 @@ internal sealed class RoundsView(Ledger<ulong, RoundRow> rows)
         In = open.In, Resealed = open.Resealed,
         LateAfter = open.HalfIn is { } half ? r.Stages[0].At + Math.Max((long)(2 * half.TotalMilliseconds), LeastPatience) : null,
     });
-
-    private static string KindOf(RoundOrder order) => order switch
-    {
-        SubjectOrder other => other.Terms.Subject,
-        RoundSpec { Purpose: not RoundPurpose.Update } spec => spec.Purpose.ToString(),
-        _ => ((RoundSpec)order).Training.Stage.ToString(),
-    };
 
     private static double? Known(double value) => double.IsFinite(value) ? value : null;
 

@@ -84,7 +84,7 @@ internal sealed class RunWindow(Job job, RunFeed feed, CoordinatedRun run, Remov
             rules.EffectiveLeaders, rules.KMin, view.Waiting, view.Holding, operable, view.Outcome)
         {
             Progress = StatusFigures.FromWire(status.Progress),
-            Reveals = job.Declaration.Sentence(rules.Layout),
+            Reveals = job.Definition.Declaration.Sentence(rules.Layout),
         };
     }
 

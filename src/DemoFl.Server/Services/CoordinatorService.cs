@@ -41,7 +41,7 @@ internal sealed class CoordinatorService(
         welcome.Accepted.RosterStanding = true;
 
         // Where nothing is trained, a node has nothing to read first, and stays.
-        if (session.Previews || (session.OnlyLooks && welcome.Accepted.Job.Subject.Length == 0))
+        if (session.Previews || (session.OnlyLooks && loop.Definition.HasWeights))
         {
             traffic.Count(Traffic.ControlDown, welcome);
             await Answer.SendingAsync(context, () => responses.WriteAsync(welcome, context.CancellationToken));

@@ -26,7 +26,7 @@ internal sealed class FinalModelDelivery(Job job, string folder, TrafficMeter tr
     /// <param name="ended">Cancelled when that stream ends.</param>
     public void Add(Session session, KeptStream<ServerFrame> stream, CancellationToken ended)
     {
-        if (session.KeepsModel && job.HasModel)
+        if (session.KeepsModel && job.Definition.Task.HasModel)
         {
             _recipients[session] = new Recipient(stream, new(TaskCreationOptions.RunContinuationsAsynchronously), ended);
         }
@@ -44,7 +44,7 @@ internal sealed class FinalModelDelivery(Job job, string folder, TrafficMeter tr
     /// <summary>Completes when every node has the model or has failed. A failure does not fail the run.</summary>
     public Task DeliverAsync(CancellationToken stop, CancellationToken whileElected)
     {
-        string extension = StateFiles.ExtensionOf(job);
+        string extension = job.Definition.StateExtension;
         return !_recipients.IsEmpty && new CheckpointSeries(Path.Combine(folder, RunFiles.Checkpoints), extension).Newest is var (path, _)
             ? Task.WhenAll(_recipients.Select(pair => SendAsync(path, pair.Key, pair.Value, stop, whileElected)))
             : Task.CompletedTask;

@@ -55,7 +55,7 @@ public sealed class DeclarationTests : FolderTests
         string SentenceOf(params string[] settings)
         {
             var job = JobFactory.Make(JobFile.Read(null, [$"schema={schema}", .. settings]));
-            return job.Declaration.Sentence(job.Rules.Layout);
+            return job.Definition.Declaration.Sentence(job.Rules.Layout);
         }
 
         Assert.Contains("no sums", SentenceOf("model=trees", "layout=coopetitive"), StringComparison.Ordinal);

@@ -41,7 +41,7 @@ public sealed class FilterGuardTests : FolderTests
     {
         Approves = false;
         var job = JobOf(filter, keys.Split(' '));
-        Task AskAsync() => job.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, filter);
+        Task AskAsync() => job.Definition.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, filter);
         string refusal = (await Assert.ThrowsAsync<NoAnswerException>(AskAsync)).Message;
         var request = Assert.Single(Source().Requests.All);
         Assert.Equal($"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Id}`", refusal);
@@ -56,7 +56,7 @@ public sealed class FilterGuardTests : FolderTests
     [InlineData("task=trees")]
     public async Task Model_WithAChangedReading_IsARequestUnlessThereIsNoise(string task)
     {
-        Task AskAsync(Relay.Job job) => job.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, job.Table?.FilterText);
+        Task AskAsync(Relay.Job job) => job.Definition.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, job.Table?.FilterText);
         Approves = false;
         await AskAsync(JobOf("none", task));
         string schema = Hosts.SampleJobs.Schema.Replace("\"days\",", "\"days\", \"unit\": \"h\",", StringComparison.Ordinal);

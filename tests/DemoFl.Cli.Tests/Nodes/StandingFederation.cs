@@ -87,7 +87,7 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
     public async Task<string?> RunAsync(uint number, string keys)
     {
         string[] common = [$"schema={folder.Write("schema.json", Schema)}", "parties=3", "heartbeat=10s", "election-window=50ms"];
-        var job = JobFactory.Make(JobFile.Read(null, [.. common, .. keys.Split(' ')])) with { Number = number, Author = "ana" };
+        var job = JobFactory.Make(JobFile.Read(null, [.. common, .. keys.Split(' ')])) with { Submission = new(number, Author: "ana") };
         var here = settings with { Folder = folder[$"{number}"], Resume = Directory.Exists(folder[$"{number}"]) };
         var (opened, progress) = Server.OpenFolder(here, job);
         using var files = opened;

@@ -91,7 +91,11 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
         }
     }
 
-    public Job Make(IReadOnlyDictionary<string, string> settings) => Some.Job(Rules) with { GatherDeadline = GatherDeadline };
+    public Job Make(IReadOnlyDictionary<string, string> settings) =>
+        Some.Job(Rules) with
+        {
+            Description = new() { GatherDeadline = GatherDeadline },
+        };
 
     public IRunObserver Observe(TextWriter events) => new Lines(this, events);
 

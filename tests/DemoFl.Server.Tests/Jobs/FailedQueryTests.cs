@@ -45,7 +45,10 @@ public sealed class FailedQueryTests : FolderTests
     [InlineData(true)]
     public async Task Server_QueryEndsEarly_KeepsItsSumsOnlyIfStoppedAndResumesEitherWay(bool isStopped)
     {
-        var job = Some.Job(Some.Rules(nodes: 1, rounds: 2) with { MaxConsecutiveAborts = 1 }) with { HasModel = false };
+        var job = Some.Job(Some.Rules(nodes: 1, rounds: 2) with { MaxConsecutiveAborts = 1 }) with
+        {
+            Traits = new("query", HasModel: false, RunsBetweenRounds: false),
+        };
         await using var server = await TestServer.StartAsync(Folder.Path, job);
         var node = await server.JoinAsync("alice");
         await CommitAsync(node, 1);

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Definitions;
 using DemoFl.Identity;
-using DemoFl.Relay;
 
 namespace DemoFl.Jobs;
 
@@ -69,7 +69,7 @@ internal static class QueueKeys
             ? $"parties is {values.Parties}, and sites names only {count}. Name more sites, or leave parties out."
             : null;
 
-    public static Job Apply(Job job, JobValues values) =>
+    public static JobDescription Apply(JobDescription job, JobValues values) =>
         job with
         {
             Sites = values.Task.SitesOf(values),

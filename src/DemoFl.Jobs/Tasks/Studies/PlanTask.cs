@@ -30,6 +30,8 @@ internal sealed class PlanTask : QueryTask
     public override string[] SitesOf(JobValues values) =>
         base.SitesOf(values) is { Length: > 0 } common ? [.. common.Union(SiteLists(values).SelectMany(sites => sites))] : [];
 
+    public override bool HasOwnApproval(PartyDataset dataset) => dataset.Plan is not null;
+
     public override int FewestParties(JobValues values) =>
         SiteLists(values).Select(sites => sites.Length).Where(count => count > 0).Append(values.Parties).Min();
 
@@ -84,7 +86,7 @@ internal sealed class PlanTask : QueryTask
         return plan.Text.Length <= StudyPlan.MaxLength
             ? JobFactory.Make(values, new PlanRun(), PlanState.Of(plan).ToState(), longest, rounds, Name, Attempts) with
             {
-                Plan = plan.Text,
+                Description = new() { Plan = plan.Text },
             }
             : throw new SettingsException("The plan and its schema are larger than 1 MiB. Remove unused columns from the schema.");
     }

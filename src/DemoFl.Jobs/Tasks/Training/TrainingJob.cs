@@ -21,7 +21,7 @@ internal static class TrainingJob
         return job with
         {
             Rules = job.Rules with { Options = new(job.Parameters.Tensors.Count) },
-            StartHash = start is null ? null : new Blob(job.Start).Hash,
+            Description = new() { StartHash = start is null ? null : new Blob(job.Start).Hash },
         };
     }
 

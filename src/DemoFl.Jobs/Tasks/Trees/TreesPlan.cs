@@ -14,7 +14,7 @@ internal sealed record TreesPlan(JobValues Job, TableTask Task, string Folder, R
 
     private readonly TreeSettings _settings = Job.Trees with { Rounds = Job.Rounds };
 
-    public long BytesUp => (long)Made.Parameters.Length * sizeof(long);
+    public long BytesUp => (long)Made.Definition.LongestAnswer * sizeof(long);
 
     public long FolderBytes => (Job.Rounds * (NodeBytes << _settings.Depth)) + (Job.Parties * BytesUp);
 

@@ -78,6 +78,8 @@ internal sealed class TreesTask : JobTask
         return Path.Combine(folder, TreesFile.Json);
     }
 
+    public override BoostedTrees TreesIn(string folder) => TreesFile.Read(Path.Combine(folder, TreesFile.Json));
+
     private static TableTask TaskOf(JobValues values) => TableKeys.TaskOf(values, values.ReadSchema(values.Schema));
 
     private Job Create(JobValues values, TableTask task)

@@ -1,0 +1,36 @@
+namespace DemoFl.Coordinator.Definitions;
+
+/// <summary>The parts of a job file that hosts and owners read, and that the task's rounds do not.</summary>
+internal sealed record JobDescription
+{
+    /// <summary>The author's explanation for data owners, or empty.</summary>
+    public string Purpose { get; init; } = "";
+
+    /// <summary>The name of the dataset that each node uses; empty for its unnamed one.</summary>
+    public string Dataset { get; init; } = "";
+
+    /// <summary>The names of the nodes that may join; empty for any.</summary>
+    public IReadOnlyList<string> Sites { get; init; } = [];
+
+    /// <summary>The study plan that is announced for the owners' approval; empty if the job has none.</summary>
+    public string Plan { get; init; } = "";
+
+    /// <summary>The time that a queued job may wait for its parties; zero for no limit.</summary>
+    public TimeSpan GatherDeadline { get; init; }
+
+    /// <summary>The hash of the start model, if it came from a file.</summary>
+    public Hash256? StartHash { get; init; }
+
+    /// <summary>Sentences about the job's settings, which the coordinator reports as the run begins.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
+
+/// <summary>The author's request for a job.</summary>
+/// <param name="Number">The job's number; 0 outside a queue.</param>
+/// <param name="Name">The name given at submission, or empty.</param>
+/// <param name="Author">The name of the submitter's token, or empty.</param>
+internal sealed record Submission(uint Number = 0, string Name = "", string Author = "")
+{
+    /// <summary>The keys that the author set explicitly; null if unknown.</summary>
+    public IReadOnlyList<string>? GivenKeys { get; init; }
+}

@@ -1,0 +1,116 @@
+using DemoFl.Coordinator.Compatibility;
+using DemoFl.Coordinator.Storage;
+using DemoFl.Learning;
+using DemoFl.Sharing;
+using DemoFl.Wire;
+
+namespace DemoFl.Coordinator.Definitions;
+
+/// <summary>A job that trains a vector of weights. They are stored as safetensors, and the rest of its state in the journal.</summary>
+/// <param name="job">Supplies the model, its initial weights and the settings of training.</param>
+internal sealed class TrainingDefinition(Job job) : RunDefinition
+{
+    public override Declaration Declaration =>
+        Rules switch
+        {
+            { Noise: { } noise } => Declarations.OfTraining(noise),
+            { Groups: > 0 } => TrainingDeclarations.Groups,
+            { Options.IsLbfgs: true } => TrainingDeclarations.Linear,
+            _ => TrainingDeclarations.Averaging,
+        };
+
+    public override string Handler => "";
+
+    public override int LongestAnswer => job.Parameters.Length;
+
+    public override bool HasWeights => true;
+
+    public override bool TakesLatecomers => Rules.Groups == 0;
+
+    public override bool FollowsSchedule => Rules.Groups == 0;
+
+    public override string? Requirement =>
+        job switch
+        {
+            { Rules.Noise: not null } => "adds noise to its sums",
+            { Table.IsAgreed: true } => "matches the columns of tables by their names",
+            { Rules.Encoding.IsRotated: true } => "compresses its updates",
+            { Rules.Groups: > 0 } => "splits its parties into groups",
+            _ => null,
+        };
+
+    public override long MaxStateBytes => (long)job.Parameters.Length * sizeof(float);
+
+    public override string StateExtension => CheckpointSeries.Tensors;
+
+    public override ParameterLayout? MomentsLayout => Moments.OptimizerOf(Rules.Training.Server)?.StateLayout(job.Parameters);
+
+    public override IRoundSubject CreateRounds()
+    {
+        if (Rules.Noise is { } noise)
+        {
+            return noise.Plan is null ? new PrivateTraining(Rules, job.Model!, job.HeldOut) : new PrivateTrainerRun(Rules, job.Parameters);
+        }
+
+        IRoundSubject averaging = job.Table is { IsAgreed: true } table
+            ? new TableRun(Rules, table, job.Model!, job.HeldOut, job.IsJudgedByOwners)
+            {
+                Strategy = job.Strategy,
+                Level = job.PreparationLevel,
+            }
+            : new TrainingRun(Rules, job.Model, job.HeldOut) { Strategy = job.Strategy, Tensors = job.Parameters };
+        return job.Rule is { } rule ? rule(averaging) : averaging;
+    }
+
+    public override ModelSnapshot InitialState()
+    {
+        if (job.Begin is { } begin)
+        {
+            return new ModelSnapshot(begin);
+        }
+
+        return LargeVectors.IsLarge(job.Start.Length) ? new ModelSnapshot(new Blob(job.Start)) : new ModelSnapshot(job.Start.Span);
+    }
+
+    public override Moments? InitialMoments() => Moments.Begin(Rules.Training.Server, job.Parameters);
+
+    public override SubjectState Restore(RunProgress progress) =>
+        new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
+        {
+            Beside = progress.LastCommit?.Beside.Memory ?? default,
+            History = TrainingRecords.FromWire(progress.LastCommit?.History) ?? EarlierRuns.HistoryOf(progress, job),
+        };
+
+    public override RoundCommit CommitOf(Round round, int parties, SubjectStep step)
+    {
+        var commit = base.CommitOf(round, parties, step);
+
+        // A user's own aggregation rule may return any state.
+        if (step.State is not TrainingState state)
+        {
+            return commit;
+        }
+
+        var record = commit.Record;
+        record.NextClip = state.Clip.Clip;
+        record.QuietRounds = (uint)state.Clip.QuietRounds;
+        bool followsFromTotals = job.HeldOut is null && state.History is not ({ IsEvaluation: true } or { IsFinal: true });
+        record.Judged = !followsFromTotals && state.Judged is { } judged ? Records.ToWire(judged) : null;
+        record.History = TrainingRecords.ToWire(state.History);
+        record.Beside = Field.Of(state.Beside);
+        if (state.History is { Measured: { } measured } history && history.MeasuredRound != round)
+        {
+            commit = commit with { Received = (history.MeasuredRound, measured) };
+        }
+
+        return commit with
+        {
+            Moments = state.Moments,
+        };
+    }
+
+    public override void WriteState(string path, ModelSnapshot state, IReadOnlyDictionary<string, string> metadata) =>
+        CheckpointFile.Write(path, job.Parameters, () => state.Parameters, metadata);
+
+    public override ModelSnapshot ReadState(string path) => new(StateFiles.ReadTensors(path, job.Parameters, "the job's model"));
+}

@@ -1,0 +1,80 @@
+using DemoFl.Coordinator.Compatibility;
+using DemoFl.Wire;
+
+namespace DemoFl.Coordinator;
+
+/// <summary>Describes a job to a node that joins, and to its owner.</summary>
+internal static class JobAnnouncement
+{
+    /// <summary>These name files and processes of the server.</summary>
+    private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
+
+    public static V1.Job Of(Job job, bool withBrief, bool withSettings)
+    {
+        var layout = AnswerTensor.OrWeightsOf(job);
+        var input = job.Model?.Input ?? default;
+        return new V1.Job
+        {
+            Model = job.Rules.Training.Model,
+            Channels = (uint)input.Channels,
+            Height = (uint)input.Height,
+            Width = (uint)input.Width,
+            Classes = (uint)(job.Model?.Classes ?? 0),
+            Dimension = (uint)job.Definition.LongestAnswer,
+            Layout = (V1.Layout)job.Rules.Layout,
+            Leaders = (uint)job.Rules.EffectiveLeaders,
+            KMin = (uint)job.Rules.KMin,
+            Subject = job.Definition.Handler,
+            Table = job.Table?.Text ?? "",
+            Plan = job.Description.Plan,
+            Noise = SubjectOrders.ToWire(job.Rules.Noise),
+            HybridOnly = job.Rules.HybridKeys,
+            AveragingKeys = { AveragingKeysOf(job) },
+            GivenKeys = { job.Submission.GivenKeys ?? [] },
+            KnowsGivenKeys = job.Submission.GivenKeys is not null,
+            StartSha256 = job.Description.StartHash?.ToString() ?? "",
+            FrozenFingerprint = layout.Buffers.FrozenFingerprint,
+            ExtendedFigures = true,
+            LeastUploadMs = job.Rules.DeadlineCap is null ? 0 : (ulong)job.Rules.UploadDeadline.TotalMilliseconds,
+            Brief = withBrief ? BriefOf(job, withSettings) : null,
+            Tensors = { layout.Tensors.Select(t => TensorLists.ToWire(t.Name, t.Dimensions)) },
+        };
+    }
+
+    /// <summary>The job keys by which the next model differs from the exact mean of all parties' models.</summary>
+    private static IEnumerable<string> AveragingKeysOf(Job job)
+    {
+        string? inexact = job switch
+        {
+            { Rules.Noise: not null } => "epsilon",
+            { Rule: not null } or { Rules.Groups: > 0 } => "rule",
+            { Rules.Options: not { IsExact: false } } => null,
+            { Rules.Encoding.IsRotated: true } => "compress",
+            _ => job.Settings.GetValueOrDefault("ring") == "16" ? "ring" : "averaging",
+        };
+        string?[] keys =
+        [
+            inexact,
+            job.Rules.Fraction < 1 ? "fraction" : null,
+            job.Strategy is not null ? "strategy" : null,
+            job.Settings.GetValueOrDefault("server-optimizer", "none") != "none" ? "server-optimizer" : null,
+        ];
+        return keys.OfType<string>();
+    }
+
+    private static V1.JobBrief BriefOf(Job job, bool withSettings)
+    {
+        var settings = job.Settings.Where(s => withSettings && !ServerKeys.Contains(s.Key)).Select(s => $"{s.Key}={s.Value}");
+        return new V1.JobBrief
+        {
+            Number = job.Submission.Number,
+            Name = job.Submission.Name,
+            Task = job.Definition.Task.Name,
+            Author = job.Submission.Author,
+            Purpose = job.Description.Purpose,
+            Dataset = job.Description.Dataset,
+            Declaration = job.Definition.Declaration.Subject,
+            Settings = { settings.Order(StringComparer.Ordinal) },
+        };
+    }
+}
