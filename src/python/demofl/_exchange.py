@@ -2,26 +2,33 @@
 
 from __future__ import annotations
 
+import pickle
 from contextlib import contextmanager
 from typing import Any, ContextManager, Iterator, Mapping, MutableMapping, Optional, Protocol
 
 import numpy as np
 
 from . import safetensors
-from .trainer import Parameters, Plan, Shape
+from .trainer import Job, Parameters, Plan, Shape
 
 
 class Exchange(Protocol):
     """A script's model. Methods raise ValueError if parameters do not fit it."""
 
-    def describe(self, shapes: Mapping[str, Shape]) -> Mapping[str, Shape]:
-        """The shapes that the node compares with the job's ``shapes``."""
+    def describe(self, job: Job) -> Mapping[str, Shape]:
+        """The shapes that the node compares with the job's."""
 
     def save_start(self, path: str) -> None:
         """Writes a start file."""
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         """Keeps the state that stays with the party in a file."""
+
+    def export_state(self) -> bytes:
+        """That state, pickled."""
+
+    def adopt_state(self, state: bytes) -> None:
+        """Continues from an exported state."""
 
     def load_result(self, parameters: Parameters) -> None:
         """Loads the final model."""
@@ -45,7 +52,7 @@ class ArrayExchange:
             raise TypeError("the dict must hold NumPy arrays of real numbers; for PyTorch, pass the module instead of its state_dict()")
         self._arrays = arrays
 
-    def describe(self, shapes: Mapping[str, Shape]) -> Mapping[str, Shape]:
+    def describe(self, job: Job) -> Mapping[str, Shape]:
         return {name: np.shape(array) for name, array in self._arrays.items()}
 
     def save_start(self, path: str) -> None:
@@ -53,6 +60,12 @@ class ArrayExchange:
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         """All arrays are averaged."""
+
+    def export_state(self) -> bytes:
+        return pickle.dumps(None)
+
+    def adopt_state(self, state: bytes) -> None:
+        """There is none."""
 
     def load_result(self, parameters: Parameters) -> None:
         self._arrays.update(parameters)

@@ -19,6 +19,8 @@ import grpc
 from . import _frames
 from ._failures import reason_of, require_finite
 from ._flower_clients import is_a
+from ._held_models import HeldModel
+from ._job_states import JobStates
 from ._module_turns import turn_with
 from ._program import POLL_SECONDS
 from ._router import Router
@@ -27,13 +29,15 @@ from ._service import TrainerService
 from ._settings import is_path
 from ._simulated import Maker, Shipped
 from ._strategy_service import StrategyService
-from ._warnings import JobWarnings
+from ._warnings import JobWarnings, warn
 from .errors import Error
 from .flower import FlowerTrainer
-from .serving import Server, _listen
+from .serving import _listen
+from .trainer import Parameters
 
 _MAX_SOCKET_PATH = 100
 _CANCEL_SECONDS = 5
+_BATCH_SECONDS = 60
 _WAITING_CALLS = 32
 _CONCURRENT_CALLS = 1024
 
@@ -73,18 +77,24 @@ class Host(contextlib.ExitStack):
         self._numbers = itertools.count(1)
         self._deadline = 0.0
         self._first_made: Any = None
+        self.held = HeldModel()
+        """Of a local run's trainers, or of a node's first trainer."""
 
     def offer(self, data: Any, name: str, index: int = 0, count: int = 1) -> str:
         """A table's path or ``trainer:ADDRESS``, as ``--party`` and ``--dataset`` take them."""
         if is_table(data):
             return self.table(data)
-        service = self._service_of(self.stand_in(self.adopt(as_trainer(data, index, count))), name)
-        return self._serve(service, [service])
+        held = HeldModel() if self.trainers else self.held
+        trainer = self.adopt(as_trainer(data, index, count))
+        service = self._service_of(self.stand_in(trainer), name, held)
+        self.callback(self._release, [service], [trainer], held)
+        return self._serve(service)
 
     def adopt(self, trainer: Any) -> Any:
         """Enters a trainer that is a context manager, and lists it in ``trainers``."""
         if hasattr(trainer, "__enter__") and not any(trainer is other for other in self.trainers):
             self.enter_context(trainer)
+        JobStates.of(trainer).offer(trainer)
         self.trainers.append(trainer)
         return trainer
 
@@ -110,10 +120,18 @@ class Host(contextlib.ExitStack):
 
     def offer_all(self, stand_ins: Mapping[str, Any]) -> str:
         """One ``trainer:ADDRESS`` for all these parties, by name."""
-        services = {name: self._service_of(served, name) for name, served in stand_ins.items()}
+        services = {name: self._service_of(served, name, self.held) for name, served in stand_ins.items()}
         # A call that waits for its turn in a thread already holds a model. A party's next call may overlap its cancelled one.
         threads = _WAITING_CALLS if self._turn is not None and self._executor is None else min(2 * len(services) + 1, _CONCURRENT_CALLS)
-        return self._serve(Router(services), services.values(), threads)
+        self.callback(self._release, services.values(), self.trainers, self.held)
+        return self._serve(Router(services), threads)
+
+    def load_result(self, parameters: Parameters) -> None:
+        """Gives the final model to the trainers that take one."""
+        self.held.result = parameters
+        for trainer in self.trainers:
+            if hasattr(trainer, "load_result"):
+                trainer.load_result(parameters)
 
     def offer_strategy(self, strategy: Any) -> str:
         """The address for the job key ``strategy``. An exception in its step always ends the run."""
@@ -152,25 +170,30 @@ class Host(contextlib.ExitStack):
         """A trainer's own ``__exit__`` cannot suppress a run's failure."""
         super().__exit__(*failure)
 
-    def _service_of(self, served: Any, name: str) -> _HostedService:
+    def _service_of(self, served: Any, name: str, held: HeldModel) -> _HostedService:
         def record(what: str, error: Exception) -> None:
             self.failures.append((name, what, error))
 
         turn = self._turn if self._turn is not None and self._executor is None else threading.RLock()
-        return _HostedService(served, turn, None if self._accept_failures else record, self._warnings)
+        return _HostedService(served, turn, None if self._accept_failures else record, self._warnings, held, self._turn or turn)
 
-    def _serve(self, service: TrainerService, parties: Iterable[_HostedService], threads: Optional[int] = None) -> str:
-        server = _listen(service, self._address(), threads)
-        self.callback(self._stop, server, {party._turn for party in parties})
-        return f"trainer:{server.address}"
+    def _serve(self, service: TrainerService, threads: Optional[int] = None) -> str:
+        return f"trainer:{self.enter_context(_listen(service, self._address(), threads)).address}"
 
-    def _stop(self, server: Server, turns: Iterable[Any]) -> None:
-        server.stop()
-        # A cancelled call keeps changing the model until its next plan.check().
-        self._deadline = self._deadline or time.monotonic() + _CANCEL_SECONDS
-        for turn in turns:
-            if turn.acquire(timeout=max(0, self._deadline - time.monotonic())):
-                turn.release()
+    def _release(self, services: Iterable[_HostedService], trainers: List[Any], held: HeldModel) -> None:
+        """Hands the trainers back once their server has stopped."""
+        # A cancelled call keeps changing the model until its next plan.check(), which DemoFl's own trainers are sure to reach.
+        are_ours = all(hasattr(trainer, "_load_committed") for trainer in trainers)
+        self._deadline = self._deadline or time.monotonic() + (_BATCH_SECONDS if are_ours else _CANCEL_SECONDS)
+        for turn in {service._turn for service in services}:
+            if not turn.acquire(timeout=max(0, self._deadline - time.monotonic())):
+                if held.received is not None:
+                    warn("A trainer is still busy, so its model may hold one party's local training. Load a checkpoint before you use it.")
+                return
+            turn.release()
+        result = held.settle(trainers)
+        for trainer in trainers:
+            JobStates.of(trainer).release(trainer, result)
 
     def _address(self) -> str:
         if sys.platform == "win32":
@@ -196,15 +219,30 @@ class _HostedService(TrainerService):
     """Takes turns with the other holders of a reentrant lock, and can hand failures, such as a NaN, to the caller instead of the node."""
 
     def __init__(
-        self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]], warnings: Optional[JobWarnings] = None,
+        self, trainer: Any, turn: Any, record: Optional[Callable[[str, Exception], None]], warnings: Optional[JobWarnings],
+        held: HeldModel, module_turn: Any,
     ) -> None:
         super().__init__(trainer, warnings)
         self._turn, self._record = turn, record
+        self._held, self._module_turn = held, module_turn
 
-    def _trained(self, parameters: Any, shapes: Any, plan: Any, context: Any) -> Any:
+    def _describe(self, job: Any, request: Any) -> Any:
+        # With an executor the parties' calls overlap, although they may share a module.
+        with self._module_turn:
+            return super()._describe(job, request)
+
+    def _origin_of(self, start: str) -> str:
+        return self._held.origin_of(start)
+
+    def _prepare(self, parameters: Any, header: Any, plan: Any) -> None:
+        super()._prepare(parameters, header, plan)
+        if hasattr(self._trainer, "_load_committed"):
+            self._held.received = parameters
+
+    def _trained(self, parameters: Any, shapes: Any, header: Any, context: Any) -> Any:
         # The arrays may be views of a model that the next party trains.
         with self._turn_of(context):
-            summary, pieces = super()._trained(parameters, shapes, plan, context)
+            summary, pieces = super()._trained(parameters, shapes, header, context)
             return summary, list(pieces)
 
     def _checked(self, tensors: Any, summary: Any) -> Any:

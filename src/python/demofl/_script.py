@@ -14,10 +14,11 @@ import sys
 import threading
 from typing import Any, Callable, List, Mapping, Optional, Sequence, Union
 
+from ._job_states import Lifetime
 from ._warnings import Notice, deliver
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
-CANCEL, FINISH = "cancel", "finish"
+CANCEL, FINISH, RESTART = "cancel", "finish", "restart"
 _SOCKET_VARIABLE = "DEMOFL_SCRIPT_SOCKET"
 _POLL_SECONDS = 0.1
 _GRACE_SECONDS = 5
@@ -91,7 +92,11 @@ class Script:
     ``env`` adds environment variables, such as ``CUDA_VISIBLE_DEVICES``. As a context manager it starts the script and waits until it
     reaches its loop. On exit it ends the loop and waits for the rest of the script; after an exception it terminates the script.
     ``demofl.run`` and ``demofl.join`` enter and exit it themselves.
+
+    On a node that stays, the script is started again for each further job, so that its optimiser and other variables start afresh.
     """
+
+    _state_lifetime = Lifetime.PROCESS
 
     def __init__(self, path: Union[str, os.PathLike], *arguments: object, env: Optional[Mapping[str, str]] = None) -> None:
         if not os.path.isfile(path):
@@ -102,6 +107,9 @@ class Script:
         self._turn = threading.Lock()
         self._running = self._failed = False
         self.evaluates = False
+        self._job: Optional[Job] = None
+        self._next_state: Optional[bytes] = None  # for the process of the next job, until its first round starts that
+        self._has_worked = False
 
     def __enter__(self) -> Script:
         if self._running:
@@ -121,6 +129,7 @@ class Script:
 
     def describe(self, job: Job) -> Mapping[str, Shape]:
         """The shapes of the script's model."""
+        self._job = job
         return self._call("describe", job)
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -145,6 +154,26 @@ class Script:
         if not self._failed:
             self._call("load_result", parameters)
 
+    def _job_state(self) -> Optional[bytes]:
+        """Pickled, because this process may lack PyTorch."""
+        return None if self._failed else self._next_state or self._call("export_state")
+
+    def _load_job_state(self, state: bytes) -> None:
+        """Leaves the restart to the first round, because loading the data may take longer than a node waits for ``describe``."""
+        if self._has_worked:
+            self._next_state = state
+        else:
+            self._call("adopt_state", state)
+
+    def _restart(self, state: bytes) -> None:
+        self._channel.send((RESTART, ()))
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self._process.wait(_GRACE_SECONDS)
+        self._stop(patiently=False)
+        self.__enter__()
+        self._call("adopt_state", state)
+        self._call("describe", self._job)
+
     def _start(self) -> None:
         ours, theirs = socket.socketpair()
         with theirs:
@@ -157,6 +186,8 @@ class Script:
                     [sys.executable, *self._arguments], env=environment, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()],
                     start_new_session=True)
         self._channel, self._running, self._failed = Channel(ours), True, False
+        self._next_state = None
+        self._has_worked = False
 
     def _stop(self, patiently: bool) -> int:
         try:
@@ -176,6 +207,14 @@ class Script:
         return self._process.wait()
 
     def _round(self, method: str, parameters: Parameters, plan: Plan) -> Any:
+        if self._next_state is not None:
+            state = self._next_state
+            try:
+                self._restart(state)
+            except BaseException:
+                self._next_state = state  # the next round must not train in a process that has refused the job
+                raise
+        self._has_worked = True
         try:
             return self._call(method, parameters, dataclasses.replace(plan, cancelled=_never), cancelled=plan.cancelled)
         finally:

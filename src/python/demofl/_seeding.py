@@ -50,6 +50,10 @@ class Seeded:
     def __init__(self, trainer: Any) -> None:
         self._trainer = trainer
 
+    def stateful(self) -> Any:
+        """The object whose state outlives a run."""
+        return self._trainer
+
     def __getattr__(self, name: str) -> Any:
         member = getattr(self._trainer, name)
         if name not in ("train", "evaluate", "clipped_gradients") or not callable(member):

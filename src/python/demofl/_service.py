@@ -17,6 +17,8 @@ from . import _messages as wire
 from . import _transport, _vectors
 from ._failures import NoExamples, NotFinite, is_ours, reason_of
 from ._ignored_keys import read_by
+from ._job_states import JobStates
+from ._seeding import Seeded
 from ._summary import summary_of
 from ._unchanged import ChangeCheck
 from ._warnings import JobWarnings, sent_to
@@ -36,6 +38,9 @@ class TrainerService:
         self._trainer = trainer
         self._turn = threading.Lock()
         self._logged = set()
+        self._stateful = trainer.stateful() if isinstance(trainer, Seeded) else trainer
+        self._states = JobStates.of(self._stateful)
+        self._accepted = None  # the request for the job that the trainer has last accepted
         self._warnings = warnings or JobWarnings()
         self._change = ChangeCheck()
 
@@ -78,10 +83,8 @@ class TrainerService:
         """What the trainer says to the federation's job."""
         job = _job_of(request, _vectors.shapes_of(request.tensors))
         with self._turn_of(context):
-            self._warnings.begin(job)
-            self._change = ChangeCheck()
             try:
-                shapes = self._trainer.describe(job)
+                shapes = self._describe(job, request)
             except JobRefused as refusal:
                 return wire.TrainerDescription(objection=str(refusal) or "it gave no reason")
             except Exception as error:  # the user's code may raise anything
@@ -110,19 +113,44 @@ class TrainerService:
         shapes = _vectors.shapes_of(header.tensors)
         parameters = yield from transport.receive(shapes)
         if header.plan.stage == "evaluation":
-            yield wire.TrainReply(summary=self._evaluated(parameters, _plan_of(header, context), context))
+            yield wire.TrainReply(summary=self._evaluated(parameters, header, context))
             return
         if header.plan.stage not in ("", "gradients") and not self._measures:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, f"this trainer does not measure columns (stage '{header.plan.stage}')")
-        summary, pieces = self._trained(parameters, shapes, _plan_of(header, context), context)
+        summary, pieces = self._trained(parameters, shapes, header, context)
         yield from transport.send(pieces)
         yield wire.TrainReply(summary=summary)
 
-    def _evaluated(self, parameters, plan, context):
+    def _describe(self, job, request):
+        self._warnings.begin(job)
+        self._change = ChangeCheck()
+        self._accepted = None
+        self._states.note_commit(request.last_run, request.last_model_sha256)
+        self._states.begin(self._stateful, request.run, self._origin_of(request.start_sha256))
+        shapes = self._trainer.describe(job)
+        self._states.remember_offered(self._stateful)
+        self._accepted = request
+        return shapes
+
+    def _origin_of(self, start):
+        return start
+
+    def _prepare(self, parameters, header, plan):
+        """Describes the round's job if the trainer has restarted, has missed that call, or has served another job since."""
+        plan.check()
+        self._states.end_if_restarted(plan)
+        request = header.job if header.HasField("job") else self._accepted
+        if request is not None and not (self._accepted is not None and self._states.is_in(request.run)):
+            self._describe(_job_of(request, _vectors.shapes_of(header.tensors)), request)
+        self._states.note_round(parameters, plan)
+
+    def _evaluated(self, parameters, header, context):
+        plan = _plan_of(header, context)
         if not self._evaluates:
             context.abort(grpc.StatusCode.FAILED_PRECONDITION, "this trainer has no validation data (stage 'evaluation')")
         with self._turn_of(context):
             try:
+                self._prepare(parameters, header, plan)
                 evaluation = self._trainer.evaluate(parameters, plan)
                 if not isinstance(evaluation, Evaluation):
                     raise TypeError(f"evaluate() must return a demofl.Evaluation, not {type(evaluation).__name__}")
@@ -132,9 +160,11 @@ class TrainerService:
             except Exception as error:  # likewise
                 self._fail(context, plan.party, f"evaluation in round {plan.round}", error)
 
-    def _trained(self, parameters, shapes, plan, context):
+    def _trained(self, parameters, shapes, header, context):
+        plan = _plan_of(header, context)
         with self._turn_of(context):
             try:
+                self._prepare(parameters, header, plan)
                 if plan.stage == "gradients":
                     summed = self._trainer.clipped_gradients(parameters, plan)
                     if not isinstance(summed, GradientSum):
@@ -205,7 +235,7 @@ def _plan_of(header, context) -> Plan:
         party=header.party, round=header.round, epochs=plan.epochs, batch_size=plan.batch_size, learning_rate=plan.learning_rate,
         momentum=plan.momentum, weight_decay=plan.weight_decay, proximal=plan.proximal, seed=plan.seed, stage=plan.stage or "training",
         cancelled=lambda: not context.is_active(), index=plan.index, rounds=plan.rounds, config=_config_of(plan.config, context),
-        sample_rate=plan.sample_rate, clip=plan.clip, repeatable=plan.repeatable)
+        sample_rate=plan.sample_rate, clip=plan.clip, repeatable=plan.repeatable, run=header.job.run)
 
 
 def _config_of(text: str, context) -> dict:

@@ -103,6 +103,10 @@ class _Made(Seeded):
         super().__init__(first)
         self._maker, self._index = maker, index
 
+    def stateful(self) -> Any:
+        """None, because the party's state is in the run's folder."""
+        return None
+
     def describe(self, job: Job) -> Any:
         return self._maker.describe(job)
 

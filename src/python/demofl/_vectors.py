@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import collections
+import hashlib
 import math
 import weakref
 from typing import Deque, Dict, Iterable, Iterator, Mapping, Tuple
@@ -29,6 +30,14 @@ def shapes_of(tensors: Iterable) -> Dict[str, Shape]:
 def uncompiled(name: str) -> str:
     """A tensor's name without the parts that ``torch.compile`` adds."""
     return ".".join(part for part in name.split(".") if part != "_orig_mod")
+
+
+def sha256_of(arrays: Mapping[str, np.ndarray]) -> str:
+    """The hash by which the protocol knows a model: of its float32 vector, in hex."""
+    digest = hashlib.sha256()
+    for array in arrays.values():
+        digest.update(np.ascontiguousarray(array, dtype="<f4").data)
+    return digest.hexdigest()
 
 
 def length_of(shapes: Mapping[str, Shape]) -> int:

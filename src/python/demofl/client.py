@@ -16,7 +16,7 @@ from typing import Any, Callable, Iterator, Mapping, MutableMapping, Optional, S
 from ._exchange import ArrayExchange, Exchange
 from ._figures import count_of, figures_of, update_of
 from ._ignored_keys import read_by
-from ._script import CANCEL, FINISH, Channel
+from ._script import CANCEL, FINISH, RESTART, Channel
 from ._script import Script as Script  # noqa: F401
 from ._script import ScriptError as ScriptError
 from ._seeding import seeded
@@ -59,7 +59,7 @@ class LocalRound:
 
 def rounds(
     model: Any, *, evaluate: Optional[Callable[[], Mapping[str, Any]]] = None, local: Union[str, type, Sequence[Union[str, type]]] = (),
-    local_path: Optional[str] = None, shared: Union[str, type, Sequence[Union[str, type]]] = (),
+    local_path: Optional[str] = None, shared: Union[str, type, Sequence[Union[str, type]]] = (), check_frozen: bool = True,
 ) -> Iterator[LocalRound]:
     """Yields once for each training round, with the global model loaded into ``model``. Ends when the job does.
 
@@ -68,7 +68,7 @@ def rounds(
     evaluate
         Validates ``model`` in evaluation rounds. It returns the arguments of :meth:`LocalRound.report` as a dict, with at least
         ``examples`` and ``loss``.
-    local, local_path, shared
+    local, local_path, shared, check_frozen
         For a PyTorch module, as in :class:`~demofl.pytorch.PyTorchTrainer`.
 
     With a dict, read its arrays at the start of each round, and store the trained ones in it. ``evaluate`` finds a module in ``eval()``.
@@ -81,7 +81,7 @@ def rounds(
         return _serve(ArrayExchange(model), evaluate, Channel.inherited())
     if "torch" in sys.modules and isinstance(model, sys.modules["torch"].nn.Module):
         from ._torch.exchange import ModuleExchange
-        return _serve(ModuleExchange(model, local, local_path, shared), evaluate, Channel.inherited())
+        return _serve(ModuleExchange(model, local, local_path, shared, check_frozen), evaluate, Channel.inherited())
     raise TypeError(f"rounds() takes a PyTorch module or a dict of NumPy arrays, not a {type(model).__name__}")
 
 
@@ -92,6 +92,8 @@ def _serve(model: Exchange, evaluate: Optional[Callable[[], Mapping[str, Any]]],
             method, arguments = request
             if method == FINISH:
                 return
+            if method == RESTART:
+                raise SystemExit
             if method == "train":
                 yield from _train(model, channel, *arguments)
             elif method == "evaluate" and evaluate is not None:
@@ -132,10 +134,9 @@ def _evaluation(result: Any) -> Evaluation:
 def _answer(model: Exchange, method: str, *arguments: Any) -> Any:
     try:
         if method == "describe":
-            return model.describe(arguments[0].tensors)
+            return model.describe(arguments[0])
         if method == "evaluate":
             raise ValueError("the script has no validation data; pass evaluate= to rounds()")
-        getattr(model, method)(*arguments)
-        return True
+        return getattr(model, method)(*arguments)
     except (ValueError, OSError) as error:
         return JobRefused(str(error)) if method == "describe" else error

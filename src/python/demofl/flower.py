@@ -14,6 +14,8 @@ from ._figures import count_of, figures_of, update_of
 from ._flower_buffers import buffers_of, unrecognised
 from ._flower_clients import AppCaller, Reply, caller_of, is_a, warn_if_untested
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
+from ._job_states import Lifetime
+from ._snapshots import Attributes, copy_of
 from ._warnings import warn
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
@@ -42,12 +44,15 @@ class FlowerTrainer:
     does not count towards that round's ``k-min``. A ``client_fn`` is also called when the trainer is made, to find its methods.
     """
 
+    _state_lifetime = Lifetime.RUN  # as in Flower
+
     def __init__(
         self, client: Any, *, initial: Any = None, node_config: Optional[Mapping[str, Any]] = None,
         run_config: Optional[Mapping[str, Any]] = None, train_config: Config = None, evaluate_config: Config = None,
     ) -> None:
         self._client = caller_of(client, node_config or {}, dict(_flat(run_config or {})))
         self._has_client_object = is_a(client, "NumPyClient", "Client")
+        self._client_object = getattr(client, "numpy_client", client) if self._has_client_object else None
         self._initial = named_arrays(self._client.initial() if initial is None else initial)
         self._buffers = buffers_of(initial, self._initial)
         self._train_config, self._evaluate_config = train_config, evaluate_config
@@ -95,6 +100,16 @@ class FlowerTrainer:
         if not self._initial:
             raise ValueError("the Flower client provides no initial model; pass your ServerApp's, as FlowerTrainer(app, initial=Net())")
         safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)}, **self._buffers)
+
+    def _job_state(self) -> Any:
+        """Flower makes new clients for each run, so a client object's attributes are state too."""
+        return Attributes(self._client_object) if self._has_client_object else copy_of(self.party_state())
+
+    def _load_job_state(self, state: Any) -> None:
+        if self._has_client_object:
+            state.restore(self._client_object)
+        else:
+            self.load_party_state(copy_of(state))
 
 
 def load(

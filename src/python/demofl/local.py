@@ -19,6 +19,7 @@ from . import _settings
 from ._experiment import Evaluator, Experiment
 from ._history import Callback, Listener, Watcher
 from ._hosting import Host, as_trainer, is_table
+from ._job_states import JobStates
 from ._program import FOLLOW, Process, ask
 from ._settings import JobLike, PathLike
 from ._simulated import Maker
@@ -83,6 +84,7 @@ def run(
     The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
 
     Trainers and callbacks that are context managers are entered for the run. A trainer's ``load_result(parameters)`` gets the final model.
+    After Ctrl-C or a failure, PyTorch and scikit-learn trainers hold the last committed model, or the start model.
     """
     if resume and folder is None:
         raise ValueError("resume=True needs the folder= of the run to continue")
@@ -123,13 +125,14 @@ def run(
             if resume:
                 watcher.catch_up()
             arguments += _settings.flags({**watcher.options(options or {}), "folder": place, "resume": bool(resume)})
-            _follow(["run", *_settings.job_arguments(job, keys, place), *arguments, *FOLLOW], host, watcher, place, accept_failures)
+            arguments = [*_settings.job_arguments(job, keys, place), *arguments]
+            _watch_model(host, keys.get("start"), place)
+            _follow(["run", *arguments, *FOLLOW], host, watcher, place, accept_failures)
             result = Result(place)
             if maker is not None:
                 maker.finish(_name_of(0))
-            for own in host.trainers:
-                if hasattr(own, "load_result") and result.model is not None:
-                    own.load_result(result.model)
+            if any(hasattr(own, "load_result") or hasattr(own, "party_state") for own in host.trainers) and result.model is not None:
+                host.load_result(result.model)
     except BaseException as error:
         if not _has_begun(place):
             if is_own:
@@ -229,6 +232,8 @@ def _keep_states(names: List[str], trainers: List[Any], folder: Path, resume: bo
     for name, trainer in zip(names, trainers):
         if hasattr(trainer, "keep_state"):
             afterwards.callback(trainer.keep_state, None, False)
+            if resume:
+                JobStates.of(trainer).expect_file(trainer)
             trainer.keep_state(str(folder / "local" / f"{name}.pt"), resume)
 
 
@@ -238,6 +243,14 @@ def _save_default_start(trainer: Any, job: JobLike, folder: Path) -> None:
         _settings.save_start(trainer, folder)
     elif not _settings.is_path(job):
         raise ValueError(f"a {type(trainer).__name__} has no save_start(); pass the initial model as start={{name: array}}")
+
+
+def _watch_model(host: Host, start: Any, folder: Path) -> None:
+    """Tells the host where the run's committed models are, and which trainer has written its start."""
+    host.held.checkpoints = lambda: Result(folder)._checkpoints()
+    writer = host.trainers[0] if start is None and host.trainers else start
+    if hasattr(writer, "save_start") and (folder / _settings.START).exists() and not _has_begun(folder):
+        host.held.recognise(writer, folder / _settings.START, is_meant=start is not None)
 
 
 def _has_begun(folder: Path) -> bool:

@@ -133,7 +133,7 @@ class Node:
                 if not self._stopping.is_set():
                     self._process.check()
                 if self.model_path is not None and self._owner is not None:
-                    self._owner.load_result(safetensors.load(str(self.model_path)))
+                    host.load_result(safetensors.load(str(self.model_path)))
         except Exception as error:  # wait() raises it
             self._error = error
         finally:

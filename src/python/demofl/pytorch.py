@@ -10,6 +10,8 @@ import torch
 from torch.utils.data import DataLoader, Dataset
 
 from . import scaling
+from ._job_states import Lifetime
+from ._torch import originals
 from ._torch.data import Collate, Source
 from ._torch.forward import DefaultForward, Forward
 from ._torch.local import LocalState
@@ -21,7 +23,7 @@ from ._torch.optimizers import OptimizerFactory as OptimizerFactory
 from ._torch.optimizers import factory_of
 from ._torch.private import ClippedGradients, poisson_sample, require_separable
 from ._torch.selection import Patterns, Selection
-from ._torch.state import ModuleState, array_of, is_continuous, spelling
+from ._torch.state import ModuleState, array_of, checksum, is_continuous, spelling
 from ._torch.steps import Scheduler, Steps
 from .trainer import Evaluation, GradientSum, Job, JobRefused, Parameters, Plan, Shape, Update
 
@@ -30,6 +32,10 @@ Data = Union[Dataset, DataLoader, Sequence]
 
 _TELLING_SAMPLE = 8  # fewer examples may all be broken ones by chance
 _log = logging.getLogger("demofl")
+
+
+class _DefaultDevice(str):
+    """Tells the default of ``device=`` from an explicit "cpu"."""
 
 
 def sgd(parameters: Iterable[torch.nn.Parameter], plan: Plan) -> torch.optim.Optimizer:
@@ -58,6 +64,8 @@ class PyTorchTrainer:
     holdout
         Validation data. With it the figures are those of the model *as received*, and the trainer answers evaluation rounds. Without it
         they are those of the last training epoch.
+    device
+        Moves the module to this device. If it is not given, the module stays where it is, and batches go to its first parameter.
     correct
         Counts a batch's right answers. By default accuracy is measured for class scores, and for one score with PyTorch's BCE losses.
     metrics
@@ -73,9 +81,11 @@ class PyTorchTrainer:
     local
         Tensors that never leave this party: names of tensors or submodules, with shell wildcards, or module classes.
     local_path
-        A file for the local tensors. It is written after every round, and read here if it exists.
+        A file for the local tensors. It is written after every round, and read here if it exists. They then continue in every job.
     shared
         Frozen or integer tensors that :meth:`save_start` also writes, named as in ``local``, which takes precedence.
+    check_frozen
+        With False, :meth:`save_start` writes no fingerprint of the frozen weights, and the trainer accepts a job with other ones.
     collate_fn
         Makes a batch from a list of examples, as in a ``DataLoader``.
     forward
@@ -97,11 +107,11 @@ class PyTorchTrainer:
 
     def __init__(
         self, model: torch.nn.Module, dataset: Data, loss: Optional[Loss], *, optimizer: Union[OptimizerFactory, type] = sgd,
-        holdout: Optional[Data] = None, device: str = "cpu", correct: Callable[[Any, Any], int] = count_correct,
+        holdout: Optional[Data] = None, device: str = _DefaultDevice("cpu"), correct: Callable[[Any, Any], int] = count_correct,
         metrics: Optional[Mapping[str, Metric]] = None, schedule: Optional[Callable[[Plan], float]] = None, local: Patterns = (),
         local_path: Optional[str] = None, shared: Patterns = (), collate_fn: Optional[Collate] = None, forward: Optional[Forward] = None,
         reduction: Optional[str] = None, sample_count: Optional[int] = None, steps: Optional[int] = None,
-        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None,
+        max_grad_norm: Optional[float] = None, scheduler: Optional[Scheduler] = None, check_frozen: bool = True,
     ) -> None:
         if hasattr(model, "training_step") and not self._calls_training_step:
             warnings.warn(
@@ -117,7 +127,13 @@ class PyTorchTrainer:
         selection = Selection(model, *self._patterns)
         selection.require_supported()
         self._local = LocalState(selection.state, selection.local, local_path)
-        self.model = model.to(device)
+        self._state_lifetime = Lifetime.MODEL if local_path is None else Lifetime.FILE
+        self._checks_frozen = check_frozen
+        if isinstance(device, _DefaultDevice):
+            device = next((str(tensor.device) for tensor in [*model.parameters(), *model.buffers()]), "cpu")
+        else:
+            model.to(device)
+        self.model = model
         objective = Objective(loss, reduction, None if correct is count_correct else correct, metrics or {})
         self._loop = Loop(model, forward or DefaultForward(model, own_loss=loss is None), objective, device)
         self._modes = Modes(model)
@@ -135,6 +151,7 @@ class PyTorchTrainer:
             own = spelling(shapes, self.model)
             try:
                 selection.check_job(own)
+                selection.check_omissions(job, own, self._checks_frozen)
                 if job.per_example:
                     self._require_per_example(selection, own)
                     if not self._is_uncoupled:  # once, because later the module holds weights that the server chose
@@ -142,7 +159,7 @@ class PyTorchTrainer:
                         self._is_uncoupled = True
             except ValueError as error:
                 raise JobRefused(str(error)) from error
-            selection.warn_of_omissions(own)
+            self._local.begin(job.run)
             return shapes
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -195,14 +212,15 @@ class PyTorchTrainer:
             selection = self._selection()
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
-            selection.warn_of_omissions(selection.default())
-            selection.save_start(path)
+            selection.warn_of_omissions(selection.default(), of_frozen=False)
+            selection.save_start(path, self._checks_frozen)
 
     def load_result(self, parameters: Parameters) -> None:
         """Puts the federation's model and this party's local tensors into the module. :func:`demofl.run` ends with this call."""
         with self._modes.training():
             self._local.settle()
-            self._load(parameters)
+            selection, _ = self._load(parameters)
+            originals.forget(selection.state)
 
     def local_tensors(self) -> Parameters:
         """Float32 copies of the tensors named in ``local``. With a checkpoint they make up this party's model."""
@@ -223,6 +241,18 @@ class PyTorchTrainer:
         """Continues from another trainer's :meth:`party_state`."""
         with self._modes.training():
             self._local.adopt(state)
+
+    def _load_committed(self, parameters: Parameters, rounds: Optional[int]) -> None:
+        """Replaces local training by the federation's model after ``rounds`` rounds, when a run ends without a result."""
+        with self._modes.training():
+            self._local.roll_back(rounds)
+            self._load(parameters)
+
+    def _checksums(self, names: Iterable[str]) -> Dict[str, int]:
+        """Tells later whether the module still holds a run's result."""
+        with self._modes.training():
+            tensors = ModuleState(self.model).tensors
+            return {name: checksum(tensors[name]) for name in spelling(dict.fromkeys(names), self.model) if name in tensors}
 
     def _save_state(self) -> None:
         self._local._save()
@@ -245,8 +275,7 @@ class PyTorchTrainer:
     def _load(self, parameters: Parameters) -> Tuple[Selection, Parameters]:
         """Also gives the arrays under the module's names."""
         selection, own = self._selection(), spelling(parameters, self.model)
-        selection.check_job({name: array.shape for name, array in own.items()})
-        selection.state.write({name: array for name, array in own.items() if name not in selection.local})
+        selection.load(own)
         return selection, own
 
     def _validate(self, holdout: Source, plan: Plan) -> Evaluation:

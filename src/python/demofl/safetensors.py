@@ -46,13 +46,15 @@ def load(path: str) -> Parameters:
 
 def save(
     path: str, tensors: Mapping[str, np.ndarray], *, buffers: Optional[Iterable[str]] = None, variances: Optional[Iterable[str]] = None,
+    metadata: Optional[Mapping[str, str]] = None,
 ) -> None:
     """Writes the tensors as float32, in their order, by way of a temporary file beside it.
 
     In a start file, ``buffers`` names the tensors that skip the server optimiser, and ``variances`` the buffers that must not become
-    negative. By default both are recognised by their usual names, such as ``running_var``.
+    negative. By default both are recognised by their usual names, such as ``running_var``. ``metadata`` adds other entries.
     """
     header: Dict[str, Dict[str, Any]] = {"__metadata__": {"format": "pt"}}  # without which transformers refuse the file
+    header["__metadata__"].update(metadata or {})
     for key, names in ((key, list(given)) for key, given in (("buffers", buffers), ("variances", variances)) if given is not None):
         if not set(names) <= set(tensors):
             raise ValueError(f"{key}= names '{min(set(names) - set(tensors))}', which is not among the tensors; give a list of their names")

@@ -136,6 +136,10 @@ class SklearnTrainer:
         """Gets the job keys that the caller of :func:`demofl.run` has named. A plan cannot tell those from defaults."""
         self._names_decay = "weight-decay" in keys
 
+    def _load_committed(self, parameters: Parameters, rounds: Optional[int]) -> None:
+        """Replaces local training by the federation's model when a run ends without a result."""
+        self._load(parameters)
+
     def _pooled(self) -> PooledFit:
         return PooledFit(self.estimator, self._data, self._classes)
 

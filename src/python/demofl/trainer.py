@@ -92,6 +92,9 @@ class Plan:
     repeatable: bool = False
     """Whether this is a local run with an explicit ``seed`` and no epsilon. A repeated or resumed round then has the same ``seed``."""
 
+    run: str = ""
+    """As :attr:`Job.run`. A function that keeps state of its own starts afresh when this changes."""
+
     def __post_init__(self) -> None:
         if self.index == 0 and self.stage != "evaluation":
             object.__setattr__(self, "index", self.round)
@@ -172,8 +175,9 @@ class Trainer(Protocol):
 
     One that supports differential privacy per record has ``clipped_gradients(parameters, plan)``, which returns a :class:`GradientSum`.
 
-    One with state from round to round, in a :func:`run` with ``trainer=`` or ``executor=``, has ``party_state()``, which returns that
-    state or None, and ``load_party_state(state)``. The state is pickled.
+    One with state from round to round has ``party_state()``, which returns that state or None, and ``load_party_state(state)``. Each job
+    then begins from the trainer's initial state, unless it starts from an earlier job's result. In a :func:`run` with ``trainer=`` or
+    ``executor=``, the state is pickled.
     """
 
     def describe(self, job: Job) -> Optional[Mapping[str, Shape]]:

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import pickle
 from contextlib import contextmanager
 from typing import Iterator, Mapping, Optional
 
 import torch
 
-from ..trainer import Parameters, Plan, Shape
+from ..trainer import Job, Parameters, Plan, Shape
 from .local import LocalState
 from .modes import Modes
 from .selection import Patterns, Selection
@@ -20,7 +21,8 @@ class ModuleExchange:
     Tensors are read and written in training mode, because some LoRA layers merge their adapters into the base in ``eval()``.
     """
 
-    def __init__(self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns) -> None:
+    def __init__(self, model: torch.nn.Module, local: Patterns, local_path: Optional[str], shared: Patterns, check_frozen: bool) -> None:
+        self._checks_frozen = check_frozen
         self._model, self._modes = model, Modes(model)
         self._patterns = [given if isinstance(given, (str, type)) else list(given) for given in (local, shared)]
         with self._selection() as selection:
@@ -29,20 +31,31 @@ class ModuleExchange:
             if not selection.default():
                 raise ValueError("the module has no tensor to average: all are frozen or local")
 
-    def describe(self, shapes: Mapping[str, Shape]) -> Mapping[str, Shape]:
+    def describe(self, job: Job) -> Mapping[str, Shape]:
         with self._selection() as selection:
-            shapes = shapes or {name: selection.state.shape(name) for name in selection.default()}
+            shapes = job.tensors or {name: selection.state.shape(name) for name in selection.default()}
             selection.check_job(own := spelling(shapes, self._model))
-            selection.warn_of_omissions(own)
+            selection.check_omissions(job, own, self._checks_frozen)
+            self._local.begin(job.run)
             return shapes
 
     def save_start(self, path: str) -> None:
         with self._selection() as selection:
-            selection.save_start(path)
+            selection.save_start(path, self._checks_frozen)
 
     def keep_state(self, path: Optional[str], resume: bool) -> None:
         with self._modes.training():
             self._local.keep(path, resume)
+
+    def export_state(self) -> bytes:
+        with self._modes.training():
+            return pickle.dumps(None if self._local.has_own_path else self._local.export())
+
+    def adopt_state(self, state: bytes) -> None:
+        exported = pickle.loads(state)
+        if exported is not None:
+            with self._modes.training():
+                self._local.adopt(exported)
 
     def load_result(self, parameters: Parameters) -> None:
         with self._modes.training():
@@ -68,9 +81,7 @@ class ModuleExchange:
 
     def _load(self, parameters: Parameters) -> Selection:
         with self._selection() as selection:
-            own = spelling(parameters, self._model)
-            selection.check_job({name: array.shape for name, array in own.items()})
-            selection.state.write({name: array for name, array in own.items() if name not in selection.local})
+            selection.load(spelling(parameters, self._model))
             return selection
 
     @contextmanager

@@ -31,7 +31,7 @@ class LocalState:
     """The tensors named in ``local=``, integer buffers and extra state, with their values before the last round."""
 
     def __init__(self, state: ModuleState, local: Collection[str], path: Optional[str]) -> None:
-        self._model, self._path, self._has_own_path = state.model, path, path is not None
+        self._model, self._path, self.has_own_path = state.model, path, path is not None
         self._names = [
             name for name, tensor in state.tensors.items() if name in local or not (is_continuous(tensor) or name in state.parameters)]
         self._owners = {state.owner(name) for name in [*self._names, *state.extra]}
@@ -39,6 +39,7 @@ class LocalState:
         self._telling = [
             name for name in self._names
             if name in local or not name.endswith("num_batches_tracked") or getattr(state.owner(name), "momentum", None) is None]
+        self._run = ""
         self._index: Optional[int] = None
         self._before = _Snapshot({}, {})
         self._aside: Optional[_Snapshot] = None
@@ -70,7 +71,7 @@ class LocalState:
 
     def keep(self, path: Optional[str], resume: bool) -> None:
         """Keeps the state in a run's file until it is called with None, unless the owner has named a file."""
-        if self._has_own_path or not self._names:
+        if self.has_own_path or not self._names:
             return
         self._path = path
         if path is not None and resume and os.path.exists(path):
@@ -78,6 +79,21 @@ class LocalState:
         elif path is not None and not resume:
             self._is_new = False
             self.settle()
+
+    def begin(self, run: str) -> None:
+        """Notes the run. A round of another run repeats none of the last one, even if it has the same index."""
+        if run and self._run not in ("", run):
+            self._index = None
+            self._has_trained = False
+            self._is_new = self._path is None and not self._before.tensors
+        self._run = run
+
+    def roll_back(self, rounds: Optional[int]) -> None:
+        """Puts the state into the module, without the last round if only ``rounds`` have committed. The file stays, for a resume."""
+        self._load()
+        if rounds is not None and rounds + 1 == self._index:
+            self._restore(self._before)
+            self._remember()
 
     @contextmanager
     def training(self, plan: Plan) -> Iterator[None]:
@@ -131,12 +147,13 @@ class LocalState:
     def export(self) -> Any:
         """All that :meth:`adopt` needs, or None if the module has nothing local."""
         now = self.snapshot()
-        return (self._index, self._before, now) if now.tensors or now.extra else None
+        return (self._index, self._before, now, self._run) if now.tensors or now.extra else None
 
     def adopt(self, exported: Any) -> None:
         """Continues from the state of the same party's other trainer."""
         self._load()
-        self._index, self._before, now = exported
+        self._index, self._before, now, *run = exported
+        self._run = run[0] if run else ""  # a stored run of an earlier release has none
         self._is_new, self._has_trained, self._replaced = False, True, None
         self._restore(now)
         self._remember()
@@ -191,7 +208,7 @@ class LocalState:
         handle, temporary = tempfile.mkstemp(dir=folder, suffix=".tmp")
         try:
             with os.fdopen(handle, "wb") as file:
-                torch.save({"index": self._index, "before": self._before.tensors, "tensors": self._read().tensors}, file)
+                torch.save({"run": self._run, "index": self._index, "before": self._before.tensors, "tensors": self._read().tensors}, file)
                 file.flush()
                 os.fsync(file.fileno())
             os.replace(temporary, path)
@@ -211,6 +228,7 @@ class LocalState:
             raise ValueError(f"'{path}' does not fit the module at {listed(sorted(dict(different)))}; {advice}")
         self._load()
         self._index, self._before, self._is_new = index, _Snapshot(before, {}), False
+        self._run = saved.get("run", "")
         ModuleState(self._model).assign(tensors.items())
         self._remember()
 

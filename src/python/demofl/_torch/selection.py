@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 import logging
+import warnings
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
-from typing import Collection, Iterator, List, Mapping, Sequence, Set, Union
+from typing import Collection, Dict, Iterator, List, Mapping, Sequence, Set, Union
 
 import torch
 
 from .. import safetensors
 from .._vectors import uncompiled
-from ..trainer import Shape
+from ..errors import RunWarning
+from ..trainer import Job, Parameters, Shape
+from . import fingerprint, originals
 from .modes import frozen_modules
-from .state import ModuleState, is_continuous, listed, paths_of, real_view
+from .state import ModuleState, checksum, is_continuous, listed, paths_of, real_view, spelling
 
 Patterns = Union[str, type, Sequence[Union[str, type]]]
 """Names of tensors or submodules, with shell wildcards, or module classes."""
@@ -42,10 +45,24 @@ class Selection:
         """The tensors of a new start file. A tied weight has its first name."""
         return [name for name in self._candidates() if self._is_trained(name) or self._is_optional_default(name)]
 
-    def save_start(self, path: str) -> None:
-        """Writes the tensors of :meth:`default`, and says which of them are buffers."""
+    def save_start(self, path: str, checks_frozen: bool) -> None:
+        """Writes the tensors of :meth:`default`, says which of them are buffers, and adds the fingerprint of the frozen parameters."""
         names = self.default()
-        safetensors.save(path, self.state.read(names), buffers=[name for name in names if name not in self.state.parameters])
+        values = self._owners_values()
+        frozen = {name: values[name] for name in self.absent(names) if name in self.state.parameters}
+        text = fingerprint.text_of(frozen) if checks_frozen else ""
+        buffers = [name for name in names if name not in self.state.parameters]
+        safetensors.save(path, self.state.read(names), buffers=buffers, metadata={"frozen_fingerprint": text} if text else {})
+
+    def load(self, arrays: Parameters) -> None:
+        """Loads a job's model. Tensors that it leaves out get the owner's values back, if an earlier job has overwritten them."""
+        self.check_job({name: array.shape for name, array in arrays.items()})
+        state = self.state
+        shared = {name: array for name, array in arrays.items() if name not in self.local}
+        # Integer buffers belong to the local state.
+        optional = [
+            name for name in shared if not self._is_trained(name) and (name in state.parameters or is_continuous(state.tensors[name]))]
+        originals.write(state, shared, optional)
 
     def absent(self, names: Collection[str]) -> List[str]:
         """The tensors that are neither local nor among ``names`` under any alias."""
@@ -61,14 +78,28 @@ class Selection:
         needed = {name for name in self.default() if strict and self.state.owner(name) not in self._frozen}
         self._check(shapes, [name for name in self.absent(shapes) if name in needed], "strict=False allows missing tensors")
 
-    def warn_of_omissions(self, names: Collection[str]) -> None:
+    def check_omissions(self, job: Job, names: Collection[str], checks_frozen: bool) -> None:
+        """Raises ValueError if the frozen weights are not those of the job's start file. Logs what else the job leaves out."""
+        sketches = spelling(fingerprint.parse(job.frozen_fingerprint), self.state.model) if checks_frozen else {}
+        different = self._different(sketches, names)
+        if different:
+            text = (
+                f"the frozen weights {listed(different)} differ from those that the start file was written with; load the same base "
+                "model, name them in shared= or local= and write a new start file, or pass check_frozen=False")
+            if "epsilon" not in job.averaging_keys:
+                raise ValueError(text)
+            # The weights may derive from the owner's data, so neither a refusal nor the run's report may tell of them.
+            warnings.warn(f"In run {job.run}, {text}.", RunWarning)
+        self.warn_of_omissions(names, of_frozen=checks_frozen and not sketches)
+
+    def warn_of_omissions(self, names: Collection[str], of_frozen: bool) -> None:
         """Logs what a job with these tensors leaves out."""
         state = self.state
         known = set(state.parameters.values())
         hidden = [name for name, parameter in state.model.named_parameters() if parameter.requires_grad and parameter not in known]
         for message, omitted in {
-            "not averaged, so every party must load the same values (shared= adds finite tensors to a start file): %s":
-                [name for name in self.absent(names) if not name.endswith("num_batches_tracked")],
+            "neither averaged nor compared, so every party must load the same values (shared= adds finite tensors to a start file): %s":
+                [name for name in self.absent(names) if of_frozen and not name.endswith("num_batches_tracked")],
             "not tensors of state_dict(), so they stay local: %s": [name for name in state.objects + hidden if name not in self.local],
             "local, but listed by the job, so this party reports no change in them: %s": [name for name in names if name in self.local],
         }.items():
@@ -78,15 +109,34 @@ class Selection:
     @contextmanager
     def guard_absent(self, names: Collection[str]) -> Iterator[None]:
         """Raises ValueError if the block changes a tensor that is neither averaged nor local: the parties' models would drift apart."""
-        before = {name: _checksum(self.state.tensors[name]) for name in self.absent(names) if is_continuous(self.state.tensors[name])}
+        before = {name: checksum(self.state.tensors[name]) for name in self.absent(names) if is_continuous(self.state.tensors[name])}
         yield
         after = Selection(self.state.model)
-        changed = [name for name in before if _checksum(after.state.tensors[name]) != before[name]]
+        changed = [name for name in before if checksum(after.state.tensors[name]) != before[name]]
         changed += [name for name in after.default() if name not in self.state.tensors]
         if changed:
             raise ValueError(
                 f"training changed {listed(changed)}, which the job does not average; "
                 "name them in local=, or in shared= and write a new start file")
+
+    def _owners_values(self) -> Dict[str, torch.Tensor]:
+        return {**self.state.tensors, **originals.of(self.state)}
+
+    def _different(self, sketches: Mapping[str, fingerprint.Sketch], names: Collection[str]) -> List[str]:
+        """Leaves out short, local and quantised tensors, whatever the start file says."""
+        values = self._owners_values()
+        different = []
+        for name, sketch in sketches.items():
+            if name in names or name in self.local:
+                continue
+            if name not in values:
+                # A local layer may have other tensors at each party.
+                layer = self.state.owner_path(name)
+                if not any(own.startswith(f"{layer}.") for own in self.local):
+                    different.append(name)
+            elif name in self.state.parameters and fingerprint.is_comparable(values[name]) and not sketch.matches(values[name]):
+                different.append(name)
+        return different
 
     def _check(self, shapes: Mapping[str, Shape], missing: List[str], advice: str) -> None:
         unknown = [name for name in shapes if name not in self.state.tensors]
@@ -130,9 +180,3 @@ class Selection:
                 raise ValueError(f"{option}={pattern!r} matches no tensor; the module has {listed(names)}")
             matched.update([alias for name in found for alias in state.aliases.get(name, [name])])
         return matched
-
-
-def _checksum(tensor: torch.Tensor) -> int:
-    """The sum of the bit patterns. It is exact, tolerates NaN, and keeps no copy of a large frozen base."""
-    flat = real_view(tensor).contiguous().reshape(-1)
-    return int(flat.view({1: torch.uint8, 2: torch.int16, 4: torch.int32, 8: torch.int64}[flat.element_size()]).sum())

@@ -53,7 +53,11 @@ class ModuleState:
 
     def owner(self, name: str) -> torch.nn.Module:
         """The innermost submodule that has this entry."""
-        return next(self.modules[path] for path in paths_of(name) if path in self.modules)
+        return self.modules[self.owner_path(name)]
+
+    def owner_path(self, name: str) -> str:
+        """That submodule's name."""
+        return next(path for path in paths_of(name) if path in self.modules)
 
     def shape(self, name: str) -> Shape:
         """The shape in a job. A complex tensor has a last dimension of 2: the real and imaginary parts."""
@@ -128,6 +132,12 @@ def real_view(tensor: torch.Tensor) -> torch.Tensor:
 def is_continuous(tensor: torch.Tensor) -> bool:
     """Whether the dtype is floating point or complex."""
     return tensor.is_floating_point() or tensor.is_complex()
+
+
+def checksum(tensor: torch.Tensor) -> int:
+    """The sum of the bit patterns. It is exact, tolerates NaN, and keeps no copy of a large frozen base."""
+    flat = real_view(tensor).contiguous().reshape(-1)
+    return int(flat.view({1: torch.uint8, 2: torch.int16, 4: torch.int32, 8: torch.int64}[flat.element_size()]).sum())
 
 
 def listed(names: Iterable[str]) -> str:

@@ -1,0 +1,195 @@
+"""Gives each job its own state of a trainer, so that one job does not change the next.
+
+A job begins from the state with which the trainer was offered. It continues an earlier run's state only if it resumes that run, or starts
+from its result. The state is the trainer's ``party_state()``, unless the trainer has ``_job_state()`` and ``_load_job_state(state)``.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import enum
+import weakref
+from dataclasses import dataclass, field
+from typing import Any, Dict, Optional, Set
+
+from ._snapshots import Attributes, copy_of, same
+from ._vectors import sha256_of
+from ._warnings import warn
+from .trainer import Parameters, Plan
+
+KEPT_RUNS = 4
+"""The number of finished or interrupted runs whose state stays in memory."""
+
+
+class Lifetime(enum.Enum):
+    """How long a trainer's state lasts, as its attribute ``_state_lifetime`` says."""
+
+    RUN = enum.auto()
+    MODEL = enum.auto()  # also in a job that starts from the run's result; the default
+    PROCESS = enum.auto()  # like MODEL, but only while the trainer is being served
+    FILE = enum.auto()  # in every job, because the owner has named a file
+
+
+@dataclass
+class _Run:
+    name: str
+    start: str
+    result: str = ""
+    """The hash of the model that the state belongs to; empty if unknown."""
+    models: Set[str] = field(default_factory=set)
+    indexes: Dict[str, int] = field(default_factory=dict)
+    """Each party's last training round. Empty until the trainer has worked in this run."""
+    state: Any = None
+
+
+_by_trainer: Dict[int, JobStates] = {}
+
+
+class JobStates:
+    """One trainer's states. The methods take the trainer, because a reference to it would keep it alive. Call them in its turn."""
+
+    def __init__(self) -> None:
+        self._runs: Dict[str, _Run] = {}  # the most recently used is last
+        self._current: Optional[_Run] = None
+        self._offered: Any = None
+        self._released: Any = None
+        self._has_offered = self._is_released = self._has_local_tensors = False
+        self._is_set_by_owner = True
+
+    @staticmethod
+    def of(trainer: Any) -> JobStates:
+        """The same object for as long as the trainer lives, so that it also spans calls of ``demofl.run``."""
+        states = _by_trainer.get(id(trainer))
+        if states is None:
+            states = JobStates()
+            with contextlib.suppress(TypeError):  # no weak reference to it is possible
+                if _lifetime(trainer) is not Lifetime.PROCESS:
+                    weakref.finalize(trainer, _by_trainer.pop, id(trainer), None)
+                    _by_trainer[id(trainer)] = states
+        return states
+
+    def is_in(self, run: str) -> bool:
+        return self._current is not None and self._current.name == run
+
+    def begin(self, trainer: Any, run: str, start: str) -> None:
+        """Loads the state for a run whose start model has the hash ``start``. Does nothing when a node only joins again."""
+        if self.is_in(run):
+            return
+        self.offer(trainer)
+        self._leave(trainer)
+        if not self._is_set_by_owner:
+            _load(trainer, self._state_for(trainer, run, start))
+        self._is_set_by_owner = False
+        self._current = self._runs.pop(run, None) or _Run(run, start)
+        self._current.state = None
+        for old in list(self._runs.values())[:-KEPT_RUNS]:
+            old.state = None
+
+    def remember_offered(self, trainer: Any) -> None:
+        """Copies the state unless that is done. This follows the first ``describe``, in which a trainer may create its state."""
+        if not self._has_offered:
+            self._offered = _state_of(trainer)
+            self._has_offered = True
+            self._has_local_tensors = self._offered is not None and bool(getattr(trainer, "local_tensors", dict)())
+
+    def expect_file(self, trainer: Any) -> None:
+        """The trainer is about to read a resumed run's state from its folder, which then stands."""
+        self.remember_offered(trainer)
+        self._is_set_by_owner = True
+
+    def end_if_restarted(self, plan: Plan) -> None:
+        """Ends the run if its rounds count from 1 again. An older node names no run, and institutions give equal jobs the same one."""
+        if self._current is not None and _trains(plan) and plan.index == 1 < self._current.indexes.get(plan.party, 0):
+            self._current = None
+
+    def note_round(self, parameters: Parameters, plan: Plan) -> None:
+        run = self._current
+        if run is None:
+            return
+        model = sha256_of(parameters) if self._has_local_tensors else ""
+        run.models.add(model)
+        run.result = model if plan.stage == "evaluation" else ""
+        run.indexes[plan.party] = plan.index if _trains(plan) else run.indexes.get(plan.party, 0)
+
+    def note_commit(self, run: str, model: str) -> None:
+        """Notes the hash of a run's last committed model."""
+        known = self._current if self.is_in(run) else self._runs.get(run)
+        if known is not None and model:
+            known.result = model
+
+    def release(self, trainer: Any, result: str) -> None:
+        """Hands the trainer back to its owner. ``result`` is the hash of the run's last committed model, or empty if unknown."""
+        if self._current is None or not self._has_offered or _lifetime(trainer) is Lifetime.PROCESS:
+            return
+        run = self._current
+        run.result = result or run.result
+        self._leave(trainer)
+        self._released = run.state if run.indexes else _state_of(trainer)
+        self._is_released = True
+        if isinstance(self._offered, Attributes) and not hasattr(trainer, "_job_state"):
+            self._offered.forget_unchanged(trainer)
+
+    def offer(self, trainer: Any) -> None:
+        """Takes the trainer from its owner. If the owner has changed its state since the last run, jobs begin from the new one."""
+        if self._is_released and not same(self._released, _state_of(trainer)):
+            self._offered = None
+            self._has_offered = False
+            self._is_set_by_owner = True
+        self._is_released = False
+
+    def _leave(self, trainer: Any) -> None:
+        run = self._current
+        if run is not None and run.indexes:
+            run.state = _state_of(trainer)
+            self._runs[run.name] = run
+        self._current = None
+
+    def _state_for(self, trainer: Any, name: str, start: str) -> Any:
+        if name in self._runs and self._runs[name].state is not None:
+            return self._runs[name].state
+        if _lifetime(trainer) is Lifetime.RUN:
+            return self._offered
+        # A run that has committed nothing has its start as its result.
+        others = [run for run in self._runs.values() if run.start != start]
+        for run in reversed(others):
+            if start and run.result == start and run.state is not None:
+                self._runs[run.name] = self._runs.pop(run.name)
+                return run.state
+        may_continue = any(start in run.models or start == run.result for run in others)
+        is_unknown = not start or any(not run.result for run in others[-1:])
+        if self._has_local_tensors and self._runs and (may_continue or is_unknown):
+            warn(
+                "The local tensors start from their initial values, because the trainer has none that are known to belong to the job's "
+                "start model. Start from the last job's final model, or name a file in local_path= to continue them in every job.")
+        return self._offered
+
+
+def _trains(plan: Plan) -> bool:
+    return plan.stage in ("training", "gradients")
+
+
+def _lifetime(trainer: Any) -> Lifetime:
+    return getattr(trainer, "_state_lifetime", Lifetime.MODEL)
+
+
+def _state_of(trainer: Any) -> Any:
+    """A copy, or None if there is nothing to put back."""
+    if hasattr(trainer, "_job_state"):
+        return trainer._job_state()
+    if _lifetime(trainer) is Lifetime.FILE or not (hasattr(trainer, "party_state") and hasattr(trainer, "load_party_state")):
+        return None
+    state = trainer.party_state()
+    if state is None and not trainer.party_state.__module__.startswith("demofl."):
+        return Attributes(trainer)  # it may have a state later, and load_party_state need not take None
+    return copy_of(state)
+
+
+def _load(trainer: Any, state: Any) -> None:
+    if state is None:
+        return
+    if hasattr(trainer, "_load_job_state"):
+        trainer._load_job_state(state)
+    elif isinstance(state, Attributes):
+        state.restore(trainer)
+    else:
+        trainer.load_party_state(copy_of(state))
