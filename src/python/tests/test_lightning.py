@@ -206,11 +206,11 @@ def test_the_loss_scale_continues_within_a_job(is_remade):
     assert scales == [2 ** 40, 2 ** 38, 2 ** 38, 2 ** 36, 2 ** 40]
 
 
-def warnings_of(configure_optimizers, keys=(), options={}, **values):
-    trainer = LightningTrainer(module(nn.Linear(3, 2), configure_optimizers=configure_optimizers), PAIRS, **options)
+def warnings_of(configure_optimizers, keys=(), options={}, rows=PAIRS, **values):
+    trainer = LightningTrainer(module(nn.Linear(3, 2), configure_optimizers=configure_optimizers), rows, **options)
     start, issued = start_of(trainer), JobWarnings()
     with sent_to(issued.add):
-        trainer.describe(demofl.Job("a", "external", {}, keys=keys))
+        issued.begin(demofl.Job("a", "external", {}, keys=keys))
         for index in (1, 2, 3):
             trainer.train(start, plan(round=index, **values))
     return [text.partition(",")[0] for text in issued.texts]
@@ -235,3 +235,39 @@ def test_a_scheduler_that_restarts_warns_unless_that_is_meant():
     assert warnings_of(restarting) == ["The LightningModule's learning rate scheduler restarts in each round"]
     assert warnings_of(restarting, options={"restart_schedulers": True}) == []
     assert warnings_of(lambda self: restarting(self, 0.1 if self.trainer.plan.index < 3 else 0.01)) == []
+
+
+def test_batches_that_differ_from_the_jobs_or_never_change_warn():
+    fixed, options = Classifier.configure_optimizers, {"steps": 2}
+
+    assert warnings_of(fixed, ("epochs", "batch"), options, data.DataLoader(PAIRS, 4)) == [
+        "The job sets epochs", "The job sets batch", "With steps="]
+    assert warnings_of(fixed, (), options, data.DataLoader(PAIRS, 4, shuffle=True)) == []
+    assert warnings_of(fixed, (), options, data.DataLoader(PAIRS, 6)) == []
+
+
+@pytest.mark.parametrize("report", [
+    lambda self, loss: loss, lambda self, loss: self.log("val_loss", loss), lambda self, loss: self.log_dict({"val_loss": loss.item()})])
+def test_a_validation_loss_with_class_weights_does_not_depend_on_the_batch_size(report):
+    loss = nn.CrossEntropyLoss(torch.tensor([1.0, 9.0]))
+    model = module(nn.Linear(3, 2), validation_step=lambda self, batch: report(self, loss(self(batch[0]), batch[1])))
+    trainer = LightningTrainer(model, PAIRS, holdout=PAIRS)
+
+    for size in (1, 5):
+        assert trainer.evaluate(start_of(trainer), plan(batch_size=size)).loss_sum == pytest.approx(12 * loss(model(X), Y).item())
+    model.on_validation_epoch_end = lambda: model.log("val_loss", 7.0)
+    assert trainer.evaluate(start_of(trainer), plan(batch_size=5)).loss_sum == 12 * 7
+
+
+def test_a_plateau_of_a_validation_metric_is_refused_and_one_of_training_is_not():
+    def trainer_of(monitor):
+        def configure_optimizers(self):
+            optimizer = Classifier.configure_optimizers(self)
+            return {"optimizer": optimizer, "lr_scheduler": torch.optim.lr_scheduler.ReduceLROnPlateau(optimizer), "monitor": monitor}
+
+        model = module(nn.Linear(3, 2), configure_optimizers=configure_optimizers, on_train_epoch_end=lambda self: self.log("own", 1.0))
+        return LightningTrainer(model, PAIRS, holdout=PAIRS)
+
+    assert train(trainer_of("own")).sample_count == 12
+    with pytest.raises(ValueError, match="ReduceLROnPlateau monitors 'val_acc'.*patience"):
+        train(trainer_of("val_acc"))

@@ -7,16 +7,19 @@ import contextlib
 import importlib
 import logging
 import threading
-from typing import Any, Callable, Deque, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
+from typing import Any, Callable, Deque, Dict, Iterable, Iterator, List, Mapping, Optional, Sequence, Tuple
 
 import torch
 
 from .._figures import figures_of
+from .._ignored_keys import TrackedPlan
 from ..trainer import Evaluation, Job, Plan
+from .batch_checks import CheckedBatches
 from .data import Batch, Epoch, Source, shuffler_of, trains_batch_norm
-from .lightning_settings import OptimizerSettings, TrackedPlan
+from .lightning_settings import OptimizerSettings, require_monitored_metrics
 from .loss_scale import LossScale, gradient_scale
 from .steps import Proximal, Steps
+from .weighted_loss import WeightedLoss
 
 _QUIET = {"logger": False, "enable_checkpointing": False, "enable_progress_bar": False, "enable_model_summary": False}
 
@@ -32,7 +35,6 @@ class LightningLoop:
         self._model, self._metrics, self._options = model, metrics, dict(options)
         self._restart_schedulers = restart_schedulers
         self._run = ""
-        self._job_keys: Tuple[str, ...] = ()
         self.loss_scale = LossScale()
         devices = options.get("devices", 1)
         count = devices if isinstance(devices, int) else len(_listed(devices))  # "auto" and -1 depend on the machine that trains
@@ -44,17 +46,17 @@ class LightningLoop:
         return importlib.import_module(self._package)
 
     def begin(self, job: Job) -> None:
-        """Takes the job's keys. Another run starts with a new loss scale."""
+        """Another run starts with a new loss scale."""
         if job.run != self._run:
             self.loss_scale = LossScale()
         self._run = job.run
-        self._job_keys = job.keys or ()
 
     def train(self, data: Source, shared: Iterable[torch.Tensor], plan: Plan, steps: Steps) -> Tuple[Evaluation, int]:
         """The loss of the last epoch, or of all ``steps``, and the sample count."""
         order, proximal = shuffler_of(plan), Proximal(shared, plan.proximal)
         length = data.batch_count(plan.batch_size, trains_batch_norm(self._model))
-        feed = _feed(lambda: data.batches(plan.batch_size, order), length, plan)
+        batches = CheckedBatches(data, plan, steps.count)
+        feed = _feed(lambda: batches.epoch(order), length, plan)
         losses = _Losses()
         settings = OptimizerSettings(plan)
 
@@ -75,22 +77,38 @@ class LightningLoop:
         validates = type(self._model).validation_step is not self.package.LightningModule.validation_step
         self._model.zero_grad(set_to_none=True)
         with self._trainer(plan, hooks, limit_val_batches=0, gradient_clip_val=steps.max_grad_norm, **limits) as trainer:
-            with self.loss_scale.continued(trainer.scaler, plan.index):
-                trainer.fit(self._model, feed, [] if validates else None)
-        settings.warn_of_ignored(self._job_keys, trainer.plan.fields_read)
+            try:
+                with self.loss_scale.continued(trainer.scaler, plan.index):
+                    trainer.fit(self._model, feed, [] if validates else None)
+            except self.package.utilities.exceptions.MisconfigurationException:
+                require_monitored_metrics(trainer)
+                raise
+        batches.finish()
+        settings.warn_of_ignored(trainer.plan.fields_read)
         if not self._restart_schedulers:
             settings.warn_of_restart(trainer.plan.fields_read)
         return figures_of(losses.examples, {"loss": losses.mean}), data.sample_count(feed.examples)
 
     def evaluate(self, data: Source, plan: Plan) -> Evaluation:
-        """The values that ``validation_step`` logs, as Lightning reduces them over an epoch."""
+        """The values that ``validation_step`` logs, as Lightning reduces them over an epoch. Class weights count over all batches."""
         size = max(plan.batch_size, 1)
         feed, losses = _feed(lambda: data.batches(size), data.batch_count(size, False), plan), _Losses()
-        hooks = {"on_validation_batch_end": lambda _, __, output, *___: losses.add(_loss_of(output), feed.sizes.popleft())}
-        with self._trainer(plan, hooks) as trainer:
+        weighted = WeightedLoss()
+        in_batch: Dict[str, Any] = {}
+
+        def after_batch(trainer: Any, module: Any, output: Any, *_: Any) -> None:
+            examples = feed.sizes.popleft()
+            losses.add(_loss_of(output), examples)
+            weighted.add(in_batch.get("val_loss", in_batch.get("loss", _loss_of(output))), examples)
+            in_batch.clear()
+
+        hooks = {"on_validation_batch_end": after_batch}
+        with self._trainer(plan, hooks) as trainer, weighted.within(self._model), _recording_losses(self._model, in_batch):
             trainer.validate(self._model, feed, verbose=False)
             logged = dict(trainer.callback_metrics)
-        loss = _first(logged, "val_loss", "loss")
+        loss = weighted.mean()
+        if loss is None or in_batch:  # a loss that is logged after the last batch is the module's own total
+            loss = _first(logged, "val_loss", "loss")
         means = {name: _first(logged, name, f"val_{name}") for name in self._metrics}
         means["loss"] = losses.mean if loss is None else loss
         for name, value in means.items():
@@ -108,7 +126,7 @@ class LightningLoop:
             _require_one_device(trainer.num_devices * trainer.num_nodes)
             # Under Slurm, Lightning would load any hpc_ckpt_*.ckpt in its folder over the global model. No option prevents that.
             trainer._checkpoint_connector._user_managed = True
-            trainer.plan = TrackedPlan(plan)
+            trainer.plan = TrackedPlan.of(plan)
             try:
                 yield trainer
             finally:
@@ -193,6 +211,24 @@ def _loss_of(output: Any) -> Optional[float]:
 
 def _first(logged: Mapping[str, Any], *names: str) -> Optional[float]:
     return next((float(logged[name]) for name in names if name in logged), None)
+
+
+@contextlib.contextmanager
+def _recording_losses(model: Any, losses: Dict[str, Any]) -> Iterator[None]:
+    """Records each logged loss, of which Lightning keeps only a running mean. One that the module reduces in its own way is None."""
+    log = model.log
+
+    def record(name: str, value: Any, *arguments: Any, **options: Any) -> None:
+        log(name, value, *arguments, **options)
+        if name in ("val_loss", "loss"):
+            is_mean = isinstance(value, (torch.Tensor, float)) and options.get("reduce_fx", "mean") in ("mean", torch.mean)
+            losses[name] = float(value) if is_mean else None
+
+    model.log = record
+    try:
+        yield
+    finally:
+        del model.log
 
 
 @contextlib.contextmanager
