@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Rounds;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
@@ -47,7 +48,10 @@ public sealed class CoordinatedRun : IDisposable
         ulong entropy = BitConverter.ToUInt64(System.Security.Cryptography.RandomNumberGenerator.GetBytes(sizeof(ulong)));
         var oneAtATime = new OneAtATime(observers);
         Vectors = new VectorIntake(vectorMemoryBytes, Path.Combine(durable.Folder, RunFiles.Spill));
-        _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>());
+        _work = new RoundWork(job, durable, Vectors, Traffic, progress, oneAtATime, loggers.CreateLogger<RoundWork>())
+        {
+            Checks = new TrainingChecks(job, job.About, oneAtATime, node => Sessions.Find(node)?.Credentials.Name ?? $"{node}"),
+        };
         Loop = new CoordinatorLoop(
             new CoordinatorMachine(job.Rules, coordinator, entropy),
             job,

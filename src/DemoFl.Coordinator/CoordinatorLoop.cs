@@ -258,6 +258,11 @@ public sealed class CoordinatorLoop(
                     Report(new CoordinatorEvent.Warning(row.Describe()) { IsSummary = true });
                 }
 
+                if (!m.Succeeded)
+                {
+                    work.Interrupted();
+                }
+
                 _outcome = (m.Succeeded, m.Reason);
                 watcher.Ends(m.Succeeded, m.Reason);
                 break;

@@ -145,6 +145,11 @@ public sealed class ExactEncoding(int parties, IReadOnlyList<Range> tensors)
     /// <param name="lanes">The sum of the parties' counters.</param>
     public long Overflows(RingVector lanes) => lanes.SignedAt(OverflowLane(lanes));
 
+    /// <summary>The sum of all parties' magnitudes of all tensors. It is 0 only if no party has changed any value.</summary>
+    /// <exception cref="InvalidDataException">The counters are not a sum of magnitudes.</exception>
+    internal double TotalMagnitude(RingVector lanes) =>
+        Enumerable.Range(0, tensors.Count).Sum(t => Magnitude.ReadSum(lanes, MagnitudeLane(lanes, t), parties));
+
     /// <summary>Adds the weighted mean of the parties' updates to a model.</summary>
     /// <param name="sum">The sum of the parties' vectors, none of which overflowed.</param>
     /// <param name="lanes">The sum of the parties' counters.</param>

@@ -21,6 +21,9 @@ internal sealed record JobDescription
     /// <summary>The hash of the start model, if it came from a file.</summary>
     public Hash256? StartHash { get; init; }
 
+    /// <summary>The keys that ask for SGD, if the job uses it where L-BFGS would give the pooled fit; otherwise empty.</summary>
+    public IReadOnlyList<string> SgdKeys { get; init; } = [];
+
     /// <summary>Sentences about the job's settings, which the coordinator reports as the run begins.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 }

@@ -78,7 +78,8 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
         new TrainingState(progress.Model!.Blob, progress.CommittedRounds, progress.Clip, progress.Moments, progress.JudgedFor(job))
         {
             Beside = progress.LastCommit?.Beside.Memory ?? default,
-            History = TrainingRecords.FromWire(progress.LastCommit?.History) ?? EarlierRuns.HistoryOf(progress, job),
+            History = EarlierRuns.WithDirection(TrainingRecords.FromWire(progress.LastCommit?.History), job)
+                ?? EarlierRuns.HistoryOf(progress, job),
         };
 
     public override RoundCommit CommitOf(Round round, int parties, SubjectStep step)

@@ -178,6 +178,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 Job = job,
                 Succeeded = succeeded,
                 Reason = reason,
+                Notices = succeeded ? [.. Known().Notices.Except([$"{Checks.TrainingChecks.TrialStep}."])] : Known().Notices,
                 Checkpoint = models.NewestCheckpoint,
                 Best = models.Best.Path,
                 BestRound = models.Best.Round?.Value,

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
@@ -37,6 +38,16 @@ public sealed class RoundWork(
 
     /// <summary>Completes with what makes it impossible to go on; cancelled where another coordinates by now.</summary>
     public Task<Exception> Fatal => _fatal.Task;
+
+    /// <summary>The checks that warn the analyst, or null for none.</summary>
+    internal TrainingChecks? Checks { get; init; }
+
+    /// <summary>Takes the end of a run that was stopped or has failed.</summary>
+    internal void Interrupted() => Enqueue(() =>
+    {
+        Checks?.OnInterrupted(_state);
+        return ValueTask.CompletedTask;
+    });
 
     /// <summary>Ends the run because of a write that failed elsewhere.</summary>
     internal void Fail(IOException failure) => _fatal.TrySetResult(failure);
@@ -127,7 +138,9 @@ public sealed class RoundWork(
     private async Task<CoordinatorInput> CommitAsync(CoordinatorEffect.CommitRound effect, IReadOnlyList<ReceivedVector> sums)
     {
         var (order, parties) = (effect.Spec, effect.Intersection.Count);
-        var step = _subject.Take(_state, order, _closing!.Plus(sums).Over(parties));
+        var (before, sum) = (_state, _closing!.Plus(sums).Over(parties));
+        Checks?.OnSum(order, sum);
+        var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);
         var (best, received) = (Task.CompletedTask, Model);
         if (commit.Received is var (round, quality))
@@ -149,7 +162,9 @@ public sealed class RoundWork(
 
         (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
         Progress = _subject.ProgressOf(step.State);
-        return new CoordinatorInput.CommitDone(order.Round, model.Hash, step.Totals, _subject.Next(step.State)) { Notice = step.Notice };
+        var next = _subject.Next(step.State);
+        Checks?.OnCommit(order, effect.Intersection, before, step, next);
+        return new CoordinatorInput.CommitDone(order.Round, model.Hash, step.Totals, next) { Notice = step.Notice };
     }
 
     /// <summary>Work that is answered by an input, also when what came in is of no use.</summary>
@@ -165,6 +180,11 @@ public sealed class RoundWork(
         catch (RescaleException e)
         {
             answer = new CoordinatorInput.Rescaled(round, e.Limits);
+        }
+        catch (UnusableSumException e) when (e.Told is { } told)
+        {
+            Checks?.Warn(e.Message.TrimEnd('.'));
+            answer = new CoordinatorInput.CommitFailed(round, told);
         }
         catch (Exception e) when (e is UnusableSumException or InvalidDataException)
         {

@@ -13,6 +13,7 @@ public sealed class BestModel
     private readonly string _path;
     private readonly RunId _run;
     private Judgement _judged = new(double.NaN, double.NaN);
+    private bool _isMinimised;
 
     /// <summary>None yet.</summary>
     public BestModel(string folder, RunId run) => (_path, _run) = (System.IO.Path.Combine(folder, RunFiles.Best), run);
@@ -55,6 +56,12 @@ public sealed class BestModel
     /// <summary>Keeps the model when it is better than all before it. What nobody judged is not kept.</summary>
     public void Consider(Round round, Job job, ModelSnapshot model, Judgement judged)
     {
+        if (!_isMinimised && EarlierRuns.MinimisesByName(job))
+        {
+            _judged = _judged with { Score = -_judged.Score };
+            _isMinimised = true;
+        }
+
         if (!judged.IsBetterThan(_judged))
         {
             return;
@@ -67,6 +74,11 @@ public sealed class BestModel
         if (judged.Score is { } score)
         {
             metadata["score"] = Text(score);
+        }
+
+        if (_isMinimised)
+        {
+            metadata["minimised"] = "true";
         }
 
         if (judged.IsValidation)
@@ -94,6 +106,7 @@ public sealed class BestModel
             throw new InvalidDataException($"{_path} lacks its round and evaluation metrics. Move it away to continue without it.");
         }
 
+        _isMinimised = metadata.ContainsKey("minimised");
         (Round, _judged) = (new Round(round), new Judgement(loss, EarlierRuns.AccuracyOf(accuracy))
         {
             Score = TryRead(metadata, "score", out double score) ? score : null, IsValidation = metadata.ContainsKey("validation"),

@@ -27,6 +27,7 @@ internal sealed partial class ModelBuffers
             .Where(t => variances.Contains(t.Name) || (listed?.Contains(t.Name) ?? UsualBuffer().IsMatch(t.Name)))
             .ToArray();
         Names = [.. buffers.Select(t => t.Name)];
+        Doubtful = listed is null ? [.. layout.Tensors.Select(t => t.Name).Except(Names).Where(name => Statistic().IsMatch(name))] : [];
         Ranges = [.. buffers.Select(t => t.Range)];
         Variances = [.. buffers.Where(t => variances.Contains(t.Name) || IsVariance(t.Name, t.Range)).Select(t => t.Range)];
         Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey or FingerprintKey).ToDictionary();
@@ -37,6 +38,9 @@ internal sealed partial class ModelBuffers
     }
 
     public IReadOnlyList<string> Names { get; }
+
+    /// <summary>The other tensors whose names suggest running statistics; empty if the metadata lists the buffers.</summary>
+    public IReadOnlyList<string> Doubtful { get; }
 
     public IReadOnlyList<Range> Ranges { get; }
 
@@ -81,6 +85,14 @@ internal sealed partial class ModelBuffers
     /// <summary>The word var or variance at the end, unless it is of a logarithm.</summary>
     [GeneratedRegex(@"(^|[._/])(?<!(^|[._/])(log|ln)_[^./]*)var(iance)?(:0)?$")]
     private static partial Regex UsualVariance();
+
+    /// <summary>A word for a running statistic in the last part of a name, or a moment of a normalisation layer.</summary>
+    [GeneratedRegex(
+        @"(^|[._/])(running|moving|(run|ema|avg|pop)_|(ema|counts?|counter|tracked)(?![a-z]))[^./]*$"
+            + @"|(bn|norm|stats|scaler).*[._/](mean|mu|var|variance|std|sigma)(:0)?$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Statistic();
 
     [JsonSerializable(typeof(HashSet<string>))]
     private sealed partial class NamesJson : JsonSerializerContext;

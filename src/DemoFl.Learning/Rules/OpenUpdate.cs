@@ -17,6 +17,9 @@ public sealed record OpenUpdate(ImmutableArray<long> Vector, Lanes Lanes)
     /// <summary>The maximum magnitude in fixed point, which represents 65,536.</summary>
     private const long MaxMagnitude = 1L << 48;
 
+    /// <summary>The cap on a value's change.</summary>
+    internal const double MaxChange = MaxMagnitude * Unit;
+
     /// <summary>Decodes an answer; null if it has a non-finite value or impossible counters.</summary>
     internal static OpenUpdate? Read(IOpenAnswer answer, RoundSpec round)
     {

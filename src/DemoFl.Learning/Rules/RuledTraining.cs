@@ -19,32 +19,43 @@ public sealed class RuledTraining(IRoundSubject training, IUpdateRule rule) : IR
     public NextStep Next(SubjectState state) => training.Next(state);
 
     /// <inheritdoc/>
-    public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum) =>
-        training.Take(
-            state,
-            order,
-            order is RoundSpec round ? sum with { Answers = [StepOf((TrainingState)state, round, sum.Answers)] } : sum
-        );
+    public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
+    {
+        if (order is not RoundSpec round)
+        {
+            return training.Take(state, order, sum);
+        }
+
+        OpenUpdate?[] updates = [.. sum.Answers.Select(answer => OpenUpdate.Read(answer, round))];
+        int[] valid = [.. Enumerable.Range(0, updates.Length).Where(i => updates[i] is not null)];
+        if (valid.Length == 0)
+        {
+            throw new UnusableSumException("no party sent a valid update");
+        }
+
+        var outcome = rule.Of([.. valid.Select(i => updates[i]!.Vector)], (TrainingState)state, round);
+        int[] included = [.. valid.Where((_, position) => !outcome.LeftOut.Contains(position))];
+        var aggregate = new AggregatedStep(outcome, [.. included.Select(i => updates[i]!.Lanes)], round.Encoding.MaxSampleCount);
+        var step = training.Take(state, order, sum with { Answers = [aggregate] });
+        return step with { Excluded = [.. valid.Except(included).Where(i => IsUnlike(updates[i]!, outcome))] };
+    }
+
+    /// <summary>Whether an update's distance from the aggregate exceeds the aggregate's L2 norm.</summary>
+    private static bool IsUnlike(OpenUpdate update, RuleOutcome outcome)
+    {
+        double excess = 0;
+        for (int i = 0; i < outcome.Sum.Length; i++)
+        {
+            // |u - a|^2 - |a|^2
+            excess += update.Vector[i] * (update.Vector[i] - (2.0 * outcome.Sum[i] / outcome.Count));
+        }
+
+        return excess > 0;
+    }
 
     /// <inheritdoc/>
     public TaskProgress? ProgressOf(SubjectState state) => training.ProgressOf(state);
 
     /// <inheritdoc/>
     public SubjectReport Show(SubjectState state) => training.Show(state);
-
-    private AggregatedStep StepOf(TrainingState state, RoundSpec round, IReadOnlyList<IOpenAnswer> answers)
-    {
-        OpenUpdate[] updates = [.. answers.Select(answer => OpenUpdate.Read(answer, round)).OfType<OpenUpdate>()];
-        if (updates.Length == 0)
-        {
-            throw new UnusableSumException("no party sent a valid update");
-        }
-
-        var outcome = rule.Of([.. updates.Select(update => update.Vector)], state, round);
-        return new AggregatedStep(
-            outcome,
-            [.. updates.Where((_, i) => !outcome.LeftOut.Contains(i)).Select(update => update.Lanes)],
-            round.Encoding.MaxSampleCount
-        );
-    }
 }

@@ -7,7 +7,7 @@ namespace DemoFl.Learning;
 public interface IStrategy
 {
     /// <summary>
-    /// Updates W_t to W_{t+1} in place. An exception aborts the round, and all parties receive its message as the reason.
+    /// Updates W_t to W_{t+1} in place. An exception aborts the round, and its message becomes a warning of the run.
     /// </summary>
     /// <param name="round">The round's aggregate. Receives the state to persist and the next selection weights.</param>
     /// <param name="model">W_t, d values.</param>

@@ -8,6 +8,9 @@ public sealed class StrategyRound
     /// <summary>Maximum size of <see cref="Memory"/> in bytes.</summary>
     public const int MaxMemory = 64 * 1024;
 
+    /// <summary>The reason that nodes get for a strategy's error, whose own text may contain data.</summary>
+    internal const string Failed = "the strategy failed; the run's warnings have its error";
+
     /// <summary>The round number.</summary>
     public required Round Round { get; init; }
 

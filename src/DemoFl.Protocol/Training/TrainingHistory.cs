@@ -43,6 +43,9 @@ public sealed record TrainingHistory(bool IsExact)
     /// <summary>The round that produced the model to which <see cref="Measured"/> belongs.</summary>
     public Round MeasuredRound { get; init; }
 
+    /// <summary>Whether the scores are of a metric that is minimised because of its name.</summary>
+    public bool MinimisesByName { get; init; }
+
     /// <summary>The best metrics so far, for early stopping.</summary>
     public Judgement? Best { get; init; }
 
@@ -57,6 +60,7 @@ public sealed record TrainingHistory(bool IsExact)
         new(committedRounds == 0 && rules.Options is { IsExact: true })
         {
             IsLbfgs = committedRounds == 0 && rules.Options is { IsLbfgs: true },
+            MinimisesByName = rules.Options is { Minimises: true, IsDirectionInferred: true },
         };
 
     /// <summary>The training rounds planned for this run, whose solver may not be the one that the job gives a new run.</summary>

@@ -40,6 +40,9 @@ public sealed record TrainingOptions(int Tensors)
     /// <summary>Whether lower values of a named <see cref="BestBy"/> are better.</summary>
     public bool Minimises { get; init; }
 
+    /// <summary>Whether <see cref="Minimises"/> follows from the metric's name, because the job does not state the direction.</summary>
+    public bool IsDirectionInferred { get; init; }
+
     /// <summary>Whether models are ranked by a metric that only trainers compute.</summary>
     public bool RanksByNamedMetric => BestBy is not (null or "loss");
 

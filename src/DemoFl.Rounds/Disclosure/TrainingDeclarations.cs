@@ -7,8 +7,8 @@ internal static class TrainingDeclarations
     {
         Title = "Training by federated averaging",
         Server =
-            "each round's summed update, example count, metrics, the number of parties with validation data, and rounded per-tensor "
-            + "magnitudes and overflows, or the numbers of clipped values and capped examples",
+            "each round's summed update, example count, metrics, the numbers of parties with validation data and with each metric, and "
+            + "rounded per-tensor magnitudes and overflows, or the numbers of clipped values and capped examples",
         Result = "the model",
         Caveat =
             "Updates have no disclosure control: a weight that only one row affects, as for a rare category or an outlier, "

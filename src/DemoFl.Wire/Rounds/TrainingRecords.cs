@@ -28,6 +28,7 @@ public static class TrainingRecords
                 Measured = value.Measured is { } measured ? Records.ToWire(measured) : null,
                 MeasuredRound = value.MeasuredRound.Value,
                 Best = value.Best is { } best ? Records.ToWire(best) : null,
+                MinimisesByName = value.MinimisesByName,
                 BestIndex = (uint)value.BestIndex,
                 RoundsSinceBest = (uint)value.RoundsSinceBest,
             };
@@ -53,6 +54,7 @@ public static class TrainingRecords
                 Measured = value.Measured is { } measured ? Records.FromWire(measured) : null,
                 MeasuredRound = Field.Round(value.MeasuredRound, "history.measured_round"),
                 Best = value.Best is { } best ? Records.FromWire(best) : null,
+                MinimisesByName = value.MinimisesByName,
                 BestIndex = Field.Int(value.BestIndex, "history.best_index", int.MaxValue),
                 RoundsSinceBest = Field.Int(value.RoundsSinceBest, "history.rounds_since_best", int.MaxValue),
             };

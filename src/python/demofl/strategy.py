@@ -52,5 +52,5 @@ class Strategy(Protocol):
     def step(self, model: Parameters, mean: Parameters, round: Round) -> Mapping[str, np.ndarray]:
         """The next model, from the current one and the mean of the parties' updates, weighted by their examples.
 
-        Both may be modified. An exception aborts the round, and its message is sent to every node.
+        Both may be modified. An exception aborts the round, and its message becomes a warning of the run.
         """

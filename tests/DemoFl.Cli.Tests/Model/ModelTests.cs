@@ -52,6 +52,20 @@ public sealed class ModelTests : FolderTests
     }
 
     [Theory]
+    [InlineData("preparation.center", true)]
+    [InlineData("scaling.magnitude", true)]
+    [InlineData("fc1.bias", false)]
+    public async Task Export_ModelWithScaling_PrintsTheFormula(string tensor, bool isScaled)
+    {
+        Safetensors.Write(Folder["a.safetensors"], new ParameterLayout([new TensorShape(tensor, [2])]), new float[2]);
+
+        var (text, _) = await ModelCommand.Create().RunAsync("export", Folder["a.safetensors"], "--out", Folder["a.npz"]);
+
+        Assert.Equal(isScaled, text.Contains("expect scaled inputs", StringComparison.Ordinal));
+        Assert.Equal(isScaled, text.Contains($"w['{tensor}']", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("b.bin", "--format")]
     [InlineData("b.npz", "--metadata", "--metadata", "a=b")]
     [InlineData("b.safetensors", "KEY=VALUE", "--metadata", "a")]

@@ -16,13 +16,12 @@ internal sealed class TableOwners : IDisposable
     /// <summary>Called once the server listens, before the owners join.</summary>
     public Func<Federation, Task> Started { get; set; } = _ => Task.CompletedTask;
 
+    public string ReportPath => _folder["run", RunReport.FileName];
+
     /// <summary>Trains a linear model, resuming the run of any earlier call.</summary>
     public async Task<RunReport> RunAsync(params string[] settings)
     {
-        string[] usual = [$"schema={_folder["schema.json"]}", "model=linear", "parties=3", "election-window=0ms", "heartbeat=30s"];
-        var job = JobFactory.Make(JobFile.Read(null, [.. usual, .. settings]));
-        string run = _folder["run"];
-        await using var federation = await Federation.StartAsync(job, s => s with { Folder = run, Resume = Directory.Exists(run) });
+        await using var federation = await StartAsync(settings);
         await Started(federation);
         federation.JoinAll(
             Enumerable
@@ -34,7 +33,15 @@ internal sealed class TableOwners : IDisposable
                 ))
         );
         await federation.CompleteAsync();
-        return RunReport.Read(Path.Combine(run, RunReport.FileName))!;
+        return RunReport.Read(ReportPath)!;
+    }
+
+    /// <summary>Resumes the run, and stops it before any owner has joined.</summary>
+    public async Task StartAndStopAsync()
+    {
+        await using var federation = await StartAsync([]);
+        federation.Server.Stop();
+        await federation.Server.Completion;
     }
 
     /// <summary>Removes the last rows of the first owner.</summary>
@@ -44,5 +51,13 @@ internal sealed class TableOwners : IDisposable
     {
         _turns.Dispose();
         _folder.Dispose();
+    }
+
+    private Task<Federation> StartAsync(string[] settings)
+    {
+        string[] usual = [$"schema={_folder["schema.json"]}", "model=linear", "parties=3", "election-window=0ms", "heartbeat=30s"];
+        var job = JobFactory.Make(JobFile.Read(null, [.. usual, .. settings]));
+        string run = _folder["run"];
+        return Federation.StartAsync(job, s => s with { Folder = run, Resume = Directory.Exists(run) });
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Trees;
 
 namespace DemoFl.Cli.Commands.Job;
@@ -48,7 +49,20 @@ internal static class JobDownload
                 }),
             ]),
         };
+        TablePredictions.Warn(parsed, parsed.GetValue(Json) ? [] : WarningsIn(folder));
         Facts.Write(parsed, Json, facts, output => output.WriteLine($"Job {number} is downloaded to {folder}."));
         return ExitCode.Success;
+    }
+
+    private static IEnumerable<string> WarningsIn(string folder)
+    {
+        try
+        {
+            return RunReport.Read(Path.Combine(folder, RunReport.FileName))?.Warnings ?? [];
+        }
+        catch (InvalidDataException)
+        {
+            return [$"The job's {RunReport.FileName} is damaged, so its warnings are unknown. See `demofl job logs`."];
+        }
     }
 }

@@ -57,8 +57,14 @@ internal static class ModelExport
 
             var (bytes, parameters) = (new FileInfo(path).Length, checkpoint.Layout.Length);
             var facts = new JsonObject { ["file"] = path, ["format"] = kind, ["bytes"] = bytes, ["parameters"] = parameters };
-            Facts.Write(parsed, json, facts, output => output.WriteLine(
-                $"{path}: {parameters:N0} parameters as {kind}, {bytes:N0} bytes."));
+            string[] steps = [.. ScalingSteps.Of(checkpoint)];
+            facts["scaling"] = new JsonArray([.. steps.Select(step => (JsonNode)step)]);
+            Facts.Write(parsed, json, facts, output =>
+            {
+                output.WriteLine($"{path}: {parameters:N0} parameters as {kind}, {bytes:N0} bytes.");
+                if (steps.Length > 0) output.WriteLine("The weights expect scaled inputs. With the file's tensors w:");
+                Array.ForEach(steps, step => output.WriteLine($"  {step}"));
+            });
         });
         return command;
     }

@@ -41,13 +41,13 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
             await SendAsync(call.RequestStream, new StepRequest { Header = HeaderOf(round) }, model, round.Mean);
             await ReceiveAsync(call.ResponseStream, round, model);
         }
+        catch (RpcException e) when (e.StatusCode == StatusCode.DeadlineExceeded)
+        {
+            throw new UnusableSumException($"the strategy at {address} did not answer for {deadline.TotalSeconds:0} s");
+        }
         catch (RpcException e)
         {
-            throw new UnusableSumException(
-                e.StatusCode == StatusCode.DeadlineExceeded
-                    ? $"the strategy at {address} did not answer for {deadline.TotalSeconds:0} s"
-                    : $"the strategy at {address} failed: {Quoted(e.Status.Detail)}"
-            );
+            throw new UnusableSumException($"the strategy at {address} failed: {Quoted(e.Status.Detail)}") { Told = StrategyRound.Failed };
         }
     }
 
@@ -150,6 +150,6 @@ internal sealed class ExternalStrategy(TrainerAddress address, string model, Par
 
     private static ByteString IdOf(NodeId node) => ByteString.CopyFrom(node.Value.ToArray());
 
-    /// <summary>Truncates to one short line, because the text is sent to every node.</summary>
+    /// <summary>Truncates to one short line.</summary>
     private static string Quoted(string text) => string.Concat(text.Take(200).Select(c => char.IsControl(c) ? ' ' : c)).TrimEnd('.', ' ');
 }

@@ -38,7 +38,10 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
 
         var limits = WeightedMean.NextLimits(spec, sum, state.Parameters, layout);
         ReadOnlyMemory<byte> beside = default;
-        var (next, moments, totals) = Strategy is null ? Step(state, spec, sum) : StepOf(Strategy, state, spec, sum, out beside);
+        string? warning = null;
+        var (next, moments, totals) = Strategy is null
+            ? Step(state, spec, sum)
+            : StepOf(Strategy, state, spec, sum, out beside, out warning);
         var clip = spec.Details is { IsExact: true }
             ? state.Clip
             : state.Clip.Next(totals.Clipped, sum.Parties, spec.Length, new ClipBounds(spec.Encoding.MinClip, spec.Encoding.MaxClip));
@@ -48,7 +51,7 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             Beside = beside,
             History = history with { Limits = limits },
         };
-        return new SubjectStep(after, totals) { Clipping = ClippingReport.Of(spec, sum, totals, layout) };
+        return new SubjectStep(after, totals) { Clipping = ClippingReport.Of(spec, sum, totals, layout), Warning = warning };
     }
 
     public SubjectReport Show(TrainingState state) => _selection.Show(state);
@@ -76,7 +79,8 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
         TrainingState state,
         RoundSpec spec,
         RoundSum sum,
-        out ReadOnlyMemory<byte> beside
+        out ReadOnlyMemory<byte> beside,
+        out string? warning
     )
     {
         var mean = Blob.Allocate(spec.Length);
@@ -101,11 +105,12 @@ internal sealed class FederatedAveraging(CoordinatorRules rules, Model? model, D
             }
             catch (Exception e) when (e is not (UnusableSumException or OutOfMemoryException))
             {
-                throw new UnusableSumException($"the strategy failed: {e.Message}");
+                throw new UnusableSumException($"the strategy failed: {e.Message}") { Told = StrategyRound.Failed };
             }
 
             kept.CopyTo(parameters);
         });
+        warning = StrategyBuffers.Warning(layout, state.Parameters, mean.Span, next.Values.Span);
         beside = StrategyMemory.Of(round).ToBytes();
         return (next, state.Moments, totals);
     }

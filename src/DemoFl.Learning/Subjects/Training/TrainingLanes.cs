@@ -99,6 +99,18 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
         }
     }
 
+    /// <summary>Marks the job's metrics that a party does not report, in a calibration round, where their counters are free.</summary>
+    public void WriteMissingMetrics(TrainingResult result)
+    {
+        foreach (var (index, name) in spec.Details!.Metrics.Index())
+        {
+            Words[SumLane(index)] = result.Metrics.Any(m => m.Name == name) ? 0 : 1;
+        }
+    }
+
+    /// <summary>The number of parties of a calibration round that do not report a metric. Earlier nodes are not counted.</summary>
+    public long PartiesWithout(int metric) => Words[SumLane(metric)];
+
     /// <summary>Reads the totals.</summary>
     /// <exception cref="UnusableSumException">No parties can have produced them.</exception>
     public RoundTotals Totals()

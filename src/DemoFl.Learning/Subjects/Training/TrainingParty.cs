@@ -82,6 +82,7 @@ public sealed class TrainingParty(
         var lanes = new RingVector(RingWidth.Bits64, spec.LaneCount);
         var encoding = new ExactEncoding(spec.Participants.Length, update.Tensors);
         encoding.WriteMagnitudes(update.Before.Span, update.After, update.Result.SampleCount, lanes);
+        new TrainingLanes(spec, lanes).WriteMissingMetrics(update.Result);
         return new LanesAnswer(lanes);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Learning;
 using DemoFl.Protocol;
 using static DemoFl.Jobs.JobSetting;
 
@@ -9,7 +10,8 @@ internal static class EvaluationKeys
 {
     private const string None = "none",
         Accuracy = "accuracy",
-        Lowest = "min:";
+        Lowest = "min:",
+        Highest = "max:";
     private const string Name = "[A-Za-z][A-Za-z0-9_.-]{0,31}";
 
     public static readonly JobSetting<bool> Evaluate = Flag(
@@ -49,10 +51,10 @@ internal static class EvaluationKeys
     public static readonly JobSetting<string> BestBy = Patterned<string>(
         "best-by",
         Accuracy,
-        "accuracy, loss, NAME, min:NAME",
-        $"^({Lowest})?{Name}$",
-        "the metric that selects best.safetensors and drives patience; a named metric is maximised, with min: minimised; the loss"
-            + " decides ties, and wherever there is no accuracy",
+        "accuracy, loss, NAME, min:NAME, max:NAME",
+        $"^({Lowest}|{Highest})?{Name}$",
+        "the metric that selects best.safetensors and drives patience; without min: or max:, an error such as mae is minimised and"
+            + " any other name maximised; the loss decides ties, and wherever there is no accuracy",
         text => text is Accuracy or "loss" || MetricSum.IsValidName(MetricOf(text)) ? (text, text) : null
     );
     public static readonly JobSetting<double> StopAccuracy = Number(
@@ -118,10 +120,14 @@ internal static class EvaluationKeys
             PartiesEvaluate = v.Rule.IsMean && (v.Metrics.Count > 0 || (!serverEvaluates && (!v.HasSchema || v.Patience > 0))),
             Patience = v.Patience,
             BestBy = v.BestBy == Accuracy ? null : MetricOf(v.BestBy),
-            Minimises = v.BestBy.StartsWith(Lowest, StringComparison.Ordinal),
+            Minimises = v.BestBy.StartsWith(Lowest, StringComparison.Ordinal) || IsErrorName(v.BestBy),
+            IsDirectionInferred = MetricSum.IsValidName(v.BestBy),
         };
 
-    private static string MetricOf(string bestBy) => bestBy.StartsWith(Lowest, StringComparison.Ordinal) ? bestBy[Lowest.Length..] : bestBy;
+    private static bool IsErrorName(string bestBy) =>
+        MetricSum.IsValidName(bestBy) && MetricNames.DirectionOf(bestBy) == MetricDirection.Lower;
+
+    private static string MetricOf(string bestBy) => bestBy.Split(':') is ["min" or "max", var name] ? name : bestBy;
 
     private static (string[] Value, string Canonical)? ParseNames(string text)
     {

@@ -51,7 +51,10 @@ internal static class SolverKey
                     IsLbfgs = v.IsLbfgs,
                     SgdRounds = v.IsLbfgs && v.FirstChanged("rounds") is null ? SgdRounds : null,
                 }
-            ),
+            ) with
+            {
+                Description = job.Description with { SgdKeys = Applies(v) && !v.IsLbfgs ? [Key, .. TrainingTask.KeysExcept(Allowed)] : [] },
+            },
     };
 
     private static string? Objection(JobValues v) =>

@@ -1,0 +1,55 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Coordinator.Checks;
+
+/// <summary>Detects a <c>best-by</c> metric of an unknown name that is maximised, although it behaves like an error.</summary>
+internal sealed class DirectionCheck(TrainingOptions? options)
+{
+    /// <summary>The changes of the metric that are awaited, unless the run ends earlier.</summary>
+    private const int Changes = 5;
+
+    private Judgement? _first;
+    private Judgement _previous;
+    private int _changes;
+    private int _likeAnError;
+
+    public string? Check(CheckedRound round)
+    {
+        if (options is not { IsDirectionInferred: true, BestBy: { } name } || MetricNames.DirectionOf(name) != MetricDirection.Unknown)
+        {
+            return null;
+        }
+
+        if (round.After.History?.Measured is { Score: not (null or double.NaN) } measured)
+        {
+            Observe(measured);
+        }
+
+        // Checked before the final evaluation too, which would restart the series of a trainer that reports training figures.
+        bool hasFallen = _first is { } first && _previous.Score < first.Score && !(_previous.Loss > first.Loss);
+        return hasFallen && 2 * _likeAnError > _changes && (_changes >= Changes || round.IsLast)
+            ? $"best-by maximises '{name}', but it falls as training proceeds, so the best model may be the worst one. "
+                + $"Set best-by to min:{name} if lower is better, or else to max:{name}"
+            : null;
+    }
+
+    private void Observe(Judgement measured)
+    {
+        if (_first is null || (measured.IsValidation && !_previous.IsValidation))
+        {
+            _first = measured;
+            _previous = measured;
+            _changes = 0;
+            _likeAnError = 0;
+        }
+        else if (measured.IsValidation == _previous.IsValidation && measured.Score != _previous.Score)
+        {
+            // Without a loss, training is taken to improve the model.
+            bool hasLossRisen = measured.Loss > _previous.Loss;
+            bool hasMetricRisen = measured.Score > _previous.Score;
+            _likeAnError += hasLossRisen == hasMetricRisen ? 1 : 0;
+            _changes++;
+            _previous = measured;
+        }
+    }
+}
