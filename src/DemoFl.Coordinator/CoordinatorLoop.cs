@@ -96,6 +96,9 @@ public sealed class CoordinatorLoop(
     /// <summary>The final frame, sent to nodes that join after the run finished or was suspended; null until then.</summary>
     public ServerFrame? LastWord { get; private set; }
 
+    /// <summary>The node's reason with which the outcome of a failed run ends, or null.</summary>
+    internal string? LastRefusal { get; private set; }
+
     /// <summary>Reports an event to the observers, including events from outside the state machine.</summary>
     public void Report(CoordinatorEvent happened)
     {
@@ -253,7 +256,7 @@ public sealed class CoordinatorLoop(
                 break;
             case CoordinatorEffect.Finish m:
                 // A refusal that ends the run is told once, as its reason.
-                foreach (var row in _dropped.Rows.Where(row => m.Succeeded || !row.IsToldBy(m.Reason)))
+                foreach (var row in _dropped.Rows.Where(row => !row.IsToldBy(m)))
                 {
                     Report(new CoordinatorEvent.Warning(row.Describe()) { IsSummary = true });
                 }
@@ -263,6 +266,7 @@ public sealed class CoordinatorLoop(
                     work.Interrupted();
                 }
 
+                LastRefusal = m.QuotedRefusals.LastOrDefault();
                 _outcome = (m.Succeeded, m.Reason);
                 watcher.Ends(m.Succeeded, m.Reason);
                 break;

@@ -55,7 +55,7 @@ public static class JobFactory
             {
                 Rounds = rounds,
                 MaxConsecutiveAborts = attempts,
-                IsFinalRefusal = values.Task.EndsAtRefusal ? Coordinator.RunBackoff.IsRefusal : null,
+                IsFinalRefusal = values.Task.EndsAtRefusal ? Protocol.ReasonCallbacks.FinalByCause : null,
                 Training = rules.Training with { Model = title },
             }
         );

@@ -276,7 +276,7 @@ internal sealed class NodeLoop : IDisposable
                 if (m.Message is NodeMessage.Declined declined)
                 {
                     _rounds.CancelPrefetch();
-                    await _outage.NoteAsync(declined.Reason, cancellation);
+                    await _outage.NoteAsync(new Decline(declined.Cause, declined.Reason), cancellation);
                 }
 
                 await _session.TellAsync(m.Message);

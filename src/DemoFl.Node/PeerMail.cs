@@ -171,7 +171,7 @@ internal sealed class PeerMail(string name, ServerSession session, NodeChannels 
 
         if (peerMessage is PeerMessage.Acknowledgement && _books.Refusal(content.Acknowledgement) is { } refusal)
         {
-            return new NodeInput.UpdateFailed(context.Round, refusal);
+            return refusal.ToInput(context.Round);
         }
 
         if (peerMessage is PeerMessage.Confirm)

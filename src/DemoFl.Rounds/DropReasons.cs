@@ -1,8 +1,10 @@
+using DemoFl.Protocol;
+
 namespace DemoFl.Learning;
 
 /// <summary>
 /// The fixed reasons that a node gives the server when it fails in a round. None holds a value, a tensor's name or an exception's text.
-/// The server recognises them by their text, so a released one must not change.
+/// Servers of release 4 know no causes and recognise these texts, so they must not change.
 /// </summary>
 internal static class DropReasons
 {
@@ -27,5 +29,19 @@ internal static class DropReasons
     /// <summary>Replaces every reason that depends on the data, in a job with differential privacy.</summary>
     public const string Withheld = "it failed, and with differential privacy the server is not told why";
 
-    public static bool IsDiskFault(string reason) => reason.EndsWith(Unrecorded, StringComparison.Ordinal);
+    /// <summary>A cause with its fixed reason.</summary>
+    public static Decline Of(DeclineCause cause)
+    {
+        string reason = cause switch
+        {
+            DeclineCause.NotFinite => NotFinite,
+            DeclineCause.NoExamples => NoExamples,
+            DeclineCause.TooSlow => TooSlow,
+            DeclineCause.TrainerUnreachable => Unreachable,
+            DeclineCause.TrainerFailed => TrainerFailed,
+            DeclineCause.Unrecorded => Unrecorded,
+            _ => throw new ArgumentOutOfRangeException(nameof(cause)),
+        };
+        return new Decline(cause, reason);
+    }
 }

@@ -12,8 +12,6 @@ namespace DemoFl.Analytics.Plans;
 /// </summary>
 internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
 {
-    private const string Harmless = "No single row was found to stand out.";
-
     private readonly StudyPlan _plan = offer.Plan;
 
     /// <summary>The request for the table as it is now. If the owner has approved a similar plan, it has only what is new.</summary>
@@ -54,7 +52,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     private OwnerRequest? WithNewDisclosures(OwnerRequest known, TableVersion version)
     {
         string[] added = [.. Disclosures(offer, version, skipsAnswered: true).Except(known.Disclosures ?? [])];
-        var lines = known.Details.Where(line => line.Trim() != Harmless).Concat(Section("New, after other answers:", added));
+        var lines = StoredPlanDetails.WithoutHarmless(known).Concat(Section("New, after other answers:", added));
         return added is []
             ? null
             : known with
@@ -95,7 +93,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
             .. Section("The schema reads your columns like this:", Readings(_plan, version)),
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
-            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty(Harmless)),
+            .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty(StoredPlanDetails.Harmless)),
         ];
 
     private string[] Changes(TableVersion version, OwnerRequest earlier)

@@ -20,7 +20,7 @@ internal sealed class DroppedParties
         switch (happened)
         {
             case CoordinatorEvent.Refused refused when _names.TryGetValue(refused.Node, out string? name):
-                return refused with { IsRepeat = Find(name, DroppedRow.OfRefusal(refused.Reason).Reason) is not null };
+                return refused with { IsRepeat = Find(name, DroppedRow.Wording(refused.Reason)) is not null };
             case CoordinatorEvent.Dropped dropped:
                 var row = DroppedRow.Of(dropped);
                 bool isRepeat = Find(row.Name, row.Reason) is not null;
@@ -40,7 +40,10 @@ internal sealed class DroppedParties
             if (Find(row.Name, row.Reason) is not { } entry)
             {
                 var entries = _parties[row.Name] = _parties.GetValueOrDefault(row.Name) ?? [];
-                entry = entries.Count < ReasonsPerParty ? new(row.Cause, row.Reason, []) : new(DroppedRow.Refused, OtherReasons, []);
+                entry =
+                    entries.Count < ReasonsPerParty
+                        ? new(row.Cause, row.Reason, [])
+                        : new(DroppedRow.Refused, OtherReasons, [], TakesAnyReason: true);
                 entries.Add(entry);
             }
 
@@ -59,7 +62,7 @@ internal sealed class DroppedParties
     }
 
     private Entry? Find(string name, string reason) =>
-        _parties.GetValueOrDefault(name)?.Find(entry => entry.Reason == reason || entry.Reason == OtherReasons);
+        _parties.GetValueOrDefault(name)?.Find(entry => entry.Reason == reason || entry.TakesAnyReason);
 
-    private sealed record Entry(string Cause, string Reason, SortedSet<ulong> Rounds);
+    private sealed record Entry(string Cause, string Reason, SortedSet<ulong> Rounds, bool TakesAnyReason = false);
 }

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using DemoFl.Coordinator.Compatibility;
 using DemoFl.Learning;
 
 namespace DemoFl.Coordinator.Reports;
@@ -24,7 +23,7 @@ internal sealed record DroppedRow(
     {
         var (cause, reason) = dropped.Cause switch
         {
-            OutCause.Declined => OfRefusal(dropped.Reason),
+            OutCause.Declined => (NameOf(dropped.DeclineCause), Wording(dropped.Reason)),
             OutCause.Late => ("tooSlow", DropReasons.TooSlow),
             OutCause.Unkeyed => ("tooSlow", "its keys with the leaders were not ready; if it stays connected, raise key-deadline"),
             OutCause.Unheld => ("disconnected", "its update arrived, but its masks did not reach every leader"),
@@ -33,25 +32,12 @@ internal sealed record DroppedRow(
         return new DroppedRow(dropped.Name, cause, reason, [dropped.Round.Value]);
     }
 
-    /// <summary>The category and the wording of a reason that a party gave.</summary>
-    public static (string Cause, string Reason) OfRefusal(string given)
-    {
-        string reason = Release3Reasons.Translate(given);
-        string cause = reason switch
-        {
-            DropReasons.NoExamples => "noExamples",
-            DropReasons.TooSlow => "tooSlow",
-            DropReasons.TrainerFailed or DropReasons.Unreachable or DropReasons.Withheld => "failed",
-            _ when reason.Contains(" is not finite", StringComparison.Ordinal) => "notFinite",
-            _ when reason.Contains(" failed", StringComparison.Ordinal) => "failed",
-            _ => Refused,
-        };
-        return (cause, reason);
-    }
+    /// <summary>A party's reason as reports word it, which is the same in every round.</summary>
+    public static string Wording(string given) => EarlierReasons.Read(given).Reason;
 
-    /// <summary>Whether this is a single refusal that a run's reason for failing repeats.</summary>
-    public bool IsToldBy(string reason) =>
-        (Cause, Rounds.Count) is (Refused, 1) && reason.Contains(Reason.TrimEnd('.'), StringComparison.Ordinal);
+    /// <summary>Whether this is a single refusal that a run's outcome quotes.</summary>
+    public bool IsToldBy(CoordinatorEffect.Finish outcome) =>
+        (Cause, Rounds.Count) is (Refused, 1) && outcome.QuotedRefusals.Contains(Reason);
 
     /// <summary>A sentence such as "north was dropped from rounds 1 to 3, 7: its trainer failed", without a full stop.</summary>
     public string Describe()
@@ -65,4 +51,14 @@ internal sealed record DroppedRow(
         string more = ranges.Skip(RangesShown).Sum(r => r.Count()) is > 0 and var count ? $" and {count} more" : "";
         return $"{Name} was dropped from round{(Rounds.Count == 1 ? "" : "s")} {shown}{more}: {Reason.TrimEnd('.')}";
     }
+
+    private static string NameOf(DeclineCause cause) =>
+        cause switch
+        {
+            DeclineCause.Refused or DeclineCause.NoKeys => Refused,
+            DeclineCause.NoExamples => "noExamples",
+            DeclineCause.TooSlow => "tooSlow",
+            DeclineCause.NotFinite => "notFinite",
+            _ => "failed",
+        };
 }

@@ -41,7 +41,7 @@ internal static class MachineFailure
                 return "Choose a writable path.";
             }
 
-            if (cause is FileNotFoundException or DirectoryNotFoundException && cause.Message.StartsWith("Could not find", StringComparison.Ordinal))
+            if (RuntimeErrors.IsMissingPath(cause))
             {
                 return "Check the path.";
             }

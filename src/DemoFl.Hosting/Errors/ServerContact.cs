@@ -74,7 +74,7 @@ internal static class ServerContact
             // A certificate out of its time is not mended at this end.
             string complaint = connection.CertificateComplaint ?? tls.Message;
             int code = connection.IsOutOfTime ? ExitCode.NotNow : ExitCode.Refused;
-            return complaint.TrimEnd('.').Contains(". ", StringComparison.Ordinal)
+            return connection.CertificateComplaint is not null
                 ? new CliException($"No trusted TLS connection to {server}: {complaint}", code, failure)
                 : new CliException(
                     $"No trusted TLS connection to {server}: {complaint} Pass its certificate authority (CA) with --tls-ca, and use a host name from the certificate.",

@@ -13,7 +13,12 @@ internal static class RunHost
 {
     /// <summary>Runs until the job is done or somebody stops it.</summary>
     public static Task<int> RunAsync(
-        ReadyServer ready, JobValues values, bool isRepeatable = false, bool waitsForAll = false, string[]? givenKeys = null)
+        ReadyServer ready,
+        JobValues values,
+        bool isRepeatable = false,
+        bool waitsForAll = false,
+        string[]? givenKeys = null
+    )
     {
         RequireSameJob(ready.Settings, values);
         IRunObserver observer = ready.Events is { } events ? events : new RunLines(Console.Out, ready.Names);
@@ -63,18 +68,16 @@ internal static class RunHost
 
     private static async Task<Server> StartAsync(ServerSettings settings, Func<Relay.Job> make, IRunObserver observer, LogLevel level)
     {
+        Relay.Job? job = null;
         try
         {
-            var job = make();
+            job = make();
             Datasets.ReturnMemory();
             return await Server.StartAsync(settings, job, observer, ConsoleLog.At(level));
         }
-        catch (Exception e)
-            when (settings.Resume
-                && e is InvalidDataException or FileNotFoundException
-                && e.Message.Contains(settings.Folder, StringComparison.Ordinal)
-            )
+        catch (Exception e) when (settings.Resume && job is not null && e is InvalidDataException or FileNotFoundException)
         {
+            // The job's files have been read, so the error is in those of the run.
             throw new CliException(
                 $"The run in {settings.Folder} cannot resume: {Refusals.Line(e).TrimEnd('.')}. Restore a backup by `demofl backup restore`, or start another run.",
                 ExitCode.Usage,

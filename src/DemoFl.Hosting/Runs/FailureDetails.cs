@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DemoFl.Node;
+using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -52,7 +53,7 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
     {
         if (
             LineFormatter.EntryOf(line) is (Relay.Log.ServiceFailedId, var detail)
-            && line.Contains(" fail: ", StringComparison.Ordinal)
+            && LineFormatter.HasLevel(line, LogLevel.Error)
             && Interlocked.Increment(ref _serverFailures) == 1
         )
         {

@@ -119,7 +119,7 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
         int exitCode = await process.Completion;
         string why = process.Errors.Length > 0 ? process.Errors : $"exit code {exitCode}";
         _failure.TrySetResult(
-            why.Contains("demofl._party", StringComparison.Ordinal) && why.Contains("No module named", StringComparison.Ordinal)
+            RuntimeErrors.IsMissingModule(why, "demofl._party")
                 ? NoPython(interpreter)
                 : FailureOf(process.Name, why, ready.IsCompleted ? ExitCode.Failed : ExitCode.Usage)
         );

@@ -15,7 +15,6 @@ public sealed class SettingsFile(string kind, string command, IEnumerable<string
     private const int MaxFileBytes = 1024 * 1024;
 
     /// <summary>Prefix of YamlDotNet's error message.</summary>
-    private const string DuplicateKey = "Duplicate key";
 
     internal KnownKeys Keys { get; } = new(keys);
 
@@ -106,8 +105,8 @@ public sealed class SettingsFile(string kind, string command, IEnumerable<string
         }
         catch (YamlException e)
         {
-            string what = e.Message.StartsWith(DuplicateKey, StringComparison.Ordinal)
-                ? $"'{e.Message[DuplicateKey.Length..].Trim()}' is given twice. Leave one out."
+            string what = YamlErrors.DuplicateKeyOf(e) is { } key
+                ? $"'{key}' is given twice. Leave one out."
                 : $"not YAML: {e.Message.TrimEnd('.')}. A {kind} is a list of 'key: value' lines.";
             throw new SettingsException([new SettingError(new SettingPlace(source, (int)e.Start.Line), what)], e);
         }

@@ -17,25 +17,6 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
 {
     private const int Attempts = 3;
 
-    /// <summary>JSON-RPC's codes for a malformed call or an unknown method, and Ethereum's for an unsupported one.</summary>
-    private static readonly string[] PermanentCodes = ["-32700", "-32600", "-32601", "-32602", "-32004", "-32006"];
-
-    /// <summary>Permanent errors that clients report under a general code.</summary>
-    private static readonly string[] PermanentTexts =
-    [
-        "not supported",
-        "invalid sender",
-        "invalid chain id",
-        "intrinsic gas too low",
-        "exceeds block gas limit",
-        "exceeds the configured cap",
-        "oversized data",
-        "unauthorized",
-        "invalid api key",
-    ];
-
-    private static readonly string[] BusyTexts = ["busy", "overloaded", "rate limit", "limit exceeded", "too many requests"];
-
     private static readonly TimeSpan Backoff = TimeSpan.FromMilliseconds(100);
     private static readonly JsonSerializerSettings Settings = new() { NullValueHandling = NullValueHandling.Ignore };
 
@@ -54,7 +35,7 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
             {
                 var response = await PostAsync(JsonConvert.SerializeObject(request, Settings));
                 return response["error"] is { } error
-                    ? throw ExceptionOf(request.Method, error)
+                    ? throw EthereumErrors.ExceptionOf(Redacted(address), request.Method, error)
                     : new RpcResponseMessage(request.Id, JToken.Parse(response["result"]?.ToJsonString() ?? "null"));
             }
             catch (HttpRequestException e) when (attempt < Attempts && IsPassing(e))
@@ -101,29 +82,4 @@ internal sealed class RpcTransport(HttpClient web, Uri address, CancellationToke
         e.StatusCode >= HttpStatusCode.TooManyRequests || e.InnerException is IOException;
 
     private HttpRequestException NoNode() => new($"The service at {Redacted(address)} is not an Ethereum node.");
-
-    /// <summary>Classifies by text, because clients use the code -32000 for reverts and transient errors alike.</summary>
-    private Exception ExceptionOf(string method, JsonNode error)
-    {
-        string message = $"{(error as JsonObject)?["message"] ?? error}";
-        string data = $"{(error as JsonObject)?["data"]}";
-        bool Says(string words) => $"{message} {data}".Contains(words, StringComparison.OrdinalIgnoreCase);
-        string hex = data.Split("0x")[^1];
-        string? reason =
-            hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit) ? ContractRefusalException.ReasonIn(Convert.FromHexString(hex)) : null;
-        bool isPermanent = PermanentCodes.Contains($"{(error as JsonObject)?["code"]}") || PermanentTexts.Any(Says);
-        return Says("nonce") ? Failure(HttpStatusCode.Conflict, $"The nonce was rejected: {message}")
-            : reason is not null || Says("revert") ? new ContractRefusalException(reason ?? message)
-            : Says("insufficient funds") || Says("OutOfFunds") || Says("exceeds allowance")
-                ? new ContractRefusalException("The account has too little Ether for the transaction and its fee.")
-            : BusyTexts.Any(Says) ? Failure(HttpStatusCode.ServiceUnavailable, $"{Redacted(address)} is busy: {message}")
-            : isPermanent
-                ? Failure(
-                    HttpStatusCode.BadRequest,
-                    $"{Redacted(address)} rejects {method}: {message}. Check the node's settings, or use another node."
-                )
-            : Failure(HttpStatusCode.ServiceUnavailable, $"{Redacted(address)} failed at {method}: {message}");
-
-        static HttpRequestException Failure(HttpStatusCode status, string text) => new(text, inner: null, status);
-    }
 }

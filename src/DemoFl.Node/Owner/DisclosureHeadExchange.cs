@@ -43,15 +43,16 @@ internal sealed class DisclosureHeadExchange(OtherBooks others, RoundTasks round
     /// Party side: checks the disclosure log against the head that a leader saw. Returns why the answer must be withheld, or null.
     /// </summary>
     /// <exception cref="WireFormatException">It is malformed.</exception>
-    public string? Refusal(V1.Acknowledgement acknowledgement)
+    public Decline? Refusal(V1.Acknowledgement acknowledgement)
     {
         try
         {
-            return acknowledgement.Book is null ? null : rounds.RefusalAfter(FromWire(acknowledgement.Book));
+            string? reason = acknowledgement.Book is null ? null : rounds.RefusalAfter(FromWire(acknowledgement.Book));
+            return reason is null ? null : new Decline(DeclineCause.Refused, reason);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            return DropReasons.Unrecorded;
+            return DropReasons.Of(DeclineCause.Unrecorded);
         }
     }
 

@@ -29,7 +29,7 @@ internal sealed class EffectRecord(OwnerRecord record, string name, ILogger logg
         {
             Log.RoundNotRecorded(logger, name, round, e.Message);
             effects.RemoveAll(effect => sent.Any(s => ReferenceEquals(s.Effect, effect)));
-            next(new NodeInput.UpdateFailed(round, DropReasons.Unrecorded));
+            next(DropReasons.Of(DeclineCause.Unrecorded).ToInput(round));
         }
     }
 

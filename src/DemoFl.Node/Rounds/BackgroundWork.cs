@@ -15,7 +15,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
     /// <param name="round">Its closing cancels the work, and waits for it.</param>
     /// <param name="failed">What the machine is told when it fails: the round, and a reason that may leave this node.</param>
     /// <param name="work">The work; what it returns, if anything, is what the machine is told.</param>
-    public Task Start(string what, OpenRound round, Func<Round, string, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work)
+    public Task Start(string what, OpenRound round, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work)
     {
         var running = RunAsync(what, round.Spec, failed, work, round.Closed);
         round.Add(running);
@@ -23,7 +23,7 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
     }
 
     private async Task RunAsync(
-        string what, RoundOrder order, Func<Round, string, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work, CancellationToken cancellation)
+        string what, RoundOrder order, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task<NodeInput?>> work, CancellationToken cancellation)
     {
         try
         {
@@ -49,20 +49,20 @@ internal sealed class BackgroundWork(string name, Func<NodeInput, ValueTask> pos
     }
 
     /// <summary>
-    /// The reason that the server gets. An exception may quote the owner's data, so only its category leaves the node. With differential
-    /// privacy, a category that depends on the data stays here too.
+    /// The cause and reason that the server gets. An exception may quote the owner's data, so only its category leaves the node. With
+    /// differential privacy, a category that depends on the data stays here too.
     /// </summary>
-    private static string Outward(string what, Exception e, bool isPrivate) => e switch
+    internal static Decline Outward(string what, Exception e, bool isPrivate) => e switch
     {
-        NoAnswerException => e.Message,
-        RpcException rpc => $"{what} failed: {rpc.Status.Detail}",
-        RecordException => $"{what} failed: {DropReasons.Unrecorded}",
-        WireFormatException => $"{what} failed: {e.Message}",
-        TrainerException { Told: DropReasons.TooSlow or DropReasons.Unreachable } trainer => trainer.Told,
-        _ when Datasets.ReasonOf(e, isPrivate) is { } reason => reason,
-        _ when isPrivate => DropReasons.Withheld,
-        TrainerException trainer => trainer.Told,
-        NonFiniteUpdateException or TrainingDivergedException => DropReasons.NotFinite,
-        _ => $"{what} {DropReasons.Unexpected}",
+        NoAnswerException refusal => new(refusal.Cause, e.Message),
+        RpcException rpc => new(DeclineCause.Failed, $"{what} failed: {rpc.Status.Detail}"),
+        RecordException => new(DeclineCause.Unrecorded, $"{what} failed: {DropReasons.Unrecorded}"),
+        WireFormatException => new(DeclineCause.Failed, $"{what} failed: {e.Message}"),
+        TrainerException { Told: DeclineCause.TooSlow or DeclineCause.TrainerUnreachable } trainer => DropReasons.Of(trainer.Told),
+        _ when Datasets.ReasonOf(e, isPrivate) is { } reason => new(DeclineCause.Refused, reason),
+        _ when isPrivate => new(DeclineCause.Failed, DropReasons.Withheld),
+        TrainerException trainer => DropReasons.Of(trainer.Told),
+        NonFiniteUpdateException or TrainingDivergedException => DropReasons.Of(DeclineCause.NotFinite),
+        _ => new(DeclineCause.Failed, $"{what} {DropReasons.Unexpected}"),
     };
 }

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Trainers;
@@ -14,30 +13,30 @@ internal sealed class OutageWatch(NodeOptions options, ServerSession session, Ti
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Its result is the reason of an outage that has outlasted the connection, or null.</summary>
-    public Task<string?> Watching { get; private set; } = Task.FromResult<string?>(null);
+    /// <summary>Its result is an outage that has outlasted the connection, or null.</summary>
+    public Task<Decline?> Watching { get; private set; } = Task.FromResult<Decline?>(null);
 
-    /// <summary>Begins to watch, if the reason for which the party declines is an outage that it can check.</summary>
-    public async Task NoteAsync(string? reason, CancellationToken ended)
+    /// <summary>Begins to watch, if the cause for which the party declines is an outage that it can check.</summary>
+    public async Task NoteAsync(Decline? decline, CancellationToken ended)
     {
-        if (session.TakesAvailability && Watching.IsCompleted && reason is not null && CheckOf(reason) is { } hasEnded)
+        if (session.TakesAvailability && Watching.IsCompleted && decline is not null && CheckOf(decline.Cause) is { } hasEnded)
         {
-            await session.TellAsync(new NodeMessage.Availability(reason));
-            Watching = Task.Run(() => WatchAsync(reason, hasEnded, ended), CancellationToken.None);
+            await session.TellAsync(new NodeMessage.Availability(decline.Reason) { Cause = decline.Cause });
+            Watching = Task.Run(() => WatchAsync(decline, hasEnded, ended), CancellationToken.None);
         }
     }
 
-    private Func<CancellationToken, Task<bool>>? CheckOf(string reason)
+    private Func<CancellationToken, Task<bool>>? CheckOf(DeclineCause cause)
     {
-        if (reason == DropReasons.Unreachable && options.Trainer is ExternalTrainer trainer)
+        if (cause == DeclineCause.TrainerUnreachable && options.Trainer is ExternalTrainer trainer)
         {
             return async ended => await trainer.UnreadyAsync(ended) is null;
         }
 
-        return DropReasons.IsDiskFault(reason) ? _ => Task.FromResult(DisclosureGate.Of(options).CanRecord()) : null;
+        return cause == DeclineCause.Unrecorded ? _ => Task.FromResult(DisclosureGate.Of(options).CanRecord()) : null;
     }
 
-    private async Task<string?> WatchAsync(string reason, Func<CancellationToken, Task<bool>> hasEnded, CancellationToken ended)
+    private async Task<Decline?> WatchAsync(Decline outage, Func<CancellationToken, Task<bool>> hasEnded, CancellationToken ended)
     {
         try
         {
@@ -52,7 +51,7 @@ internal sealed class OutageWatch(NodeOptions options, ServerSession session, Ti
         catch (Exception e) when (e is OperationCanceledException or RpcException or InvalidOperationException or IOException)
         {
             // The connection has ended, and the next one reports the outage again.
-            return reason;
+            return outage;
         }
     }
 }

@@ -8,8 +8,8 @@ namespace DemoFl.Node.Rounds;
 /// </summary>
 internal readonly record struct Recollection(NodeMemory Memory, OpenRound? Held, V1.RunHead? Head, TrainingWatch? Watch = null)
 {
-    /// <summary>The reason of an outage that has not ended, or null.</summary>
-    public string? Outage { get; init; }
+    /// <summary>An outage that has not ended, or null.</summary>
+    public Decline? Outage { get; init; }
 
     /// <summary>Without the sum, whose bytes are cleared.</summary>
     public async Task<Recollection> ClearedAsync()

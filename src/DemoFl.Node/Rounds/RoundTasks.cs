@@ -245,7 +245,7 @@ internal sealed class RoundTasks(
         var byKeeping = effect.Parties.ToLookup(p => Keeps(spec, leaders, effect.Slot, p.Nonce));
         var kept = byKeeping[true].Select(p => round.AssemblyOf(p.Party)!).ToArray();
         var masks = byKeeping[false].Select(p => round.MaskOf(p.Party, p.Nonce)).ToArray();
-        _summing = background.Start("summing", round, (number, reason) => new NodeInput.SumFailed(number, reason), async cancellation =>
+        _summing = background.Start("summing", round, (number, why) => new NodeInput.SumFailed(number, why.Reason), async cancellation =>
         {
             if (StreamedSum.Serves(spec))
             {
@@ -367,8 +367,11 @@ internal sealed class RoundTasks(
     private static RecordNote NoteOf(OpenRound round, PreparedUpdate update, string to) =>
         RecordNote.Vector(round.Spec, to, update.Words.LongByteLength + update.Lanes.Length, update.Hash);
 
-    private void Fail(OpenRound round, string reason) =>
-        background.Start("masking the vector", round, NoUpdate, _ => Task.FromResult<NodeInput?>(NoUpdate(round.Spec.Round, reason)));
+    private void Fail(OpenRound round, string reason)
+    {
+        var failure = NoUpdate(round.Spec.Round, new Decline(DeclineCause.Refused, reason));
+        background.Start("masking the vector", round, NoUpdate, _ => Task.FromResult<NodeInput?>(failure));
+    }
 
-    private static NodeInput.UpdateFailed NoUpdate(Round round, string reason) => new(round, reason);
+    private static NodeInput.UpdateFailed NoUpdate(Round round, Decline decline) => decline.ToInput(round);
 }

@@ -21,7 +21,7 @@ internal sealed class VectorHandover(
     /// <param name="keeper">The slot that keeps the vector.</param>
     /// <param name="failed">What the machine is told when it cannot be made ready.</param>
     /// <param name="takeLeave">Writes it down, and gives it; null where there is none to send.</param>
-    public void Begin(OpenRound round, Slot keeper, Func<Round, string, NodeInput> failed, Func<NodeId, Task<PreparedUpdate?>> takeLeave)
+    public void Begin(OpenRound round, Slot keeper, Func<Round, Decline, NodeInput> failed, Func<NodeId, Task<PreparedUpdate?>> takeLeave)
     {
         var delivery = New(round, keeper);
         round.Handed = Run("sending the vector", round, delivery, failed, async cancellation =>
@@ -39,7 +39,7 @@ internal sealed class VectorHandover(
     /// <param name="failed">What the machine is told when it cannot be written down.</param>
     /// <param name="seed">Goes ahead of it.</param>
     /// <param name="record">Writes it down.</param>
-    public void Again(OpenRound round, Slot keeper, Func<Round, string, NodeInput> failed, (NodeId Receiver, PeerFrame Frame) seed, Action<PreparedUpdate, NodeId> record)
+    public void Again(OpenRound round, Slot keeper, Func<Round, Decline, NodeInput> failed, (NodeId Receiver, PeerFrame Frame) seed, Action<PreparedUpdate, NodeId> record)
     {
         var ready = round.Handed;
         var delivery = New(round, keeper);
@@ -73,7 +73,7 @@ internal sealed class VectorHandover(
     }
 
     private Task Run(
-        string what, OpenRound round, KeeperDelivery delivery, Func<Round, string, NodeInput> failed, Func<CancellationToken, Task> work)
+        string what, OpenRound round, KeeperDelivery delivery, Func<Round, Decline, NodeInput> failed, Func<CancellationToken, Task> work)
     {
         var turn = delivery.NextTurn();
         return background.Start(what, round, failed, async cancellation =>

@@ -150,5 +150,5 @@ internal sealed class SharedExchange(Func<Call> start, TrainerAddress address, A
         }
     }
 
-    private TrainerException Unusable(string what) => new($"the trainer at {address} {what}") { Told = DropReasons.TrainerFailed };
+    private TrainerException Unusable(string what) => new($"the trainer at {address} {what}") { Told = DeclineCause.TrainerFailed };
 }

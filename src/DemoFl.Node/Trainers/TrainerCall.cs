@@ -137,12 +137,12 @@ internal sealed class TrainerCall(
         {
             throw Unusable(
                 $"says that it trained on {summary.SampleCount} examples; it must be 1 to {Lanes.MaxMagnitude}",
-                summary.SampleCount == 0 ? DropReasons.NoExamples : DropReasons.TrainerFailed);
+                summary.SampleCount == 0 ? DeclineCause.NoExamples : DeclineCause.TrainerFailed);
         }
 
         if (FirstNonFinite(parameters, layout) is var (tensor, index, value))
         {
-            throw Unusable($"returned {value} in {tensor} (value {index}): its training diverged; lower its learning rate", DropReasons.NotFinite);
+            throw Unusable($"returned {value} in {tensor} (value {index}): its training diverged; lower its learning rate", DeclineCause.NotFinite);
         }
     }
 
@@ -167,7 +167,7 @@ internal sealed class TrainerCall(
                 AccuracyRemainder = summary.AccuracyRemainder,
                 IsAsReceived = summary is { AsReceived: true, HeldOut: false, InTraining: false },
             }
-            : throw Unusable($"says that its loss is {summary.LossSum}; it must be a finite number", DropReasons.NotFinite);
+            : throw Unusable($"says that its loss is {summary.LossSum}; it must be a finite number", DeclineCause.NotFinite);
     }
 
     private ValueList<MetricSum> MetricsOf(TrainSummary summary)
@@ -181,9 +181,9 @@ internal sealed class TrainerCall(
             ? new MetricSum(m.Name, m.Sum, m.Count)
             : throw Unusable(
                 $"reports the metric {TrainerWords.Quote(m.Name)}; it needs a valid name, a finite sum and a count from 0",
-                double.IsFinite(m.Sum + m.Count) ? DropReasons.TrainerFailed : DropReasons.NotFinite)));
+                double.IsFinite(m.Sum + m.Count) ? DeclineCause.TrainerFailed : DeclineCause.NotFinite)));
     }
 
-    private TrainerException Unusable(string what, string told = DropReasons.TrainerFailed) =>
+    private TrainerException Unusable(string what, DeclineCause told = DeclineCause.TrainerFailed) =>
         new($"the trainer at {address} {what}") { Told = told };
 }

@@ -1,5 +1,3 @@
-using DemoFl.Learning;
-
 namespace DemoFl.Node;
 
 /// <summary>
@@ -20,6 +18,6 @@ public sealed class TrainerException : Exception
     {
     }
 
-    /// <summary>The category that the server may be told: one of <see cref="DropReasons"/>.</summary>
-    internal string Told { get; init; } = DropReasons.TrainerFailed;
+    /// <summary>The cause that the server may be told.</summary>
+    internal DeclineCause Told { get; init; } = DeclineCause.TrainerFailed;
 }

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using Grpc.Core;
 
 namespace DemoFl.Node.Trainers;
@@ -23,15 +22,15 @@ internal static class TrainerWords
     }
 
     /// <summary>The failure's category, for the server.</summary>
-    public static string Told(RpcException failure) => failure.StatusCode switch
+    public static DeclineCause Told(RpcException failure) => failure.StatusCode switch
     {
-        StatusCode.Unavailable => DropReasons.Unreachable,
-        StatusCode.DeadlineExceeded => DropReasons.TooSlow,
+        StatusCode.Unavailable => DeclineCause.TrainerUnreachable,
+        StatusCode.DeadlineExceeded => DeclineCause.TooSlow,
         _ => failure.Trailers.GetValue("demofl-cause") switch
         {
-            "no-examples" => DropReasons.NoExamples,
-            "not-finite" => DropReasons.NotFinite,
-            _ => DropReasons.TrainerFailed,
+            "no-examples" => DeclineCause.NoExamples,
+            "not-finite" => DeclineCause.NotFinite,
+            _ => DeclineCause.TrainerFailed,
         },
     };
 

@@ -95,8 +95,8 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
         {
             switch (round.AbsenceOf(party))
             {
-                case (OutCause.Declined, var reason) when rules.Backoff!.KindOf(reason) >= least:
-                    faults.Add(new CoordinatorEvent.Refused(round.Spec.Round, party, reason));
+                case (OutCause.Declined, _) when rules.Backoff!.Classify(round.DeclineOf(party)) >= least:
+                    faults.Add(round.DeclineOf(party).ToEvent(round.Spec.Round, party));
                     break;
                 case (OutCause.Declined or OutCause.Late, _):
                     hopeful--;

@@ -52,11 +52,16 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
             Report(member.Node, OutCause.Unkeyed, "it had no keys with the leaders");
         }
 
-        void Report(NodeId party, OutCause cause, string why) =>
-            effects.Add(
-                new CoordinatorEffect.Report(
-                    new CoordinatorEvent.Dropped(ended.Spec.Round, party, _names.GetValueOrDefault(party) ?? party.ToString(), cause, why)
-                )
-            );
+        void Report(NodeId party, OutCause cause, string why)
+        {
+            string name = _names.GetValueOrDefault(party) ?? party.ToString();
+            var dropped = new CoordinatorEvent.Dropped(ended.Spec.Round, party, name, cause, why);
+            if (cause == OutCause.Declined)
+            {
+                dropped = dropped with { DeclineCause = ended.DeclineOf(party).Cause };
+            }
+
+            effects.Add(new CoordinatorEffect.Report(dropped));
+        }
     }
 }

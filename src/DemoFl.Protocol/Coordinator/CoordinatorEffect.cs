@@ -53,7 +53,11 @@ public abstract record CoordinatorEffect
     public sealed record Report(CoordinatorEvent Event) : CoordinatorEffect;
 
     /// <summary>The run is over, or stopped on request: then it can go on later.</summary>
-    public sealed record Finish(bool Succeeded, string Reason) : CoordinatorEffect;
+    public sealed record Finish(bool Succeeded, string Reason) : CoordinatorEffect
+    {
+        /// <inheritdoc cref="NextStep.End.QuotedRefusals"/>
+        internal ImmutableArray<string> QuotedRefusals { get; init; } = [];
+    }
 }
 
 /// <summary>What the machine itself journals. Closings and commits are journaled by the host, with what it computed.</summary>
@@ -113,6 +117,9 @@ public abstract partial record CoordinatorEvent
 
         /// <summary>Whether the run ends because of it, with this refusal in its reason.</summary>
         public bool IsFinal { get; init; }
+
+        /// <inheritdoc cref="NodeMessage.Declined.Cause"/>
+        internal DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
     }
 
     /// <summary>
@@ -124,6 +131,9 @@ public abstract partial record CoordinatorEvent
     {
         /// <inheritdoc cref="Refused.IsRepeat"/>
         public bool IsRepeat { get; init; }
+
+        /// <summary>The party's own cause, for <see cref="OutCause.Declined"/>.</summary>
+        internal DeclineCause DeclineCause { get; init; } = EarlierReasons.Read(Reason).Cause;
     }
 
     /// <summary>The next round waits for these parties: it needs exactly them, or they were in the last round and may return.</summary>

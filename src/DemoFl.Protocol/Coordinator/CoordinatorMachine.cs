@@ -8,6 +8,7 @@ namespace DemoFl.Protocol;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class CoordinatorMachine
 {
+    /// <summary>The Python package recognises this reason, so it must not change.</summary>
     private const string StoppedOnRequest = "stopped on request";
 
     private readonly CoordinatorRules _rules;
@@ -378,18 +379,18 @@ public sealed class CoordinatorMachine
         EndRoundIfOver(now, effects);
         if (Phase != CoordinatorPhase.Finished)
         {
-            End(new ServerMessage.RunSuspended(StoppedOnRequest), false, StoppedOnRequest, effects);
+            End(new ServerMessage.RunSuspended(StoppedOnRequest), new NextStep.End(false, StoppedOnRequest), effects);
         }
     }
 
     private void Finish(NextStep.End outcome, List<CoordinatorEffect> effects) =>
-        End(new ServerMessage.RunFinished(outcome.Succeeded, outcome.Reason), outcome.Succeeded, outcome.Reason, effects);
+        End(new ServerMessage.RunFinished(outcome.Succeeded, outcome.Reason), outcome, effects);
 
-    private void End(ServerMessage lastWord, bool succeeded, string reason, List<CoordinatorEffect> effects)
+    private void End(ServerMessage lastWord, NextStep.End outcome, List<CoordinatorEffect> effects)
     {
         Enter(CoordinatorPhase.Finished);
         effects.Add(new CoordinatorEffect.Broadcast(lastWord));
-        effects.Add(new CoordinatorEffect.Finish(succeeded, reason));
+        effects.Add(new CoordinatorEffect.Finish(outcome.Succeeded, outcome.Reason) { QuotedRefusals = outcome.QuotedRefusals });
     }
 
     private void Enter(CoordinatorPhase phase) => (_phase, _opening) = (phase, null);

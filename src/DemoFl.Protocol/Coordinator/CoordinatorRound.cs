@@ -13,6 +13,7 @@ internal sealed class CoordinatorRound
     private readonly UploadPatience? _patience;
     private readonly TimeSpan _openedAt;
     private readonly List<CoordinatorEvent.Refused> _lastingRefusals = [];
+    private readonly Dictionary<NodeId, Decline> _declines = [];
     private LeaderSet? _leaders;
     private EarlyAttempt? _early;
     private RoundClosing? _closing;
@@ -69,6 +70,9 @@ internal sealed class CoordinatorRound
     /// <summary>Set when the round ended without changing anything.</summary>
     public string? AbortReason { get; private set; }
 
+    /// <summary>The nodes' reasons that <see cref="AbortReason"/> quotes.</summary>
+    public ImmutableArray<string> QuotedRefusals { get; private set; } = [];
+
     /// <summary>The round failed, and nobody can say by whose fault: the same leaders would fail the next one as well.</summary>
     public bool LeadersAreSuspect => AbortReason is not null && (_suspectLeaders || _closing is { IsUnexplained: true });
 
@@ -109,6 +113,9 @@ internal sealed class CoordinatorRound
     /// <summary>Why the ended round lacks a party, or null. One that still trained at an abort, or waited for a silent leader, was not late.</summary>
     public (OutCause Cause, string Why)? AbsenceOf(NodeId party) =>
         PartOf(party) is (NodePart.Out, { } cause, { } why) && (cause != OutCause.Late || (_hasTimedOut && _silent.IsEmpty)) ? (cause, why) : null;
+
+    /// <summary>The statement of a party whose absence is <see cref="OutCause.Declined"/>.</summary>
+    public Decline DeclineOf(NodeId party) => _declines[party];
 
     public bool Awaits(Seat leader) => _closing?.Awaits(leader.Slot) ?? false;
 
@@ -153,7 +160,7 @@ internal sealed class CoordinatorRound
                 GoOn(now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.Declined m } said when m.Round == Spec.Round && _uploads.Leave(said.Node, OutCause.Declined, m.Reason):
-                OnDeclined(said.Node, m.Reason, now, effects);
+                OnDeclined(said.Node, new Decline(m.Cause, m.Reason), now, effects);
                 break;
             case CoordinatorInput.NodeDeparted m when _uploads.Leave(m.Node, OutCause.Left, "left"):
                 OnAbsent(m.Node, now, effects);
@@ -164,8 +171,8 @@ internal sealed class CoordinatorRound
                 OnAbsent(m.Node, now, effects);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.LeaderRefused m } said when m.Round == Spec.Round && _leaders?.SeatOf(said.Node) is not null:
-                effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Refused(Spec.Round, said.Node, m.Reason)));
-                Abort($"a leader refused: {m.Reason}");
+                effects.Add(new CoordinatorEffect.Report(new Decline(DeclineCause.Refused, m.Reason).ToEvent(Spec.Round, said.Node)));
+                Abort($"a leader refused: {m.Reason}", m.Reason);
                 break;
             case CoordinatorInput.CommitDone m when m.Round == Spec.Round && Stage == RoundStage.Committing:
                 (Commit, _stage) = (m, RoundStage.Ended);
@@ -187,11 +194,12 @@ internal sealed class CoordinatorRound
         _patience?.Step(input, now);
     }
 
-    public void Abort(string reason)
+    public void Abort(string reason, string? quoted = null)
     {
         if (_stage != RoundStage.Ended)
         {
             (AbortReason, _stage) = (reason, RoundStage.Ended);
+            QuotedRefusals = quoted is null ? [] : [quoted];
         }
     }
 
@@ -259,16 +267,17 @@ internal sealed class CoordinatorRound
         }
     }
 
-    private void OnDeclined(NodeId party, string reason, TimeSpan now, List<CoordinatorEffect> effects)
+    private void OnDeclined(NodeId party, Decline decline, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        var refused = new CoordinatorEvent.Refused(Spec.Round, party, reason);
-        if (!_uploads.HasUploaded(party) && reason != NodeMessage.Declined.NoKeysYet && _rules.IsFinalRefusal?.Invoke(reason) == true)
+        _declines[party] = decline;
+        var refused = decline.ToEvent(Spec.Round, party);
+        if (!_uploads.HasUploaded(party) && _rules.IsFinal(decline))
         {
             _lastingRefusals.Add(refused);
             refused = refused with { IsFinal = FinalRefusals.Count > 0 };
         }
 
-        _refusal ??= Spec is SubjectOrder && !refused.IsFinal ? $"; a party refused: {reason}" : null;
+        _refusal ??= Spec is SubjectOrder && !refused.IsFinal ? decline.Reason : null;
         effects.Add(new CoordinatorEffect.Report(refused));
         OnAbsent(party, now, effects);
     }
@@ -347,7 +356,9 @@ internal sealed class CoordinatorRound
         if (uploaded.Count < Spec.KMin)
         {
             HadTooFew = true;
-            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}{(WasDeserted ? ", and too many parties left" : "")}{_refusal}");
+            string deserted = WasDeserted ? ", and too many parties left" : "";
+            string refused = _refusal is null ? "" : $"; a party refused: {_refusal}";
+            Abort($"{uploaded.Count} complete vectors, fewer than k_min = {Spec.KMin}{deserted}{refused}", _refusal);
             return;
         }
 

@@ -11,7 +11,11 @@ public abstract record NextStep
     public sealed record Ask(Question Question) : NextStep;
 
     /// <summary>The run is over.</summary>
-    public sealed record End(bool Succeeded, string Reason) : NextStep;
+    public sealed record End(bool Succeeded, string Reason) : NextStep
+    {
+        /// <summary>The nodes' reasons that <see cref="Reason"/> quotes, in its order, so that hosts need not repeat them.</summary>
+        internal ImmutableArray<string> QuotedRefusals { get; init; } = [];
+    }
 }
 
 /// <summary>A round request without its round number and party list.</summary>

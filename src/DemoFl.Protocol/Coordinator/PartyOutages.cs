@@ -11,24 +11,24 @@ internal sealed class PartyOutages(BackoffRules? rules)
     /// <summary>A party that has missed so many rounds in a row for another reason is not expected in the next one.</summary>
     private const int LastingMisses = 2;
 
-    private readonly Dictionary<NodeId, string> _reasons = [];
+    private readonly Dictionary<NodeId, Decline> _outages = [];
     private Dictionary<NodeId, int> _misses = [];
 
-    public bool IsEmpty => _reasons.Count == 0;
+    public bool IsEmpty => _outages.Count == 0;
 
     public void Step(CoordinatorInput input)
     {
         switch (input)
         {
-            case CoordinatorInput.NodeSaid { Message: NodeMessage.Availability { Outage: { } reason } } said
-                when rules is { WaitsForOutages: true } && rules.KindOf(reason) == DeclineKind.Outage:
-                _reasons[said.Node] = reason;
+            case CoordinatorInput.NodeSaid { Message: NodeMessage.Availability { Outage: { } reason, Cause: var cause } } said
+                when rules is { WaitsForOutages: true } && rules.Classify(new Decline(cause, reason)) == DeclineKind.Outage:
+                _outages[said.Node] = new Decline(cause, reason);
                 break;
             case CoordinatorInput.NodeSaid { Message: NodeMessage.Availability } said:
-                _reasons.Remove(said.Node);
+                _outages.Remove(said.Node);
                 break;
             case CoordinatorInput.NodeArrived arrived:
-                _reasons.Remove(arrived.Node);
+                _outages.Remove(arrived.Node);
                 _misses.Remove(arrived.Node);
                 break;
         }
@@ -37,9 +37,7 @@ internal sealed class PartyOutages(BackoffRules? rules)
     /// <summary>Notes the parties that a round lacked for another reason than an outage.</summary>
     public void Conclude(CoordinatorRound round) =>
         _misses = (rules is { WaitsForOutages: true } ? round.Spec.Participants : [])
-            .Where(party =>
-                round.AbsenceOf(party) is (OutCause.Declined or OutCause.Late, var why) && rules!.KindOf(why) != DeclineKind.Outage
-            )
+            .Where(party => HasMissed(round, party))
             .ToDictionary(party => party, party => _misses.GetValueOrDefault(party) + 1);
 
     /// <summary>The parties for which the next round waits; none if it can do without them, or would fail with them too.</summary>
@@ -48,10 +46,18 @@ internal sealed class PartyOutages(BackoffRules? rules)
     /// <param name="last">The last round.</param>
     public ImmutableArray<CoordinatorEvent.Refused> Awaited(Func<NodeId, bool> isCandidate, int spare, Round last)
     {
-        var down = _reasons.Where(outage => isCandidate(outage.Key)).OrderBy(outage => outage.Key.Value).ToArray();
-        int[] misses = [.. _misses.Where(miss => isCandidate(miss.Key) && !_reasons.ContainsKey(miss.Key)).Select(miss => miss.Value)];
+        var down = _outages.Where(outage => isCandidate(outage.Key)).OrderBy(outage => outage.Key.Value).ToArray();
+        int[] misses = [.. _misses.Where(miss => isCandidate(miss.Key) && !_outages.ContainsKey(miss.Key)).Select(miss => miss.Value)];
         return misses.Length <= spare && down.Length + misses.Count(count => count >= LastingMisses) > spare
-            ? [.. down.Select(outage => new CoordinatorEvent.Refused(last, outage.Key, outage.Value))]
+            ? [.. down.Select(outage => outage.Value.ToEvent(last, outage.Key))]
             : [];
     }
+
+    private bool HasMissed(CoordinatorRound round, NodeId party) =>
+        round.AbsenceOf(party)?.Cause switch
+        {
+            OutCause.Late => true,
+            OutCause.Declined => rules!.Classify(round.DeclineOf(party)) != DeclineKind.Outage,
+            _ => false,
+        };
 }

@@ -194,16 +194,14 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
                 || _consecutiveAborts + 1 >= Math.Min(EvaluationAttempts, rules.MaxConsecutiveAborts);
             var skip = Training?.IfSkipped;
             Aborted(new CoordinatorEvent.Aborted(round.Spec.Round, round.AbortReason!),
-                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted, effects);
+                counts: Missing(isThere).IsEmpty && !isOutage && !round.WasDeserted, round.QuotedRefusals, effects);
             if (skip is not null && isLastAttempt)
             {
                 GoOnWith(skip);
             }
             else if (round.FinalRefusals.Count > 0)
             {
-                var reasons = round.FinalRefusals.GroupBy(refusal => refusal.Reason, refusal => nameOf(refusal.Node));
-                var clauses = reasons.Select(names => $"{string.Join(", ", names.Order(StringComparer.Ordinal))} refused: {names.Key}");
-                GoOnWith(new NextStep.End(false, string.Join("; ", clauses.Order(StringComparer.Ordinal).Take(RefusalsShown))));
+                GoOnWith(RefusedBy(round.FinalRefusals, nameOf));
             }
         }
 
@@ -212,6 +210,18 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         _next = Expiry.After(LastRound, _next);
         effects.Add(new CoordinatorEffect.DiscardRound(round.Spec.Round));
         BackOff(round, isOutage, now, effects);
+    }
+
+    private static NextStep.End RefusedBy(IEnumerable<CoordinatorEvent.Refused> refusals, Func<NodeId, string> nameOf)
+    {
+        var shown = refusals
+            .GroupBy(refusal => refusal.Reason, refusal => nameOf(refusal.Node))
+            .Select(names => (Reason: names.Key, Clause: $"{string.Join(", ", names.Order(StringComparer.Ordinal))} refused: {names.Key}"))
+            .OrderBy(refusal => refusal.Clause, StringComparer.Ordinal)
+            .Take(RefusalsShown)
+            .ToArray();
+        string reason = string.Join("; ", shown.Select(refusal => refusal.Clause));
+        return new NextStep.End(false, reason) { QuotedRefusals = [.. shown.Select(refusal => refusal.Reason)] };
     }
 
     private void BackOff(CoordinatorRound round, bool isOutage, TimeSpan now, List<CoordinatorEffect> effects)
@@ -271,7 +281,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         if (spec.Purpose != RoundPurpose.Calibration)
         {
             const string Reason = "an update exceeded the fixed-point range, so the round is repeated with a wider one";
-            Aborted(new CoordinatorEvent.Aborted(spec.Round, Reason) { IsOverflow = true }, counts: true, effects);
+            Aborted(new CoordinatorEvent.Aborted(spec.Round, Reason) { IsOverflow = true }, counts: true, quoted: [], effects);
             return;
         }
 
@@ -283,7 +293,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
             new ServerMessage.RoundCommitted(spec.Round, spec.Content, parties, new RoundTotals(0, 0, 0, 0, 0))));
     }
 
-    private void Aborted(CoordinatorEvent.Aborted aborted, bool counts, List<CoordinatorEffect> effects)
+    private void Aborted(CoordinatorEvent.Aborted aborted, bool counts, ImmutableArray<string> quoted, List<CoordinatorEffect> effects)
     {
         var (round, reason) = aborted;
         effects.Add(new CoordinatorEffect.Journal(new JournalEntry.RoundAborted(round, reason)));
@@ -294,7 +304,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var instead = Question.Without?.Then as NextStep.Ask;
         if ((counts || instead is not null) && (++_consecutiveAborts >= rules.MaxConsecutiveAborts || _cappedRounds >= MaxCappedRounds))
         {
-            GoOnWith(instead ?? (NextStep)new NextStep.End(false, $"{_consecutiveAborts} rounds in a row were aborted, the last because {reason}"));
+            string outcome = $"{_consecutiveAborts} rounds in a row were aborted, the last because {reason}";
+            GoOnWith(instead ?? (NextStep)new NextStep.End(false, outcome) { QuotedRefusals = quoted });
         }
     }
 

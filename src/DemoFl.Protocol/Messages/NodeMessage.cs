@@ -28,12 +28,16 @@ public abstract record NodeMessage
     /// <summary>A party sits this round out, and why.</summary>
     public sealed record Declined(Round Round, string Reason) : NodeMessage
     {
-        /// <summary>The reason of a node that would take the next round. The coordinator recognises it, so it must not change.</summary>
-        internal const string NoKeysYet = "this node has no keys with the leaders yet";
+        /// <summary>The cause. Only a node or program of an earlier release leaves it at its default.</summary>
+        internal DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
     }
 
     /// <summary>The start of an outage of a party's trainer or disk, with the reason for which it declines; with null, its end.</summary>
-    public sealed record Availability(string? Outage) : NodeMessage;
+    public sealed record Availability(string? Outage) : NodeMessage
+    {
+        /// <inheritdoc cref="Declined.Cause"/>
+        internal DeclineCause Cause { get; init; } = EarlierReasons.Read(Outage ?? "").Cause;
+    }
 
     /// <summary>A leader's B_j, within B_0.</summary>
     public sealed record HoldingsReported(Round Round, Attempt Attempt, ImmutableArray<NodeId> Holdings) : NodeMessage;

@@ -26,7 +26,11 @@ public abstract record NodeInput
     /// <summary>
     /// The update could not be made or sent. <paramref name="Undelivered"/>: it is made, and the holder that is to keep it does not take it (rotating).
     /// </summary>
-    public sealed record UpdateFailed(Round Round, string Reason, bool Undelivered = false) : NodeInput;
+    public sealed record UpdateFailed(Round Round, string Reason, bool Undelivered = false) : NodeInput
+    {
+        /// <inheritdoc cref="NodeMessage.Declined.Cause"/>
+        internal DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
+    }
 
     /// <summary>This node's sum, as a leader, could not be made or sent.</summary>
     public sealed record SumFailed(Round Round, string Reason) : NodeInput;

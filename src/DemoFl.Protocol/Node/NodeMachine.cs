@@ -203,12 +203,7 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
         var leaders = spec.Delivery.HasLeaders ? Leaders : null;
         _round = new NodeRound(spec, leaders, settings);
         bool participates = spec.Participants.Contains(settings.Self);
-        bool keyed = !spec.Delivery.HasLeaders || _keys is { IsComplete: true };
-        string? objection = spec.Run != settings.Run ? "the round belongs to another run"
-            : spec is { Round.Value: 0 } and not RoundSpec { Purpose: RoundPurpose.Calibration } ? "round 0 is reserved for calibration"
-            : !keyed ? NodeMessage.Declined.NoKeysYet
-            : settings.Objection(spec, leaders);
-        if (objection is not null)
+        if (ObjectionTo(spec, leaders) is { } objection)
         {
             _round.Decline(objection, participates, leads: OwnSlot is not null, effects);
             return;
@@ -219,6 +214,26 @@ public sealed class NodeMachine(NodeSettings settings, ulong entropy)
         {
             ReplayEarly(effects);
         }
+    }
+
+    private Decline? ObjectionTo(RoundOrder spec, LeaderSet? leaders)
+    {
+        if (spec.Run != settings.Run)
+        {
+            return new Decline(DeclineCause.Refused, "the round belongs to another run");
+        }
+
+        if (spec is { Round.Value: 0 } and not RoundSpec { Purpose: RoundPurpose.Calibration })
+        {
+            return new Decline(DeclineCause.Refused, "round 0 is reserved for calibration");
+        }
+
+        if (spec.Delivery.HasLeaders && _keys is not { IsComplete: true })
+        {
+            return Decline.NoKeysYet;
+        }
+
+        return settings.Objection(spec, leaders) is { } reason ? new Decline(DeclineCause.Refused, reason) : null;
     }
 
     /// <summary>What came too early for this node's slot or round; what is for a later one goes on waiting.</summary>

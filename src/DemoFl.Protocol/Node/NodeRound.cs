@@ -126,22 +126,22 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
     /// <summary>The node goes no further in this round.</summary>
     public void Refuse(string objection, List<NodeEffect> effects)
     {
-        Decline(objection, participates: _party is not null, leads: _leader is not null, effects);
+        Decline(new Decline(DeclineCause.Refused, objection), participates: _party is not null, leads: _leader is not null, effects);
         (_party, _leader, Accepted) = (null, null, false);
     }
 
     /// <summary>Says that the node does not take the round, to whom it matters.</summary>
-    public void Decline(string objection, bool participates, bool leads, List<NodeEffect> effects)
+    public void Decline(Decline objection, bool participates, bool leads, List<NodeEffect> effects)
     {
-        effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, objection)));
+        effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, objection.Reason)));
         if (participates)
         {
-            effects.Add(new NodeEffect.Tell(new NodeMessage.Declined(spec.Round, objection)));
+            effects.Add(new NodeEffect.Tell(objection.ToMessage(spec.Round)));
         }
 
         if (leads)
         {
-            effects.Add(new NodeEffect.Tell(new NodeMessage.LeaderRefused(spec.Round, objection)));
+            effects.Add(new NodeEffect.Tell(new NodeMessage.LeaderRefused(spec.Round, objection.Reason)));
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class NodeRound(RoundOrder spec, LeaderSet? leaders, NodeSetting
         }
 
         effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, refusal.Reason)));
-        effects.Add(new NodeEffect.Tell(new NodeMessage.Declined(spec.Round, refusal.Told)));
+        effects.Add(new NodeEffect.Tell(new Decline(DeclineCause.Refused, refusal.Told).ToMessage(spec.Round)));
         return false;
     }
 }

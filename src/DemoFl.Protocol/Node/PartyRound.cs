@@ -72,7 +72,7 @@ internal sealed class PartyRound(RoundOrder spec, LeaderSet? leaders)
                 // Nothing more of it leaves, in particular to nobody who takes a lost slot: it may be that the owner's record or count refused it.
                 (_over, Deadline) = (true, null);
                 effects.Add(new NodeEffect.Report(new NodeEvent.Declined(spec.Round, m.Reason)));
-                effects.Add(new NodeEffect.Tell(new NodeMessage.Declined(spec.Round, m.Reason)));
+                effects.Add(new NodeEffect.Tell(new Decline(m.Cause, m.Reason).ToMessage(spec.Round)));
                 break;
             case NodeInput.CameBack m when _leaders?.SeatOf(m.Peer) is { } seat:
                 Report(seat.Slot, effects);

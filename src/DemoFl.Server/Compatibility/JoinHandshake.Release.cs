@@ -35,23 +35,56 @@ internal sealed partial class JoinHandshake
     /// <summary>Told once of each node whose release does not know what others do.</summary>
     public Action<CoordinatorEvent>? OfEarlierRelease { get; init; }
 
-    private static NodeRelease ReleaseOf(JoinRequest request) =>
-        !request.RoundDetails ? NodeRelease.Release2
-        : !request.AdaptiveTables ? NodeRelease.Release3
-        : NodeRelease.Current;
+    private static NodeRelease ReleaseOf(JoinRequest request)
+    {
+        if (!request.RoundDetails)
+        {
+            return NodeRelease.Release2;
+        }
+
+        return request.AdaptiveTables ? NodeRelease.Current : NodeRelease.Release3;
+    }
+
+    /// <summary>The first feature of the run that the node lacks, as in "the run ...", and the cause of its rejection; or null.</summary>
+    private (string Needs, string Cause)? MissingFeature(JoinRequest request)
+    {
+        if (HasPlan && ReleaseOf(request) < NodeRelease.Current)
+        {
+            return ("is a study plan", "PLANS_UNKNOWN");
+        }
+
+        if (Needs is not null && !request.Subjects)
+        {
+            return (Needs, "SUBJECT_UNKNOWN");
+        }
+
+        if (HybridKeys == true && !request.Hybrid)
+        {
+            return ("shares keys by ML-KEM", "SUITE_UNKNOWN");
+        }
+
+        if (NeedsDetails && !request.RoundDetails)
+        {
+            return ("uses config, metrics or evaluate-every", "DETAILS_UNKNOWN");
+        }
+
+        if (HasFixedScales && !request.AdaptiveTables)
+        {
+            return ("applies the optional \"center\" and \"scale\" of its schema", "SCALES_UNKNOWN");
+        }
+
+        if (Dataset.Length > 0 && !request.Datasets)
+        {
+            return ($"chooses the dataset '{Dataset}' by name", "DATASETS_UNKNOWN");
+        }
+
+        return null;
+    }
 
     private void RequireKnowledge(Session session, JoinRequest request)
     {
         string name = session.Credentials.Name;
-        var (needs, cause) =
-            HasPlan && ReleaseOf(request) < NodeRelease.Current ? ("is a study plan", "PLANS_UNKNOWN")
-            : Needs is not null && !request.Subjects ? (Needs, "SUBJECT_UNKNOWN")
-            : HybridKeys == true && !request.Hybrid ? ("shares keys by ML-KEM", "SUITE_UNKNOWN")
-            : NeedsDetails && !request.RoundDetails ? ("uses config, metrics or evaluate-every", "DETAILS_UNKNOWN")
-            : HasFixedScales && !request.AdaptiveTables ? ("applies the optional \"center\" and \"scale\" of its schema", "SCALES_UNKNOWN")
-            : Dataset.Length > 0 && !request.Datasets ? ($"chooses the dataset '{Dataset}' by name", "DATASETS_UNKNOWN")
-            : default;
-        if (needs is not null)
+        if (MissingFeature(request) is var (needs, cause))
         {
             string reason = $"the run {needs}, which the node's release does not know; install the server's release there";
             Name(session.Node, new CoordinatorEvent.TurnedAway(session.Node, name, reason));

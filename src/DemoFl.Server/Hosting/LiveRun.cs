@@ -156,6 +156,7 @@ internal sealed class LiveRun : IDisposable
         {
             IsStopped = Window.IsEnded,
             IsSuspended = Loop.LastWord?.RunSuspended is not null,
+            LastRefusal = Loop.LastRefusal,
             Rounds = Rounds,
             Progress = Progress,
         };

@@ -62,11 +62,11 @@ internal sealed class DiskPause(JobStore store, Listener listener, TimeProvider 
                 listener.Current.Waits[job.Number] = [new JobWait("", JobWait.ServerDisk)];
             }
 
-            store.ExplainUnstored(_ => Reason);
+            store.ExplainUnstored(Reason);
             await Task.Delay(Interval, clock, leaving);
         } while (clock.GetElapsedTime(began) < shortest || !HasRoom());
 
-        store.ExplainUnstored(waiting => waiting == Reason ? "" : waiting);
+        store.ExplainUnstored("");
         Log.QueueResumed(_logger);
     }
 

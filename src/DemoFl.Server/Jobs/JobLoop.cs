@@ -155,10 +155,22 @@ internal sealed class JobLoop(
             {
                 var verdict = await SuperviseAsync(entry, job, turn, events, running);
                 var outcome = await running;
-                return outcome.Succeeded ? (JobState.Succeeded, outcome)
-                    : outcome.IsStopped || stop.IsCancellationRequested ? (JobState.Stopped, outcome)
-                    : outcome.IsSuspended && verdict is var (state, reason) ? (state, outcome with { Reason = reason })
-                    : (JobState.Failed, outcome with { Reason = turn.Explain(outcome.Reason) });
+                if (outcome.Succeeded)
+                {
+                    return (JobState.Succeeded, outcome);
+                }
+
+                if (outcome.IsStopped || stop.IsCancellationRequested)
+                {
+                    return (JobState.Stopped, outcome);
+                }
+
+                if (outcome.IsSuspended && verdict is var (state, reason))
+                {
+                    return (state, outcome with { Reason = reason });
+                }
+
+                return (JobState.Failed, outcome with { Reason = turn.Explain(outcome) });
             }
             finally
             {
@@ -229,7 +241,7 @@ internal sealed class JobLoop(
 
                 // A job that has not got further keeps its reason.
                 string reason = store.Find(entry.Number)?.Waiting ?? "";
-                return (JobState.Waiting, reason.Length > 0 ? reason : JobStore.Suspended);
+                return (JobState.Waiting, reason.Length > 0 ? reason : StoredWaits.Suspended);
             }
         }
 

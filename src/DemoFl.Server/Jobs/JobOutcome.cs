@@ -16,6 +16,9 @@ public sealed record JobOutcome(bool Succeeded, string Reason, string? Checkpoin
     /// <summary>Whether the run was asked to stop before its end, and could resume.</summary>
     internal bool IsSuspended { get; init; }
 
+    /// <summary>The node's reason with which <see cref="Reason"/> ends, or null.</summary>
+    internal string? LastRefusal { get; init; }
+
     /// <summary>The job's settings, which name its task.</summary>
     internal IReadOnlyDictionary<string, string> Settings { get; init; } = System.Collections.Immutable.ImmutableDictionary<string, string>.Empty;
 

@@ -12,9 +12,6 @@ namespace DemoFl.Relay.Jobs;
 /// </summary>
 internal sealed partial class JobStore
 {
-    /// <summary>The waiting text of a job that could continue, but gave its turn to another.</summary>
-    public const string Suspended = "suspended while queries run";
-
     private const string Scratch = ".scratch";
 
     private readonly Lock _gate = new();
@@ -92,7 +89,7 @@ internal sealed partial class JobStore
     }
 
     /// <summary>Whether an unfinished job cannot continue, as when it lacks parties.</summary>
-    public static bool IsStalled(JobEntry job) => !IsOver(job) && job.Waiting is not ("" or Suspended);
+    public static bool IsStalled(JobEntry job) => !IsOver(job) && job.Waiting.Length > 0 && !StoredWaits.IsSuspended(job);
 
     /// <summary>Whether a job has ended. It runs again only if a user resumes it.</summary>
     public static bool IsOver(JobEntry job) => job.State is JobState.Succeeded or JobState.Failed or JobState.Stopped;
@@ -184,13 +181,13 @@ internal sealed partial class JobStore
     }
 
     /// <summary>Changes the waiting text of every unfinished job in memory only, for a disk that takes no writes.</summary>
-    public void ExplainUnstored(Func<string, string> change)
+    public void ExplainUnstored(string waiting)
     {
         lock (_gate)
         {
-            foreach (var job in _jobs.Values.Where(j => !IsOver(j) && change(j.Waiting) != j.Waiting).ToArray())
+            foreach (var job in _jobs.Values.Where(j => !IsOver(j) && j.Waiting != waiting).ToArray())
             {
-                _jobs[job.Number] = new JobEntry(job) { Waiting = change(job.Waiting) };
+                _jobs[job.Number] = new JobEntry(job) { Waiting = waiting };
                 Signal();
             }
         }

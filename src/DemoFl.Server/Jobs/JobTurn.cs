@@ -47,11 +47,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     public JobWait[] Waits { get; private set; } = [];
 
     /// <summary>Adds the refusals since the last commit to a failure's reason. One that ended the run replaces the reason.</summary>
-    public string Explain(string reason)
+    public string Explain(JobOutcome outcome)
     {
-        var refusals = _refusals.ToLookup(refusal => reason.EndsWith(refusal.Value, StringComparison.Ordinal));
+        string? last = outcome.LastRefusal is { } quoted ? Refused(quoted) : null;
+        var refusals = _refusals.ToLookup(refusal => refusal.Value == last);
         string[] names = [.. refusals[true].Select(refusal => refusal.Key).Order(StringComparer.Ordinal)];
-        return (names is [] ? reason : $"{Some(names)} {refusals[true].First().Value}") + Clauses(refusals[false]);
+        return (names is [] ? outcome.Reason : $"{Some(names)} {last}") + Clauses(refusals[false]);
     }
 
     public void On(RoundReport report) => next.On(report);
@@ -85,7 +86,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 (_fault, _aborts) = (null, 0);
                 break;
             case CoordinatorEvent.Refused refused:
-                _refusals[NameOf(refused.Node)] = $"refused: {refused.Reason}";
+                _refusals[NameOf(refused.Node)] = Refused(refused.Reason);
                 break;
             case CoordinatorEvent.Dropped { Cause: OutCause.Late } late:
                 _refusals[late.Name] = DropReasons.TooSlow;
@@ -162,7 +163,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         string ReasonOf(string name) =>
             holds.TryGetValue(name, out var hold)
-                ? (hold.Kind == HoldKind.Refused ? $"refused: {hold.Reason}" : hold.Reason)
+                ? (hold.Kind == HoldKind.Refused ? Refused(hold.Reason) : hold.Reason)
                 : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : "offline");
 
         string CauseOf(string name) =>
@@ -178,14 +179,20 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     /// <summary>The job fails or yields only during a pause, so that a probe that succeeds is not cut short.</summary>
     private (TurnState State, string Waiting) LookAt(Fault fault, bool isPaused)
     {
-        var reasons = fault.Last.Faults.Select(f => KeyValuePair.Create(NameOf(f.Node), DroppedRow.OfRefusal(f.Reason).Reason)).ToArray();
-        Waits = [.. reasons.Select(r => new JobWait(r.Key, DropReasons.IsDiskFault(r.Value) ? JobWait.NodeDisk : JobWait.Trainer))];
+        var faults = fault.Last.Faults;
+        var reasons = faults.Select(f => KeyValuePair.Create(NameOf(f.Node), DroppedRow.Wording(f.Reason)));
+        Waits = [.. faults.Select(WaitFor)];
         var (stalled, counts) = (clock.GetUtcNow() - fault.First, fault.Last.AttemptsLeft is not null);
         bool isIdle = isPaused && !counts;
         var deadline = isIdle && job.Description.GatherDeadline > TimeSpan.Zero ? Outage + job.Description.GatherDeadline : null;
         var state = new TurnState(_hasAdvanced, stalled, isIdle && stalled >= JobSchedule.Grace, deadline) { CountsAborts = counts };
         return (state, $"too few parties can answer{Clauses(reasons)}");
     }
+
+    private JobWait WaitFor(CoordinatorEvent.Refused fault) =>
+        new(NameOf(fault.Node), fault.Cause == DeclineCause.Unrecorded ? JobWait.NodeDisk : JobWait.Trainer);
+
+    private static string Refused(string reason) => $"refused: {reason}";
 
     private static string Clauses(IEnumerable<KeyValuePair<string, string>> reasons)
     {

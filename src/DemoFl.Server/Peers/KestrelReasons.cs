@@ -16,9 +16,6 @@ internal sealed class KestrelReasons(ConnectionTable connections) : ILoggerProvi
 
     private const string ConnectionId = "ConnectionId";
 
-    /// <summary>HTTP/2's word for too much, in the texts of errors.</summary>
-    private const string EnhanceYourCalm = "ENHANCE_YOUR_CALM";
-
     /// <summary>Events about a peer; those without a text carry an exception that says it.</summary>
     private static readonly FrozenDictionary<string, (AuditKind Kind, string? Text)> Events = new Dictionary<string, (AuditKind, string?)>
     {
@@ -75,7 +72,7 @@ internal sealed class KestrelReasons(ConnectionTable connections) : ILoggerProvi
 
     private static AuditKind KindOf(Exception? exception, AuditKind otherwise) => (exception as BadHttpRequestException)?.StatusCode switch
     {
-        null when exception?.Message.Contains(EnhanceYourCalm, StringComparison.Ordinal) == true => AuditKind.LimitReached,
+        null when KestrelErrors.IsExcessiveLoad(exception) => AuditKind.LimitReached,
         StatusCodes.Status408RequestTimeout => AuditKind.DeadlineExpired,
         StatusCodes.Status413PayloadTooLarge or StatusCodes.Status414UriTooLong or StatusCodes.Status431RequestHeaderFieldsTooLarge =>
             AuditKind.LimitReached,

@@ -18,8 +18,15 @@ public static class NodeFrames
         {
             VectorDelivered = new V1.VectorDelivered { Round = m.Round.Value, NonceHash = Field.Of(m.NonceHash) },
         },
-        NodeMessage.Declined m => new Frame { Declined = new V1.Declined { Round = m.Round.Value, Reason = Shortened(m.Reason) } },
-        NodeMessage.Availability m => new Frame { Availability = new V1.Availability { Outage = Shortened(m.Outage ?? "") } },
+        NodeMessage.Declined m => new Frame
+        {
+            Declined = new V1.Declined { Round = m.Round.Value, Reason = Shortened(m.Reason), Cause = (V1.DropCause)m.Cause },
+        },
+        NodeMessage.Availability { Outage: { } outage } m => new Frame
+        {
+            Availability = new V1.Availability { Outage = Shortened(outage), Cause = (V1.DropCause)m.Cause },
+        },
+        NodeMessage.Availability => new Frame { Availability = new V1.Availability() },
         NodeMessage.HoldingsReported m => new Frame
         {
             HoldingsReported = new V1.HoldingsReported
@@ -55,9 +62,8 @@ public static class NodeFrames
         Frame.FrameOneofCase.KeysEstablished => new NodeMessage.KeysEstablished(new Term(frame.KeysEstablished.Term)),
         Frame.FrameOneofCase.VectorDelivered => new NodeMessage.VectorDelivered(
             new Round(frame.VectorDelivered.Round), Field.Hash(frame.VectorDelivered.NonceHash, "vector_delivered.nonce_hash")),
-        Frame.FrameOneofCase.Declined => new NodeMessage.Declined(new Round(frame.Declined.Round), Field.Text(frame.Declined.Reason, "declined.reason")),
-        Frame.FrameOneofCase.Availability => new NodeMessage.Availability(
-            frame.Availability.Outage.Length == 0 ? null : Field.Text(frame.Availability.Outage, "availability.outage")),
+        Frame.FrameOneofCase.Declined => FromWire(frame.Declined),
+        Frame.FrameOneofCase.Availability => FromWire(frame.Availability),
         Frame.FrameOneofCase.HoldingsReported => new NodeMessage.HoldingsReported(
             new Round(frame.HoldingsReported.Round), Field.Attempt(frame.HoldingsReported.Attempt, "attempt"),
             Field.List(frame.HoldingsReported.Holdings, "holdings", WireLimits.MaxParties, h => Field.Node(h, "holdings"))),
@@ -73,6 +79,27 @@ public static class NodeFrames
             new Round(frame.HolderSilent.Round), Field.Slot(frame.HolderSilent.Slot, "holder_silent.slot")),
         _ => throw new WireFormatException($"A node frame of kind {frame.FrameCase} is not expected here."),
     };
+
+    private static NodeMessage.Declined FromWire(V1.Declined declined)
+    {
+        string reason = Field.Text(declined.Reason, "declined.reason");
+        return new NodeMessage.Declined(new Round(declined.Round), reason) { Cause = CauseOf(declined.Cause, reason) };
+    }
+
+    private static NodeMessage.Availability FromWire(V1.Availability availability)
+    {
+        if (availability.Outage.Length == 0)
+        {
+            return new NodeMessage.Availability(null);
+        }
+
+        string reason = Field.Text(availability.Outage, "availability.outage");
+        return new NodeMessage.Availability(reason) { Cause = CauseOf(availability.Cause, reason) };
+    }
+
+    /// <summary>An earlier node states no cause. A later one may state an unknown one, and words its reason for earlier servers.</summary>
+    private static DeclineCause CauseOf(V1.DropCause stated, string reason) =>
+        Enum.IsDefined((DeclineCause)stated) ? (DeclineCause)stated : EarlierReasons.Read(reason).Cause;
 
     private static string Shortened(string reason) => reason.Length <= WireLimits.MaxText ? reason : reason[..WireLimits.MaxText];
 }

@@ -19,6 +19,7 @@ import time
 from pathlib import Path
 from typing import Any, Callable, Deque, Dict, Iterator, List, Optional, Sequence
 
+from ._compatibility import rejects_any, was_stopped
 from .errors import Error
 
 Event = Dict[str, Any]
@@ -115,10 +116,10 @@ class Process:
             return
         lines = list(self._messages)
         # After a node's failure, `demofl run` itself asks the server to stop.
-        if self._reason and not (lines and self._arguments[0] == "run" and self._reason == "stopped on request"):
+        if self._reason and not (lines and self._arguments[0] == "run" and was_stopped(self._reason)):
             lines.append(f"The run failed: {reason or self._reason}.")
         message = "\n".join(lines) or f"The program demofl ended with exit code {code}."
-        if any(option in message for option in FOLLOW):
+        if rejects_any(FOLLOW, message):
             message = f"The program {self._program[-1]} is older than this package. {_HOW_TO_GET}"
         for argument in self._arguments:
             # The caller wrote a keyword argument, not --set.

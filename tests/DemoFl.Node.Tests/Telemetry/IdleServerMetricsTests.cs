@@ -40,7 +40,7 @@ public sealed class IdleServerMetricsTests : FolderTests
             {
                 Number = 3,
                 State = JobState.Waiting,
-                Waiting = JobStore.Suspended,
+                Waiting = StoredWaits.Suspended,
             }
         );
         listener.Current.Jobs = new JobsView(jobs, _ => null);

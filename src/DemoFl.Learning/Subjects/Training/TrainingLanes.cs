@@ -173,7 +173,10 @@ internal sealed class TrainingLanes(RoundSpec spec, RingVector lanes)
         }
         catch (NoAnswerException e)
         {
-            throw new NoAnswerException($"the metric '{metric}' is not finite or too large to aggregate; training may have diverged", e);
+            throw new NoAnswerException($"the metric '{metric}' is not finite or too large to aggregate; training may have diverged", e)
+            {
+                Cause = DeclineCause.NotFinite,
+            };
         }
     }
 }

@@ -60,14 +60,15 @@ internal sealed class PostgresSession : QuerySession
             ),
             NpgsqlException { InnerException: IOException or SocketException } when _isConnected => Busy("the connection was lost"),
             NpgsqlException and not PostgresException when _isConnected => Failed(e.Message),
-            NpgsqlException and not PostgresException when e.Message.Contains("SSL", StringComparison.Ordinal) => TlsFailed(
+            NpgsqlException and not PostgresException when PostgresErrors.IsOfHandshake(e) => TlsFailed(
                 e.InnerException is null ? "the server does not offer TLS" : TlsReasonOf(e.InnerException)
             ),
-            PostgresException { SqlState: PostgresErrorCodes.InvalidAuthorizationSpecification, MessageText: var text }
-                when text.EndsWith("no encryption", StringComparison.Ordinal) || text.EndsWith("SSL off", StringComparison.Ordinal) =>
-                TlsFailed("the server's pg_hba.conf does not admit this client without TLS"),
-            PostgresException { SqlState: PostgresErrorCodes.InvalidAuthorizationSpecification, MessageText: var text }
-                when text.Contains("certificate", StringComparison.Ordinal) => TlsFailed("the server requires a valid client certificate"),
+            PostgresException denied when PostgresErrors.RequiresTls(denied) => TlsFailed(
+                "the server's pg_hba.conf does not admit this client without TLS"
+            ),
+            PostgresException denied when PostgresErrors.RequiresCertificate(denied) => TlsFailed(
+                "the server requires a valid client certificate"
+            ),
             PostgresException { SqlState: PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification }
             or NpgsqlException { InnerException: null }
             and not PostgresException => Query.Malformed(

@@ -53,7 +53,7 @@ internal sealed class SqliteSession : QuerySession
             ),
             raw.SQLITE_NOTADB => Query.Malformed("its connection names a file that is not an SQLite database; correct Data Source"),
             raw.SQLITE_BUSY => Busy("somebody is writing to it"),
-            _ => Failed(OwnWords(e.Message)),
+            _ => Failed(SqliteErrors.OwnWords(e.Message)),
         };
 
     /// <summary>Checks the query before it runs: a read-only connection protects its own file, but VACUUM INTO writes another.</summary>
@@ -94,10 +94,4 @@ internal sealed class SqliteSession : QuerySession
             }
         }
     }
-
-    /// <summary>Extracts the quoted text from <c>SQLite Error 1: 'no such table: visits'.</c></summary>
-    private static string OwnWords(string message) =>
-        message.IndexOf('\'', StringComparison.Ordinal) is >= 0 and var start && message.LastIndexOf('\'') is var end && end > start
-            ? message[(start + 1)..end]
-            : message;
 }

@@ -1,0 +1,13 @@
+using DemoFl.Privacy;
+
+namespace DemoFl.Analytics.Plans;
+
+/// <summary>The released format of a plan's request keeps its review only as lines of text.</summary>
+internal static class StoredPlanDetails
+{
+    /// <summary>The line of a review without findings. Stored requests have it, so it must not change.</summary>
+    public const string Harmless = "No single row was found to stand out.";
+
+    /// <summary>The lines that are still true after a new finding.</summary>
+    public static IEnumerable<string> WithoutHarmless(OwnerRequest request) => request.Details.Where(line => line.Trim() != Harmless);
+}

@@ -1,0 +1,54 @@
+namespace DemoFl.Protocol;
+
+/// <summary>A party's statement of why it sits a round out.</summary>
+/// <param name="Cause">The cause, for decisions.</param>
+/// <param name="Reason">The reason, for people. It may quote names that users have chosen.</param>
+internal sealed record Decline(DeclineCause Cause, string Reason)
+{
+    public static readonly Decline NoKeysYet = new(DeclineCause.NoKeys, "this node has no keys with the leaders yet");
+
+    /// <summary>The prospect that the party takes part in a later round.</summary>
+    public DeclineKind Kind =>
+        Cause switch
+        {
+            DeclineCause.TrainerUnreachable or DeclineCause.Unrecorded => DeclineKind.Outage,
+            DeclineCause.TrainerFailed => DeclineKind.Failure,
+            _ => DeclineKind.Refusal,
+        };
+
+    /// <summary>Whether no retry changes it, because it is neither a fault nor a missed deadline.</summary>
+    public bool IsFinal => Cause == DeclineCause.Refused;
+
+    public NodeInput.UpdateFailed ToInput(Round round) => new(round, Reason) { Cause = Cause };
+
+    public NodeMessage.Declined ToMessage(Round round) => new(round, Reason) { Cause = Cause };
+
+    public CoordinatorEvent.Refused ToEvent(Round round, NodeId node) => new(round, node, Reason) { Cause = Cause };
+}
+
+/// <summary>The cause of a <see cref="Decline"/>. The numbers are those of <c>DropCause</c> on the wire.</summary>
+internal enum DeclineCause
+{
+    /// <summary>Its owner's policy or its data rules the round out.</summary>
+    Refused = 1,
+
+    /// <summary>It has no keys with the leaders yet, and would take the next round.</summary>
+    NoKeys = 2,
+
+    NoExamples = 3,
+
+    TooSlow = 4,
+
+    /// <summary>Its update or a metric is NaN or infinite.</summary>
+    NotFinite = 5,
+
+    /// <summary>Any other failure. With differential privacy, also every failure that depends on the data.</summary>
+    Failed = 6,
+
+    TrainerFailed = 7,
+
+    TrainerUnreachable = 8,
+
+    /// <summary>It cannot write its logs or its count of rounds.</summary>
+    Unrecorded = 9,
+}
