@@ -38,8 +38,14 @@ public interface IRoundContent
 /// <summary>A party's answer before it is masked.</summary>
 public abstract class PartyAnswer
 {
-    /// <summary>The disclosure log that records this answer, or null. Leaders learn its position before the answer is sent.</summary>
+    /// <summary>
+    /// The disclosure log through which this answer was entered, or null. At a protection level the node sends no exact answer without it.
+    /// Leaders learn its position before the answer is sent.
+    /// </summary>
     public OwnerBook? Book { get; init; }
+
+    /// <summary>The reason why the answer needs no entry, although its round is logged.</summary>
+    internal LogExemption Exemption { get; init; }
 
     /// <summary>Writes the answer. Call only once: a second stochastic rounding would leak information about it.</summary>
     /// <param name="vector">Zeroed, of the requested length. In the aggregation mode without leaders it may take raw float32 bytes.</param>
@@ -48,4 +54,19 @@ public abstract class PartyAnswer
 
     /// <summary>The vector to pass to <see cref="Write"/>. A large update offers its own memory.</summary>
     internal virtual RingVector TakeVector(SpareVectors pool, RingWidth ring, int length) => pool.TakeWords(ring, length);
+}
+
+/// <summary>The reasons for which an answer to a logged round may leave without an entry in the disclosure log.</summary>
+internal enum LogExemption
+{
+    None,
+
+    /// <summary>It does not depend on the rows, as in a roll call.</summary>
+    NoData,
+
+    /// <summary>It has only noisy values, which its level does not count.</summary>
+    Noised,
+
+    /// <summary>The dataset has no log, as when one user owns all parties' data.</summary>
+    NoLog,
 }

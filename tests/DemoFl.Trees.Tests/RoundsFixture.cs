@@ -63,7 +63,9 @@ internal sealed class RoundsFixture(
         {
             Assert.Null(party.Objection(order));
             var vector = new RingVector(RingWidth.Bits64, order.Length);
-            (await party.AnswerAsync(order, new GivenContent(state.Content, node), default)).Write(vector, lanes);
+            var answer = await party.AnswerAsync(order, new GivenContent(state.Content, node), default);
+            Assert.False(Declarations.Of(order).LacksEntry(answer));
+            answer.Write(vector, lanes);
             Assert.False(lanes.Bytes.ContainsAnyExcept((byte)0));
             sum.Add(vector);
         }

@@ -105,7 +105,9 @@ internal sealed class TreeRunFixture(TemporaryFolder folder, TableTask task, Tre
         {
             Assert.Null(party.Objection(order));
             var vector = new RingVector(RingWidth.Bits64, order.Length);
-            (await party.AnswerAsync(order, new GivenContent(state.Content), default)).Write(vector, lanes);
+            var answer = await party.AnswerAsync(order, new GivenContent(state.Content), default);
+            Assert.False(Declarations.Of(order).LacksEntry(answer));
+            answer.Write(vector, lanes);
             sum.Add(vector);
             answers.Add((path, new PartyInput(vector, new RingVector(RingWidth.Bits64, Lanes.Count))));
         }

@@ -9,8 +9,6 @@ namespace DemoFl.Learning;
 /// </summary>
 internal sealed class ColumnReadings
 {
-    private const string Kind = "reading";
-
     private readonly OwnerTableSource _source;
     private readonly TableSchema _schema;
     private readonly (int Field, ColumnReading Reading)[] _asked;
@@ -83,7 +81,7 @@ internal sealed class ColumnReadings
     {
         // The terms name the schema's fields and not the file's columns, so that the ID is the same at every site.
         var terms = _asked.Select(a => $"{_schema.Fields[a.Field].Name}: {a.Reading.Describe()}\n").Order(StringComparer.Ordinal);
-        var request = new OwnerRequest(Kind, string.Concat(terms), Title: "") { Author = _source.Author };
+        var request = new OwnerRequest(RequestKind.Reading, string.Concat(terms), Title: "");
         var open = new List<(string Column, string Line)>();
         foreach (var (field, reading) in _asked)
         {
@@ -127,7 +125,7 @@ internal sealed class ColumnReadings
     }
 
     private bool Holds(string request) =>
-        _holds.TryGetValue(request, out bool holds) ? holds : _holds[request] = _source.Requests.StateOf(request) == RequestState.Approved;
+        _holds.TryGetValue(request, out bool holds) ? holds : _holds[request] = _source.Consent.IsApproved(request);
 
     private bool IsFirst(ReadingPins pins, ColumnReading reading) =>
         !_accepted.Concat(pins.Pins.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);

@@ -55,10 +55,9 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     {
         string terms =
             $"question: {TextTable.Printable(query.Text)}\nmin-rows: {query.MinRows}\n"
-            + $"schema: {CohortApprovals.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n";
-        var request = new OwnerRequest("question", terms, query.Text)
+            + $"schema: {OwnerRequest.IdOf(Schema)}\nsites: {ExactGroup.Of(order)}\n";
+        var request = new OwnerRequest(RequestKind.Question, terms, query.Text)
         {
-            Author = source.Author,
             Version = $"{query.Fields.Aggregate(0UL, (digest, field) => Mixing.Of(digest ^ query.Table.DigestOf(field))):x16}",
         };
         string[] disclosures = Disclosures(query);
@@ -67,15 +66,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
             Details = [$"It is asked of {order.Participants.Length} sites, and was refused: {reason}.", .. disclosures],
             Disclosures = disclosures,
         };
-        switch (source.Requests.Submit(request))
-        {
-            case RequestState.Pending:
-                throw new NoAnswerException(
-                    $"{reason}. Or ask again once its owner has approved the question, with `demofl approve {request.Id}`"
-                );
-            case RequestState.Denied:
-                throw new NoAnswerException($"{reason}. Its owner has denied the question");
-        }
+        source.Consent.RequireQuestion(request, reason);
     }
 
     private static ExactAnswers EntryOf(RoundOrder order, TableQuery query) =>

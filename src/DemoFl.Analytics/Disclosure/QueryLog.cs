@@ -26,7 +26,9 @@ internal sealed class QueryLog(OwnerTableSource source)
     /// <summary>The answer to a dry run. It carries the log's head, so that a rollback is also found before anybody answers.</summary>
     public BlankAnswer Blank => new() { Book = source.KeepsBook ? Book : null };
 
-    public ExactAnswer Answer(long[] values) => new(values) { Book = source.KeepsBook ? Book : null };
+    /// <summary>An answer that the gate admits after <see cref="Record"/> or <see cref="RecordNoisy"/>, or with an exemption.</summary>
+    public ExactAnswer Answer(long[] values, LogExemption exemption = LogExemption.None) =>
+        source.KeepsBook ? new(values) { Book = Book, Exemption = exemption } : new(values) { Exemption = LogExemption.NoLog };
 
     /// <summary>Takes a snapshot of these fields, if the owner accepts how the schema reads them.</summary>
     /// <param name="order">The round request.</param>

@@ -51,7 +51,7 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         catch (NoAnswerException refusal) when (filter is not null && source() is { AsksOwner: true } dataset)
         {
             TableRead.Warn(dataset.Path, $"The filter '{TextTable.Printable(filter.Text)}' is approved, but refused: {refusal.Message}.");
-            throw new NoAnswerException(RefusalOf(filter), refusal);
+            throw new NoAnswerException(DatasetConsent.Unapproved(filter), refusal);
         }
     }
 
@@ -87,10 +87,9 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         }
 
         var reading = ColumnReadings.Pin(source, rows, fields, cancellation);
-        string?[] refusals = asksOwner ? [RefusalOf(reading), RefusalOf(filter, rows, cancellation)] : [];
-        if (string.Join("; ", refusals.OfType<string>()) is [_, ..] refusal)
+        if (asksOwner)
         {
-            throw new NoAnswerException(refusal);
+            source.Consent.RequireReading(reading, filter, asked => Describe(asked, rows, cancellation));
         }
 
         new AskedQuestion($"{run}", source.Author, text, rows.Schema.ToJson()) { ChangedReadings = reading?.Details ?? [] }.AppendTo(
@@ -98,56 +97,24 @@ internal sealed class TableAdmission(OwnerTableSource source, RunId run, string 
         );
     }
 
-    private static OwnerRequest RequestOf(RowFilter filter) =>
-        new("filter", $"where: {filter.Text}\n", $"Training or trees on the rows where {filter.Text}");
+    private static string[] Describe(RowFilter filter, SchemaRows rows, CancellationToken cancellation)
+    {
+        rows.Filter = filter;
+        rows.Warns = false;
+        while (rows.Read())
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
 
-    private static string RefusalOf(RowFilter filter) =>
-        $"at level strict a filter needs approval, and must not single out rows; {RequestOf(filter).HowToApprove}";
+        return
+        [
+            $"It keeps {rows.Filtered.Kept} of your rows and leaves out {rows.Filtered.Dropped}.",
+            "Do not approve a filter that is aimed at a person. Whether the node then takes part would tell a fact about them.",
+        ];
+    }
 
     /// <summary>Such a run has answers in the log, and no entry of its admission.</summary>
     private bool BeganInEarlierRelease() =>
         !AskedQuestion.Read(source.Book).Exists(asked => asked.Run == $"{run}" && asked.Refusal is "")
         && QuestionLog.Read(source.Book).Any(answered => answered.Run == $"{run}");
-
-    private string? RefusalOf(OwnerRequest? reading) =>
-        (reading is null ? RequestState.Approved : source.Requests.Submit(reading)) switch
-        {
-            RequestState.Approved => null,
-            RequestState.Denied => "its owner has denied the schema's reading of a column",
-            _ => $"at level strict a schema's changed or regrouping reading of a column needs approval; {reading!.HowToApprove}",
-        };
-
-    private string? RefusalOf(RowFilter? filter, SchemaRows rows, CancellationToken cancellation)
-    {
-        if (filter is null || source.IsOwnJob)
-        {
-            return null;
-        }
-
-        var request = RequestOf(filter) with { Author = source.Author };
-        if (source.Requests.Find(request) is null)
-        {
-            (rows.Filter, rows.Warns) = (filter, false);
-            while (rows.Read())
-            {
-                cancellation.ThrowIfCancellationRequested();
-            }
-
-            request = request with
-            {
-                Details =
-                [
-                    $"It keeps {rows.Filtered.Kept} of your rows and leaves out {rows.Filtered.Dropped}.",
-                    "Do not approve a filter that is aimed at a person. Whether the node then takes part would tell a fact about them.",
-                ],
-            };
-        }
-
-        return source.Requests.Submit(request) switch
-        {
-            RequestState.Approved => null,
-            RequestState.Denied => "its owner has denied the filter",
-            _ => RefusalOf(filter),
-        };
-    }
 }

@@ -1,4 +1,3 @@
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -9,9 +8,6 @@ namespace DemoFl.Analytics.Plans;
 /// <param name="Site">The node's own name.</param>
 internal sealed record PlanOffer(StudyPlan Plan, string Site)
 {
-    /// <summary>The <see cref="OwnerRequest.Kind"/> of plans.</summary>
-    public const string Kind = "plan";
-
     /// <summary>False if the owner has consented to the plan's questions in another way.</summary>
     public bool NeedsApproval { get; init; } = true;
 
@@ -22,7 +18,7 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
     public Action<string> Tell { get; init; } = _ => { };
 
     /// <summary>The owner's request, without the version and details.</summary>
-    public OwnerRequest Request => new(Kind, Plan.Text, PlanWords.Title(Plan));
+    public OwnerRequest Request => new(RequestKind.Plan, Plan.Text, PlanWords.Title(Plan));
 
     /// <summary>The questions that cover this site's rows.</summary>
     public IEnumerable<PlannedQuestion> Own => Plan.Questions.Where(question => Plan.Asks(question, Site));
@@ -30,16 +26,28 @@ internal sealed record PlanOffer(StudyPlan Plan, string Site)
     /// <summary>Why the site would neither ask its owner nor answer, whatever its table holds; or null.</summary>
     /// <param name="fewestSites">The job's k-min, which the node has compared with its floors.</param>
     /// <param name="minRows">The owner's minimum row count.</param>
-    public string? Objection(int fewestSites, int minRows) =>
-        Plan.MinRows < minRows ? $"the plan's min-rows is {Plan.MinRows}, and this owner's minimum is {minRows}; set min-rows: {minRows}"
-        : Plan.Sites is [] ? (NeedsApproval ? "an owner approves a plan only for named sites; set sites in the plan" : null)
-        : !Plan.Sites.Contains(Site) ? "it is not among the plan's sites"
-        : Own.FirstOrDefault(question => question.Sites.Length < fewestSites) is { } small
-            ? $"the plan's question '{small.Name}' has fewer sites than the job's k-min of {fewestSites}"
-        : Plan.MinSites < fewestSites ? "the plan's k-min is below that of its job"
-        : null;
+    public string? Objection(int fewestSites, int minRows)
+    {
+        if (Plan.MinRows < minRows)
+        {
+            return $"the plan's min-rows is {Plan.MinRows}, and this owner's minimum is {minRows}; set min-rows: {minRows}";
+        }
 
-    /// <summary>The version of the table for which the owner has approved the plan; null without an approval.</summary>
-    public string? ApprovedVersion(OwnerTableSource source) =>
-        source.Requests.Find(Request) is { State: RequestState.Approved } approved && approved.Terms == Plan.Text ? approved.Version : null;
+        if (Plan.Sites is [])
+        {
+            return NeedsApproval ? "an owner approves a plan only for named sites; set sites in the plan" : null;
+        }
+
+        if (!Plan.Sites.Contains(Site))
+        {
+            return "it is not among the plan's sites";
+        }
+
+        if (Own.FirstOrDefault(question => question.Sites.Length < fewestSites) is { } small)
+        {
+            return $"the plan's question '{small.Name}' has fewer sites than the job's k-min of {fewestSites}";
+        }
+
+        return Plan.MinSites < fewestSites ? "the plan's k-min is below that of its job" : null;
+    }
 }

@@ -89,7 +89,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
     private PartyAnswer RollCall(RoundOrder order, NodeId self, CancellationToken cancellation)
     {
-        if (Offer.NeedsApproval && Offer.ApprovedVersion(source()) is null)
+        if (Offer.NeedsApproval && source().Consent.ApprovedVersionOf(Offer.Request) is null)
         {
             throw new NoAnswerException("its owner has not approved the plan");
         }
@@ -106,7 +106,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
 
         long[] words = new long[order.Length];
         words[Array.IndexOf(Offer.Plan.Sites, Offer.Site)] = order.Participants.IndexOf(self) + 1;
-        return new ExactAnswer(words);
+        return new ExactAnswer(words) { Exemption = LogExemption.NoData };
     }
 
     /// <summary>Leaves a request if the plan reveals more than its owner was told, because of other answers since.</summary>
@@ -121,8 +121,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         int others = WeightLog.Read(dataset).Count(entry => !own.Any(entry.IsOf));
         if ((isStart || others != (_otherAnswers ?? others)) && new PlanReview(Offer, dataset, cancellation).RevealsMore() is { } request)
         {
-            dataset.Requests.Submit(request);
-            return $"after other answers, the plan needs approval again; {request.HowToApprove}";
+            return dataset.Consent.AskAgain(request);
         }
 
         _otherAnswers = others;
@@ -167,7 +166,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         var vector = new RingVector(RingWidth.Bits64, inner.Length);
         answer.Write(vector, new RingVector(RingWidth.Bits64, order.LaneCount));
         long[] words = [.. new long[header], .. Enumerable.Range(0, vector.Length).Select(vector.SignedAt)];
-        return new ExactAnswer(words) { Book = answer.Book };
+        return new ExactAnswer(words) { Book = answer.Book, Exemption = answer.Exemption };
     }
 
     private OpenQuestion Open(PlannedQuestion planned)
@@ -182,7 +181,8 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             return question;
         }
 
-        string approved = Offer.ApprovedVersion(source()) ?? throw new UnapprovedException("its owner has not approved the plan");
+        string approved = source().Consent.ApprovedVersionOf(Offer.Request)
+            ?? throw new UnapprovedException("its owner has not approved the plan");
         ColumnReadings.AcceptWith(
             Offer.Request,
             source(),
@@ -198,7 +198,7 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
         long[] words = new long[order.Length];
         RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(words.AsSpan(AnswerHeader.LengthOf(Offer.Plan))));
         words[Math.Max(0, Array.IndexOf(Offer.Plan.Sites, Offer.Site))] = AnswerHeader.WordOf(fault);
-        return new ExactAnswer(words);
+        return new ExactAnswer(words) { Exemption = LogExemption.NoData };
     }
 
     /// <param name="Name">The question's name.</param>

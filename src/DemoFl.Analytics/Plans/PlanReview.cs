@@ -18,13 +18,13 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     public OwnerRequest ToRequest()
     {
         var version = TableVersion.Of(offer, source, cancellation);
-        var known = source.Requests.Find(offer.Request);
+        var known = source.Approvals.Find(offer.Request);
         if (known?.Version == version.Digest)
         {
             return WithNewDisclosures(known, version) ?? known;
         }
 
-        var earlier = SketchOfApproval(known) is "" ? source.Requests.All.LastOrDefault(IsAmended) : known;
+        var earlier = SketchOfApproval(known) is "" ? source.Approvals.OfKind(RequestKind.Plan).LastOrDefault(IsAmended) : known;
         string[] lines =
         [
             .. earlier is null ? Whole(version) : Changes(version, earlier),
@@ -44,7 +44,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
     /// <summary>The request again if the plan now reveals more than its owner was told; otherwise null.</summary>
     public OwnerRequest? RevealsMore() =>
         TableVersion.Of(offer, source, cancellation) is var version
-        && source.Requests.Find(offer.Request) is { } known
+        && source.Approvals.Find(offer.Request) is { } known
         && known.Version == version.Digest
             ? WithNewDisclosures(known, version)
             : null;
@@ -80,8 +80,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
 
     /// <summary>Whether a request is for an approved plan with the same purpose, or with one of the same questions.</summary>
     private bool IsAmended(OwnerRequest request) =>
-        request.Kind == PlanOffer.Kind
-        && SketchOfApproval(request) is not ""
+        SketchOfApproval(request) is not ""
         && StudyPlan.Find(request.Terms) is { } other
         && (
             (other.Purpose is not "" && other.Purpose == _plan.Purpose)

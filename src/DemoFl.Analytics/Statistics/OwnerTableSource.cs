@@ -42,7 +42,10 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     internal Action<string> Tell { get; init; } = _ => { };
 
     /// <summary>The requests that wait for the owner, and the decisions.</summary>
-    internal OwnerRequests Requests => new(Book) { Arrived = OnRequest };
+    internal Approvals Approvals => Approvals.OfDataset(Book, OnRequest);
+
+    /// <summary>Enforces those decisions.</summary>
+    internal DatasetConsent Consent => new(this);
 
     /// <summary>The path of the disclosure log for this dataset or shard.</summary>
     public string Book => FindBook?.Invoke() ?? BookOf(Path, Parts, Part);

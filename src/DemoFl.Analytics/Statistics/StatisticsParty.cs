@@ -71,7 +71,8 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
             log.RecordNoisy(question);
         }
 
-        return log.Answer(new NoisedAnswer(plan, query.Table, log.Noise).Make(cancellation));
+        var exemption = state.Level == ProtectionLevel.Audited && !isExact ? LogExemption.Noised : LogExemption.None;
+        return log.Answer(new NoisedAnswer(plan, query.Table, log.Noise).Make(cancellation), exemption);
     }
 
     /// <summary>

@@ -101,19 +101,9 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
     {
         var (dataset, question, cohort) = (source(), study.State.Question, study.Cohort);
         var log = new QueryLog(dataset);
-        if (
-            question.IsStrict
-            && dataset.KeepsBook
-            && Cohort.TermsOf(question) is { } terms
-            && new CohortApprovals(dataset.Book) { Arrived = dataset.OnRequest }.Submit(terms, dataset.Author)
-                is { State: not RequestState.Approved } request
-        )
+        if (question.IsStrict && Cohort.TermsOf(question) is { } terms)
         {
-            throw new NoAnswerException(
-                request.State == RequestState.Denied
-                    ? "its owner has denied the cohort"
-                    : $"at level strict its owner must approve the cohort; {request.HowToApprove}"
-            );
+            dataset.Consent.RequireCohort(terms);
         }
 
         return new Snapshot(question, log, log.Read(order, $"{question}", study.Analysis.Schema, cohort.Fields, cancellation), null);

@@ -50,17 +50,17 @@ internal static class NodeApproveCommand
             throw new CliException("--deny needs the ID of a request. Run the command without --deny to list them.");
         }
 
-        var (state, node) = (parsed.GetValue(State)!.FullName, parsed.GetValue(Name));
-        var stores = ApprovalStore.In(state, node);
-        if (stores is [])
+        var (places, node) = (new ApprovalPlaces(parsed.GetValue(State)!.FullName), parsed.GetValue(Name));
+        var nodes = places.Nodes(node);
+        if (nodes is [])
         {
             throw new CliException(
-                $"There are no approvals in {ApprovalStore.FolderOf(state, node)}. "
+                $"There are no approvals in {places.JobsFolder(node)}. "
                     + "Start the node with --require-approval, and pass its --state or --keys here."
             );
         }
 
-        ListedRequest[] found = [.. stores.SelectMany(ListedRequest.In).Where(request => request.Id == (id ?? request.Id))];
+        ListedRequest[] found = [.. nodes.SelectMany(ListedRequest.In).Where(request => request.Id == (id ?? request.Id))];
         if (id is not null && found is [])
         {
             throw new CliException(

@@ -23,7 +23,7 @@ internal sealed class DatasetIndex(string state)
     /// <summary>Notes a dataset if the state folder can be written. Otherwise its owner has to name the table.</summary>
     public void Add(string table, string beside)
     {
-        string path = Path.Combine(_folder, $"{CohortApprovals.IdOf(beside)}.txt");
+        string path = Path.Combine(_folder, $"{OwnerRequest.IdOf(beside)}.txt");
         try
         {
             if (!File.Exists(path) && Directory.Exists(state))

@@ -68,8 +68,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
         if (File.Exists(target) && InUse() != target)
         {
             // The log moves back. An approval left here may since have been revoked in the other place.
-            new CohortApprovals(target).RevokeAll();
-            new OwnerRequests(target).RevokeAll();
+            Approvals.OfDataset(target).RevokeAll();
             File.SetLastWriteTimeUtc(target, TimeProvider.System.GetUtcNow().UtcDateTime);
         }
 

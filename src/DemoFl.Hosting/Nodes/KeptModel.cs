@@ -16,7 +16,7 @@ internal static class KeptModel
         string path = Path.Combine(folder, offer.Terms.HasWeights ? "model.safetensors" : "checkpoint.state");
         DurableFile.Write(path, checkpoint.WriteTo);
         DurableFile.Write(Path.Combine(folder, "job.json"), file =>
-            JsonSerializer.Serialize(file, ApprovalRequest.Of(offer), ApprovalJson.Default.ApprovalRequest)
+            JsonSerializer.Serialize(file, JobRequests.Of(offer), Privacy.JobRequestJson.Default.JobRequest)
         );
         if (offer.Terms.HasWeights)
         {

@@ -217,7 +217,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
         var (rules, record, books) = Owner.Open(options.Name);
         if (RequiresApproval)
         {
-            new ApprovalStore(Owner.State, options.Name).Create();
+            Directory.CreateDirectory(new ApprovalPlaces(Owner.State).JobsFolder(options.Name));
         }
 
         return options with

@@ -3,7 +3,6 @@ using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Privacy;
-using DemoFl.V1;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -11,10 +10,9 @@ namespace DemoFl.Hosting.Nodes;
 internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int party) : IJobOwner
 {
     private readonly string _name = host.NameOf(party);
-    private readonly ApprovalStore _approvals = new(host.Owner.State, host.NameOf(party));
     private bool _hasWarned;
 
-    private PlanApprovals Plans => field ??= new(host, _name, Tell);
+    private JobConsent Consent => field ??= new(host, _name, Tell);
 
     public IReadOnlyList<string> ListedDatasets => host.Data.Listed;
 
@@ -64,43 +62,13 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
 
     public void RequireApproval(JobOffer offer)
     {
-        // The approval of a plan is also that of its job.
         var dataset = datasets.Find(offer.Dataset)!;
-        if ((ViewOf(dataset, offer) is { Plan: not null } view && Plans.Require(offer, view, dataset.LastWrite)) || !ApprovesJobs)
-        {
-            return;
-        }
-
-        var request = ApprovalRequest.Of(offer);
-        bool isNew = false;
-        if (FailureOf(() => isNew = _approvals.Add(request)) is { } failure)
-        {
-            throw new Holdup("it cannot store the request for approval") { MayPass = true }.ToException(_name, failure.TrimEnd('.'));
-        }
-
-        if (isNew)
-        {
-            host.Owner.Notifier?.Call(request.Id, ApprovalRequest.Kind, request.Title, request.Author, table: null);
-        }
-
-        var state = _approvals.StateOf(request);
-        if (state != RequestState.Approved)
-        {
-            var (holdup, reason) =
-                state == RequestState.Denied
-                    ? (new Holdup("its owner has denied the job"), $"its owner has denied {request.Title}")
-                    : (
-                        new Holdup("it waits for its owner's approval", HoldKind.Approval),
-                        $"{request.Title} waits for approval; review it with `demofl approve {request.Id} --show "
-                            + $"--state {host.Owner.State}`"
-                    );
-            throw (holdup with { IsLifted = () => _approvals.StateOf(request) != state }).ToException(_name, reason);
-        }
+        Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
     }
 
     public void Close(Func<string, uint, bool> hasEnded)
     {
-        if (ApprovesJobs && FailureOf(() => _approvals.Remove(_approvals.Requests().Where(r => hasEnded(r.Run, r.Job)))) is { } failure)
+        if (ApprovesJobs && FailureOf(() => Consent.Forget(hasEnded)) is { } failure)
         {
             Tell($"{_name} cannot remove the approval of a job that has ended: {failure}");
         }
@@ -126,7 +94,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         {
             Author = offer.Brief.Author,
             Filter = offer.Terms.Filter,
-            Plan = Plans.OfferIn(offer),
+            Plan = Consent.OfferIn(offer),
         };
 
     private static string? FailureOf(Action work)

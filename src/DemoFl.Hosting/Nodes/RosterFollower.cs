@@ -6,14 +6,9 @@ namespace DemoFl.Hosting.Nodes;
 /// <summary>Acts on each new version of a node's signed roster: tells the owner, and asks for approval if it adds members.</summary>
 internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<string> tell)
 {
-    private const string Kind = "roster";
-
     private readonly RosterStore _newest = trust.Store!;
     private SignedRoster _told = trust.Store!.Current;
     private string? _failure;
-
-    /// <summary>The name under which <see cref="OwnerRequests"/> keeps a state folder's requests about rosters.</summary>
-    public static string RequestsIn(string state) => Path.Combine(state, RosterStore.FolderName, "changes");
 
     /// <summary>Called periodically, by one thread at a time.</summary>
     public void Look()
@@ -79,13 +74,17 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
             return true;
         }
 
-        var request = new OwnerRequest(Kind, roster.Text[..roster.Text.LastIndexOf("#:", StringComparison.Ordinal)], roster.ToString())
+        var request = new OwnerRequest(
+            RequestKind.Roster,
+            roster.Text[..roster.Text.LastIndexOf("#:", StringComparison.Ordinal)],
+            roster.ToString()
+        )
         {
             Author = "the organiser",
             Details = [.. additions, .. Removals(approved, roster).Select(r => $"removes {r}, which applies already")],
         };
-        var requests = new OwnerRequests(RequestsIn(owner.State)) { Arrived = Announce };
-        return (requests.StateOf(request.Id) ?? requests.Submit(request)) == RequestState.Approved;
+        var approvals = new ApprovalPlaces(owner.State).OfRosters(Announce);
+        return (approvals.StateOf(request.Id) ?? approvals.Submit(request)) == RequestState.Approved;
     }
 
     private void Announce(OwnerRequest request)
@@ -94,6 +93,6 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
             $"The new members of {request.Title} wait for your approval. "
                 + $"Review it with `demofl approve {request.Id} --show --state {owner.State}`."
         );
-        owner.Notifier?.Call(request.Id, Kind, request.Title, request.Author, table: null);
+        owner.Notifier?.Call(request.Id, request.Kind, request.Title, request.Author, table: null);
     }
 }

@@ -5,7 +5,8 @@ namespace DemoFl.Node.Owner;
 
 /// <summary>
 /// The one check that a party's answers and a leader's sums pass before they leave a node. It compares each round's
-/// <see cref="Declaration"/> with the owner's policy, charges the budgets and writes the owner's record. Thread-safe.
+/// <see cref="Declaration"/> with the owner's policy, requires the entry in the disclosure log, charges the budgets and writes the
+/// owner's record. Thread-safe.
 /// </summary>
 /// <param name="rules">The owner's policy and count of rounds; null without a policy file.</param>
 /// <param name="record">The owner's record, or null.</param>
@@ -25,6 +26,9 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private EpsilonLatch Latch { get; init; } = new();
 
+    /// <summary>Whether the handlers may be those of a program that embeds the node.</summary>
+    private bool IsEmbedded { get; init; }
+
     private bool ReadsTables { get; init; }
 
     private bool AllowsExactTraining { get; init; }
@@ -38,6 +42,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Self = new NodeId(new Hash256(options.Key.Id.Span)),
             Dataset = options.Dataset,
             Floors = options.Policy,
+            IsEmbedded = options.Jobs is null,
             Latch = options.EpsilonLatch,
             ReadsTables = options.Trainer is TableTrainer,
             Allowed = options.Subjects,
@@ -116,11 +121,12 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             ?? (declared.SumsStaySecret ? OutsideLeaders(order, leaders) : null);
     }
 
-    /// <summary>Charges the privacy budget for an answer, before it is announced. There are no refunds.</summary>
+    /// <summary>Checks that an answer is logged and charges the privacy budget, before it is announced. There are no refunds.</summary>
     /// <returns>The disclosure log that has the answer, or null.</returns>
-    /// <exception cref="NoAnswerException">The budget does not cover the rest of the job.</exception>
+    /// <exception cref="NoAnswerException">The answer is not logged, or the budget does not cover the rest of the job.</exception>
     public OwnerBook? Charge(RoundOrder order, PartyAnswer answer)
     {
+        RequireEntry(Declarations.Of(order), answer);
         if (order.Noise is not { } noise || spending is null)
         {
             return answer.Book;
@@ -164,6 +170,19 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         catch (RecordException)
         {
             return false;
+        }
+    }
+
+    private void RequireEntry(Declaration declared, PartyAnswer answer)
+    {
+        // A program's own task may share a plain name, such as "trees", with one of ours. Only a level's name claims a protection.
+        bool isBinding = declared.ProtectionNeedsLog || !IsEmbedded;
+        if (isBinding && declared.LacksEntry(answer))
+        {
+            throw new NoAnswerException(
+                $"its task did not enter the answer in the disclosure log, which '{declared.Subject}' requires; "
+                    + "the task must record it there and set PartyAnswer.Book"
+            );
         }
     }
 

@@ -100,6 +100,8 @@ public sealed partial class OwnerBook
         {
             WriteNext(pages);
         }
+
+        HasEntered = true;
     }
 
     /// <summary>Updates a file beside the log under its lock. A change advances the signed head, so that a rollback is noticed.</summary>

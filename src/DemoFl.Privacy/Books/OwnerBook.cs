@@ -38,6 +38,9 @@ public sealed partial class OwnerBook
     /// <summary>The dataset's secret 32-byte key for salts and noise.</summary>
     public byte[] Key { get; }
 
+    /// <summary>Whether an answer has been recorded through this instance, or found to repeat a recorded one.</summary>
+    internal bool HasEntered { get; private set; }
+
     private static string Outdated =>
         "its disclosure log is a stale copy, as after a restored backup: other nodes have seen answers that it lacks; its owner must put "
         + "the newest copy back (without one, remove the file, which allows all that was refused)";
@@ -78,6 +81,8 @@ public sealed partial class OwnerBook
         {
             WriteNext(pages with { Answers = entries });
         }
+
+        HasEntered = true;
     }
 
     /// <summary>Records a noisy query before it is answered.</summary>
@@ -91,13 +96,14 @@ public sealed partial class OwnerBook
     {
         using var fileLock = Lock();
         var pages = Pages();
-        if (pages.Noised.Contains(question) || (isApproved && pages.Noised.Length >= MostNoised))
+        bool isCovered = pages.Noised.Contains(question) || (isApproved && pages.Noised.Length >= MostNoised);
+        if (!isCovered)
         {
-            return;
+            RequireNoisyRoom(pages, question);
+            WriteNext(pages with { Noised = pages.Noised.Add(question) });
         }
 
-        RequireNoisyRoom(pages, question);
-        WriteNext(pages with { Noised = pages.Noised.Add(question) });
+        HasEntered = true;
     }
 
     /// <summary>The dataset's cumulative privacy loss over all versions and jobs.</summary>
@@ -169,9 +175,12 @@ public sealed partial class OwnerBook
     private DisclosureLogFile Pages()
     {
         var pages = Load();
-        return !pages.Key.AsSpan().SequenceEqual(Key) ? throw new IOException($"{_path} was replaced while it was in use; ask again.")
-            : pages.IsOutdated ? throw new BookRefusalException(Outdated)
-            : pages;
+        if (!pages.Key.AsSpan().SequenceEqual(Key))
+        {
+            throw new IOException($"{_path} was replaced while it was in use; ask again.");
+        }
+
+        return pages.IsOutdated ? throw new BookRefusalException(Outdated) : pages;
     }
 
     private void WriteNext(DisclosureLogFile pages) =>

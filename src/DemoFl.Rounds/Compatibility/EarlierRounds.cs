@@ -14,6 +14,7 @@ internal static class EarlierRounds
 
     public static readonly Declaration Statistics = new("statistics", "statistics", Protection.Release2)
     {
+        IsLogged = true,
         Title = "Statistics",
         Server = "counts, moments and cross products, with noise on small counts",
         Result = "the summary tables",
@@ -23,6 +24,7 @@ internal static class EarlierRounds
 
     public static readonly Declaration Regression = new("regression", "regression", Protection.Release2)
     {
+        IsLogged = true,
         Title = "Regression",
         Server = "each step's exact gradient and X'WX",
         Result = "coefficients and standard errors",
@@ -31,6 +33,7 @@ internal static class EarlierRounds
 
     public static readonly Declaration JointTrees = new("joint-trees", "joint-trees", Protection.Release2)
     {
+        IsLogged = true,
         ReadsEveryRow = true,
         Title = "Coopetitive trees",
         Server = "bin edges, splits and leaf values, but no sums",

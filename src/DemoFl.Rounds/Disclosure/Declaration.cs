@@ -30,6 +30,18 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// <summary>Sentences that an owner must read before consenting, or null.</summary>
     public string? Caveat { get; init; }
 
+    /// <summary>
+    /// Whether the task enters each answer in the disclosure log, which the gate checks. With an epsilon the gate makes the entry itself.
+    /// </summary>
+    public bool IsLogged
+    {
+        get => field || ProtectionNeedsLog;
+        init;
+    }
+
+    /// <summary>Whether the protection that owners have accepted rests on the disclosure log.</summary>
+    public bool ProtectionNeedsLog => Protection is Protection.Audited or Protection.Strict or Protection.Approved;
+
     /// <summary>Whether leaders compute on their shares of the sum, and must never release them.</summary>
     public bool SumsStaySecret { get; init; }
 
@@ -63,6 +75,13 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
 
     /// <summary>Whether the round belongs to a training job, which needs no <c>--allow</c>.</summary>
     public bool IsTraining => Task == Declarations.Training;
+
+    /// <summary>Whether an answer should have been entered in the disclosure log, and was not.</summary>
+    public bool LacksEntry(PartyAnswer answer)
+    {
+        bool needsEntry = IsLogged && answer is not BlankAnswer && answer.Exemption == LogExemption.None;
+        return needsEntry && answer.Book is not { HasEntered: true };
+    }
 
     /// <summary>The server's view in an aggregation mode, as a noun phrase.</summary>
     public string ServerView(Layout layout) => Delivery.Of(layout).HasLeaders ? Server : $"every party's own contribution to {Server}";

@@ -20,6 +20,7 @@ internal static class TreeDeclarations
     [
         new("trees", "trees", Protection.ByName)
         {
+            IsLogged = true,
             ReadsEveryRow = true,
             Title = "Boosted trees",
             Server =
@@ -47,6 +48,7 @@ internal static class TreeDeclarations
         },
         new(Verified, "joint-trees", Protection.ByName)
         {
+            IsLogged = true,
             ReadsEveryRow = true,
             Title = "Coopetitive trees",
             Server = $"{JointView}, but no sums",
@@ -58,6 +60,7 @@ internal static class TreeDeclarations
         },
         new(Sealed, Sealed, Protection.ByName)
         {
+            IsLogged = true,
             ReadsEveryRow = true,
             Title = "Coopetitive trees for the parties alone",
             Server = "the number of bins, of refined columns and of tree nodes per level, and roughly of rows, but no sums and no model",

@@ -33,7 +33,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
         TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => book?.Enter(EntryOf(order, progress, table))));
         long[] answer = Sums(progress, table, cancellation);
         Array.Resize(ref answer, order.Length);
-        return new ExactAnswer(answer) { Book = book };
+        return new ExactAnswer(answer) { Book = book, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
     }
 
     /// <summary>Shows a warning to the owner, if there is one.</summary>

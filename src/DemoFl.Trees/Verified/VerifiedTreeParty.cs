@@ -43,8 +43,13 @@ internal sealed class VerifiedTreeParty(JointAnswers answers, int least)
             answers.Check(order, progress, cancellation);
         }
 
-        return isBlank ? new BlankAnswer()
-            : log.NeedsKey ? new ExactAnswer(ModelKey.Contribution(node, view.Head, log.Parties, order.Length))
+        if (isBlank)
+        {
+            return new BlankAnswer();
+        }
+
+        return log.NeedsKey
+            ? new ExactAnswer(ModelKey.Contribution(node, view.Head, log.Parties, order.Length)) { Exemption = LogExemption.NoData }
             : answers.Answer(order, progress, cancellation);
     }
 

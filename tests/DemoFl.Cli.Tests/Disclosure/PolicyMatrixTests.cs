@@ -185,7 +185,7 @@ public sealed class PolicyMatrixTests : FolderTests
         public string? Objection(RoundOrder order) => null;
 
         public Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation) =>
-            Task.FromResult<PartyAnswer>(new ExactAnswer([1]));
+            Task.FromResult<PartyAnswer>(new ExactAnswer([1]) { Exemption = LogExemption.NoData });
 
         public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
     }

@@ -22,9 +22,11 @@ public sealed class ApproveCommandTests : FolderTests
     public async Task Approve_EveryKindOfRequest_IsListedApprovedDeniedAndRevoked()
     {
         var source = SourceOf("t.csv");
-        source.Requests.Submit(Plan);
-        new CohortApprovals(source.Book).Submit("where: age > 50\n");
-        new ApprovalStore(State, "alice").Add(new("0123", "run", 1, "", "training", "ana", "", "", [], [], []));
+        source.Approvals.Submit(Plan);
+        Approvals.OfDataset(source.Book).Submit(OwnerRequest.OfCohort("where: age > 50\n"));
+        new ApprovalPlaces(State)
+            .OfJobs("alice")
+            .Submit(OwnerRequest.OfJob(new("0123", "run", 1, "", "training", "ana", "", "", [], [], [])));
 
         var listed = await ApproveAsync();
         Assert.Equal(["cohort", "job", "plan"], listed.Select(request => request.Text("kind")).Order());
@@ -42,7 +44,7 @@ public sealed class ApproveCommandTests : FolderTests
             Assert.Equal(state, Assert.Single(await ApproveAsync(id, "--show")).Text("state"));
         }
 
-        Assert.Equal(RequestState.Denied, source.Requests.Submit(Plan));
+        Assert.Equal(RequestState.Denied, source.Approvals.Submit(Plan));
         var (shown, _) = await ApproveCommand.Create().RunAsync(Plan.Id, "--show", "--state", State);
         Assert.Contains("It reveals one row.", shown, StringComparison.Ordinal);
         Assert.DoesNotContain('\u001b', shown);
@@ -52,13 +54,13 @@ public sealed class ApproveCommandTests : FolderTests
     public async Task Approve_OneRequestForTwoDatasets_NeedsTheTable()
     {
         OwnerTableSource[] sources = [SourceOf("a.csv"), SourceOf("b.csv")];
-        Array.ForEach(sources, source => source.Requests.Submit(Plan));
+        Array.ForEach(sources, source => source.Approvals.Submit(Plan));
 
         await ApproveCommand
             .Create()
             .RefusesAsync([Plan.Id, "--state", State], ExitCode.Usage, "is for both", "Choose a dataset with --table");
         await ApproveAsync(Plan.Id, "--table", sources[1].Path);
-        Assert.Equal([RequestState.Pending, RequestState.Approved], sources.Select(source => source.Requests.Submit(Plan)));
+        Assert.Equal([RequestState.Pending, RequestState.Approved], sources.Select(source => source.Approvals.Submit(Plan)));
     }
 
     [Theory]
@@ -82,8 +84,8 @@ public sealed class ApproveCommandTests : FolderTests
         string program = Script($"echo \"$@\" >> '{Folder["heard"]}'; cat >> '{Folder["heard"]}'; exit 7");
         using var notifier = new RequestNotifier(program, State, line => _said.Writer.TryWrite(line), _clock);
         var source = SourceOf("t.csv", notifier);
-        source.Requests.Submit(Plan);
-        source.Requests.Submit(Plan);
+        source.Approvals.Submit(Plan);
+        source.Approvals.Submit(Plan);
 
         Assert.Contains($"demofl approve {Plan.Id}", await _said.Reader.ReadAsync(), StringComparison.Ordinal);
         Assert.Contains("exit code 7", await _said.Reader.ReadAsync(), StringComparison.Ordinal);

@@ -11,22 +11,22 @@ public sealed class CohortApprovalTests : FolderTests
     public void Prepare_TheLogMovesBack_RevivesNoApproval()
     {
         var place = new DisclosureLogPlace(Folder["table.csv.book"], Folder["state"]);
-        var approvals = new CohortApprovals(place.Beside);
+        var approvals = Approvals.OfDataset(place.Beside);
         OwnerBook.Open(place.Beside);
-        approvals.Submit(Terms);
-        approvals.Decide(CohortApprovals.IdOf(Terms), RequestState.Approved);
-        var (requests, request) = (new OwnerRequests(place.Beside), new OwnerRequest("plan", Terms, ""));
+        approvals.Submit(OwnerRequest.OfCohort(Terms));
+        approvals.Decide(OwnerRequest.OfCohort(Terms), RequestState.Approved);
+        var (requests, request) = (Approvals.OfDataset(place.Beside), new OwnerRequest("plan", Terms, ""));
         requests.Submit(request);
-        requests.Decide(request.Id, RequestState.Approved);
+        requests.Decide(request, RequestState.Approved);
         File.SetLastWriteTimeUtc(place.Beside, DateTime.UnixEpoch);
         File.SetLastWriteTimeUtc(place.Prepare(isWritable: false), DateTime.UnixEpoch.AddDays(1));
 
         place.Prepare(isWritable: true);
-        Assert.Equal(RequestState.Pending, approvals.Submit(Terms).State);
+        Assert.Equal(RequestState.Pending, approvals.Submit(OwnerRequest.OfCohort(Terms)));
         Assert.Equal(RequestState.Pending, requests.Submit(request));
 
-        approvals.Decide(CohortApprovals.IdOf(Terms), RequestState.Approved);
+        approvals.Decide(OwnerRequest.OfCohort(Terms), RequestState.Approved);
         place.Prepare(isWritable: true);
-        Assert.Equal(RequestState.Approved, approvals.Submit(Terms).State);
+        Assert.Equal(RequestState.Approved, approvals.Submit(OwnerRequest.OfCohort(Terms)));
     }
 }

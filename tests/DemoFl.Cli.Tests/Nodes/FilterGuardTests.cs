@@ -43,11 +43,11 @@ public sealed class FilterGuardTests : FolderTests
         var job = JobOf(filter, keys.Split(' '));
         Task AskAsync() => job.Definition.HasWeights ? ReadAsync(job) : AnswerTreesAsync(job, filter);
         string refusal = (await Assert.ThrowsAsync<NoAnswerException>(AskAsync)).Message;
-        var request = Assert.Single(Source().Requests.All);
+        var request = Assert.Single(Source().Approvals.All);
         Assert.Equal($"{Unapproved}, and must not single out rows; its owner can approve it with `demofl approve {request.Id}`", refusal);
         Assert.Matches("^It keeps (0|1|50|99) of your rows", request.Details[0]);
 
-        Source().Requests.Decide(request.Id, RequestState.Approved);
+        Source().Approvals.Decide(request, RequestState.Approved);
         Assert.Equal(passes ? null : refusal, (await Record.ExceptionAsync(AskAsync))?.Message);
     }
 
@@ -146,7 +146,7 @@ public sealed class FilterGuardTests : FolderTests
     {
         var job = JobOf("age < 50", task);
         var offer = new JobOffer(default, TermsOf(job), new V1.JobBrief { Settings = { "where=none" } }, default);
-        Assert.Contains("where=age < 50", ApprovalRequest.Of(offer).Settings);
+        Assert.Contains("where=age < 50", JobRequests.Of(offer).Settings);
         Assert.Contains("needs DemoFl release 3", job.Table!.Text, StringComparison.Ordinal);
         Assert.Equal(job.Table.Hash, TableTask.Parse(job.Table.Text).Hash);
         Assert.NotEqual(job.Text, JobOf("age < 60", task).Text);
@@ -181,8 +181,8 @@ public sealed class FilterGuardTests : FolderTests
         if (Approves)
         {
             var request = new OwnerRequest("filter", $"where: {filter}\n", "");
-            Source().Requests.Submit(request);
-            Source().Requests.Decide(request.Id, RequestState.Approved);
+            Source().Approvals.Submit(request);
+            Source().Approvals.Decide(request, RequestState.Approved);
         }
 
         string schema = $"schema={Folder.Write("s.json", Hosts.SampleJobs.Schema)}";

@@ -11,7 +11,7 @@ public sealed class PlanApprovalTests : FolderTests
     private const string Plan = """task=study dataset=trial sites=alice,bob,carol questions={"a":{"task":"table-one","by":"ill"}}""";
     private const string Waits = "it waits for its owner's approval";
 
-    private OwnerRequests Requests => new(OwnerTableSource.BookOf(Folder["alice-trial.csv"], 1, 0));
+    private Approvals Requests => Approvals.OfDataset(OwnerTableSource.BookOf(Folder["alice-trial.csv"], 1, 0));
 
     [Theory]
     [InlineData("min-k: 3", false)]
@@ -25,7 +25,7 @@ public sealed class PlanApprovalTests : FolderTests
         var request = Assert.Single(Requests.All);
         Assert.Equal(("plan", "ana"), (request.Kind, request.Author));
 
-        Requests.Decide(request.Id, RequestState.Approved);
+        Requests.Decide(request, RequestState.Approved);
 
         Assert.NotNull(await job);
         Assert.NotNull(await federation.RunAsync(2, Plan));
@@ -49,7 +49,7 @@ public sealed class PlanApprovalTests : FolderTests
         var request = Assert.Single(Requests.All);
         Assert.Contains(request.Details, line => line.Contains("secret", StringComparison.Ordinal));
 
-        Requests.Decide(request.Id, RequestState.Denied);
+        Requests.Decide(request, RequestState.Denied);
 
         Assert.Equal("its owner has denied the plan", await federation.HoldAsync(1, HoldKind.Refused));
         federation.Suspend();

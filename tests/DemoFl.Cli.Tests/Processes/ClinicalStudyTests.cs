@@ -130,7 +130,7 @@ public sealed class ClinicalStudyTests(ITestOutputHelper log) : FolderTests
     private async Task ApproveAsync(string site, Demofl node)
     {
         await node.ErrorLineAsync(line => line.Contains("waits for approval", StringComparison.Ordinal));
-        var request = Assert.Single(Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Requests.All);
+        var request = Assert.Single(Datasets.TableOf(Folder[$"{site}.csv"], DatasetLimits.None).Approvals.All);
         log.WriteLine(string.Join('\n', [$"{site}: {request.Title}", .. request.Details]));
         Assert.Equal(site == "west", request.Details.Any(line => line.Contains("by your site alone", StringComparison.Ordinal)));
         await ConsoleRun.InvokeAsync(["approve", request.Id, "--table", Folder[$"{site}.csv"]]).SucceededAsync();

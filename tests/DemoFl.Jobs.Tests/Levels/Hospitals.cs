@@ -146,6 +146,7 @@ internal sealed class Hospitals
                 new RingVector(RingWidth.Bits64, order.Length),
                 await party.AnswerAsync(order, new Broadcast(state), round.Token)
             );
+            Assert.False(Declarations.Of(order).LacksEntry(answer));
             answer.Write(vector, lanes);
             sum.Add(vector);
             Answers += answer is BlankAnswer ? 0 : 1;

@@ -31,7 +31,7 @@ public sealed class ReadingTests : FolderTests
         {
             Use(Bounded(maximum), Load);
             Assert.Contains(Request, await Sites.RefusalAsync(question), StringComparison.Ordinal);
-            Assert.Contains(Sites.SourceOf(0).Requests.All, request =>
+            Assert.Contains(Sites.SourceOf(0).Approvals.All, request =>
                 request.Details.SequenceEqual([$"'age' is read differently: maximum was '96' and is now '{maximum}'."])
             );
         }
@@ -51,12 +51,12 @@ public sealed class ReadingTests : FolderTests
     {
         Use(field, Load);
         string refusal = await Sites.RefusalAsync("table-one");
-        var request = Assert.Single(Sites.SourceOf(0).Requests.All);
+        var request = Assert.Single(Sites.SourceOf(0).Approvals.All);
         Assert.EndsWith($"{Request}{request.Id}`", refusal, StringComparison.Ordinal);
         Assert.Contains(concern, Assert.Single(request.Details), StringComparison.Ordinal);
 
         await ApproveAsync("table-one");
-        Sites.SourceOf(2).Requests.Decide(request.Id, RequestState.Pending);
+        Sites.SourceOf(2).Approvals.Decide(request, RequestState.Pending);
         Assert.Equal(refusal, await Sites.RefusalAsync("table-one"));
     }
 
@@ -67,7 +67,7 @@ public sealed class ReadingTests : FolderTests
     {
         Use(field);
         await Sites.AskAsync("statistics");
-        Assert.Empty(Sites.SourceOf(0).Requests.All);
+        Assert.Empty(Sites.SourceOf(0).Approvals.All);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class ReadingTests : FolderTests
         // Nobody is 5 years old, so this would pass as a first reading.
         Use("""{"name": "age", "type": "integer", "missingValues": ["5"]}""");
         Assert.Contains(Request, await Sites.RefusalAsync(Ages), StringComparison.Ordinal);
-        Assert.Equal(2, Sites.SourceOf(0).Requests.All.Count());
+        Assert.Equal(2, Sites.SourceOf(0).Approvals.All.Count());
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class ReadingTests : FolderTests
         }
 
         Assert.Equal([0, 1], AskedQuestion.Read(Sites.SourceOf(0).Book).Select(asked => asked.ChangedReadings.Length));
-        Assert.Empty(Sites.SourceOf(0).Requests.All);
+        Assert.Empty(Sites.SourceOf(0).Approvals.All);
     }
 
     [Fact]
@@ -218,8 +218,8 @@ public sealed class ReadingTests : FolderTests
         for (int site = 0; site < Sites.Rows.Count; site++)
         {
             await Sites.RefusalAsync(question);
-            var requests = Sites.SourceOf(site).Requests;
-            requests.Decide(Assert.Single(requests.All, request => request.State == RequestState.Pending).Id, RequestState.Approved);
+            var requests = Sites.SourceOf(site).Approvals;
+            requests.Decide(Assert.Single(requests.All, request => request.State == RequestState.Pending), RequestState.Approved);
         }
 
         await Sites.AskAsync(question);

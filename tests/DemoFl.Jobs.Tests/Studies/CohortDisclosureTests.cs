@@ -99,11 +99,18 @@ public sealed class CohortDisclosureTests : FolderTests
     public async Task Ask_AChangedOrRevokedCohort_NeedsApproval()
     {
         string question = Approved($"table-one | {Fixed}");
-        var approvals = new CohortApprovals(Sites.SourceOf(0).Book);
+        var approvals = Approvals.OfDataset(Sites.SourceOf(0).Book);
 
         Assert.Contains("must approve", await Sites.RefusalAsync($"{question}; x = (age == 99) * time"), StringComparison.Ordinal);
-        Assert.Contains("age == 99", approvals.All.Single(cohort => cohort.State == RequestState.Pending).Terms, StringComparison.Ordinal);
-        approvals.Decide(approvals.All.Single(cohort => cohort.State == RequestState.Approved).Id, RequestState.Pending);
+        Assert.Contains(
+            "age == 99",
+            approvals.OfKind(RequestKind.Cohort).Single(cohort => cohort.State == RequestState.Pending).Terms,
+            StringComparison.Ordinal
+        );
+        approvals.Decide(
+            approvals.OfKind(RequestKind.Cohort).Single(cohort => cohort.State == RequestState.Approved),
+            RequestState.Pending
+        );
         Assert.Contains("must approve", await Sites.RefusalAsync(question), StringComparison.Ordinal);
     }
 
@@ -164,10 +171,10 @@ public sealed class CohortDisclosureTests : FolderTests
     private string Approved(string job)
     {
         string terms = Cohort.TermsOf(QuestionOf(job))!;
-        foreach (var approvals in Sites.Rows.Select((_, site) => new CohortApprovals(Sites.SourceOf(site).Book)))
+        foreach (var approvals in Sites.Rows.Select((_, site) => Approvals.OfDataset(Sites.SourceOf(site).Book)))
         {
-            approvals.Submit(terms);
-            approvals.Decide(CohortApprovals.IdOf(terms), RequestState.Approved);
+            approvals.Submit(OwnerRequest.OfCohort(terms));
+            approvals.Decide(OwnerRequest.OfCohort(terms), RequestState.Approved);
         }
 
         return job;

@@ -74,10 +74,10 @@ public sealed class GroupedModelTests : FolderTests
         if (objection is not null)
         {
             Assert.Contains(objection, await Sites.RefusalAsync(question), StringComparison.Ordinal);
-            foreach (var requests in Sites.Rows.Select((_, site) => Sites.SourceOf(site).Requests))
+            foreach (var requests in Sites.Rows.Select((_, site) => Sites.SourceOf(site).Approvals))
             {
                 await Record.ExceptionAsync(() => Sites.AskAsync(question));
-                requests.All.ToList().ForEach(request => requests.Decide(request.Id, Privacy.RequestState.Approved));
+                requests.All.ToList().ForEach(request => requests.Decide(request, Privacy.RequestState.Approved));
             }
         }
 

@@ -48,10 +48,10 @@ public sealed class LinearTestTests : FolderTests
     public async Task Ask_ColumnsThatIsolateARow_IsAnsweredOnceEveryOwnerApproves(string question, string reason)
     {
         string? terms = Cohort.TermsOf(QuestionOf(question));
-        foreach (var cohorts in terms is null ? [] : Sites.Rows.Select((_, site) => new CohortApprovals(Sites.SourceOf(site).Book)))
+        foreach (var cohorts in terms is null ? [] : Sites.Rows.Select((_, site) => Approvals.OfDataset(Sites.SourceOf(site).Book)))
         {
-            cohorts.Submit(terms!);
-            cohorts.Decide(CohortApprovals.IdOf(terms!), RequestState.Approved);
+            cohorts.Submit(OwnerRequest.OfCohort(terms!));
+            cohorts.Decide(OwnerRequest.OfCohort(terms!), RequestState.Approved);
         }
 
         for (int site = 0; site < 3; site++)
@@ -96,7 +96,7 @@ public sealed class LinearTestTests : FolderTests
             await Sites.AskAsync(question);
         }
 
-        Assert.All(Sites.Rows.Index(), site => Assert.Empty(Sites.SourceOf(site.Index).Requests.All));
+        Assert.All(Sites.Rows.Index(), site => Assert.Empty(Sites.SourceOf(site.Index).Approvals.All));
     }
 
     /// <summary>Sites skip a row that a logged question isolates, so no such question may be logged without the pooled test.</summary>
@@ -139,7 +139,7 @@ public sealed class LinearTestTests : FolderTests
         Approve(site: 0);
 
         Assert.Contains("--min-rows 20", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
-        Assert.Contains("singles out 1 of your rows", Assert.Single(Sites.SourceOf(1).Requests.All).Details[^1], StringComparison.Ordinal);
+        Assert.Contains("singles out 1 of your rows", Assert.Single(Sites.SourceOf(1).Approvals.All).Details[^1], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -170,7 +170,7 @@ public sealed class LinearTestTests : FolderTests
         Sites.Rows[1].AddRange(Sites.Rows[0].Take(50));
 
         Assert.Contains("demofl approve", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
-        Sites.SourceOf(1).Requests.Decide(request.Id, RequestState.Denied);
+        Sites.SourceOf(1).Approvals.Decide(request, RequestState.Denied);
         Assert.Contains("has denied", await Sites.RefusalAsync(Question), StringComparison.Ordinal);
     }
 
@@ -251,9 +251,9 @@ public sealed class LinearTestTests : FolderTests
 
     private OwnerRequest Approve(int site)
     {
-        var requests = Sites.SourceOf(site).Requests;
-        var request = Assert.Single(requests.All);
-        requests.Decide(request.Id, RequestState.Approved);
+        var requests = Sites.SourceOf(site).Approvals;
+        var request = Assert.Single(requests.All, other => other.Kind != RequestKind.Cohort);
+        requests.Decide(request, RequestState.Approved);
         return request;
     }
 }

@@ -35,15 +35,15 @@ internal sealed class PlannedSites(TemporaryFolder folder)
     {
         var source = Hospitals.SourceOf(site);
         var request = new PlanReview(new PlanOffer(PlanOf(plan), Names[site]), source, default).ToRequest();
-        source.Requests.Submit(request);
-        return source.Requests.Find(request)!;
+        source.Approvals.Submit(request);
+        return source.Approvals.Find(request)!;
     }
 
     public void Decide(string plan, RequestState state = RequestState.Approved, int? only = null)
     {
         foreach (int site in Enumerable.Range(0, Names.Length).Where(site => site == (only ?? site)))
         {
-            Hospitals.SourceOf(site).Requests.Decide(Request(plan, site).Id, state);
+            Hospitals.SourceOf(site).Approvals.Decide(Request(plan, site), state);
         }
     }
 
@@ -65,7 +65,9 @@ internal sealed class PlannedSites(TemporaryFolder folder)
             foreach (var (party, id) in parties.Zip(ids))
             {
                 var vector = new RingVector(RingWidth.Bits64, order.Length);
-                (await party.AnswerAsync(order, new Broadcast(state, id), default)).Write(vector, lanes);
+                var answer = await party.AnswerAsync(order, new Broadcast(state, id), default);
+                Assert.False(Declarations.Of(order).LacksEntry(answer));
+                answer.Write(vector, lanes);
                 sum.Add(vector);
             }
 

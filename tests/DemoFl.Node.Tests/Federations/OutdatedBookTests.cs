@@ -3,7 +3,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Node.Tests.Federations;
 
-/// <summary>An owner's disk is rolled back; earlier leaders know its newer disclosure log head.</summary>
+/// <summary>No answer leaves that the disclosure log lacks, whether a task has skipped it or the disk was rolled back.</summary>
 public sealed class OutdatedBookTests : FolderTests
 {
     private const int Nodes = 4;
@@ -31,11 +31,30 @@ public sealed class OutdatedBookTests : FolderTests
         );
     }
 
+    [Fact]
+    public async Task Run_TaskThatSkipsTheLogAtALevel_IsStoppedByTheGate()
+    {
+        const string Subject = "statistics-strict";
+        await using var federation = await Federation.StartAsync(
+            Job.Of(Subject, new Count(Subject), new SubjectState(new byte[1]), longestAnswer: 1, Rules.Of(Nodes, rounds: 1))
+        );
+        federation.JoinAll(Nodes, (options, i) =>
+        {
+            var party = new Party(i == 0 ? null : OwnerBook.Open(Folder[$"{i}.book"]), question: 1);
+            return options with { Subjects = new Dictionary<string, IPartySubject> { [Subject] = party } };
+        });
+        await federation.CompleteAsync();
+
+        Assert.Equal(Nodes - 1, Assert.Single(federation.Reports.All).Intersection);
+        var refused = Assert.Single(federation.Events.All.OfType<CoordinatorEvent.Refused>());
+        Assert.Contains("did not enter the answer in the disclosure log", refused.Reason, StringComparison.Ordinal);
+    }
+
     /// <summary>A run of one round; returns how many parties were in the sum.</summary>
     private async Task<int> AskAsync(Layout layout, ulong question)
     {
         await using var federation = await Federation.StartAsync(
-            Job.Of("count", new Count(), new SubjectState(new byte[1]), longestAnswer: 1, Rules.Of(Nodes, rounds: 1, layout))
+            Job.Of("count", new Count("count"), new SubjectState(new byte[1]), longestAnswer: 1, Rules.Of(Nodes, rounds: 1, layout))
         );
         federation.JoinAll(Nodes, (o, i) => o with { Books = _known[i], Subjects = new Dictionary<string, IPartySubject>
                 {
@@ -45,9 +64,9 @@ public sealed class OutdatedBookTests : FolderTests
         return Assert.Single(federation.Reports.All).Intersection;
     }
 
-    private sealed class Count : IRoundSubject
+    private sealed class Count(string name) : IRoundSubject
     {
-        public string Name => "count";
+        public string Name => name;
 
         public NextStep Next(SubjectState state) =>
             state.Content.Length == 1

@@ -126,6 +126,29 @@ public sealed class DisclosureGateTests : FolderTests
         Assert.Equal(1, Charge(3, new ExactAnswer([1])), 5);
     }
 
+    [Fact]
+    public void Charge_AnswerOfALoggedRound_NeedsAnEntry()
+    {
+        var gate = new DisclosureGate(null, null, null);
+        var (opened, entered) = (OwnerBook.Open(Folder["t.book"]), OwnerBook.Open(Folder["t.book"]));
+        entered.EnterNoised(1);
+
+        Assert.All(["cox-strict", "histogram-audited", "preparation-strict", "study", "trees", "statistics"], subject =>
+        {
+            Assert.Throws<NoAnswerException>(() => gate.Charge(OrderOf(subject), new ExactAnswer([1])));
+            Assert.Throws<NoAnswerException>(() => gate.Charge(OrderOf(subject), new ExactAnswer([1]) { Book = opened }));
+            Assert.Same(entered, gate.Charge(OrderOf(subject), new ExactAnswer([1]) { Book = entered }));
+            Assert.Null(gate.Charge(OrderOf(subject), new BlankAnswer()));
+        });
+    }
+
+    [Theory]
+    [InlineData("count")]
+    [InlineData("trees")]
+    [InlineData("statistics")]
+    public void Charge_TaskOfAProgramThatClaimsNoLevel_NeedsNoEntry(string subject) =>
+        Assert.Null(DisclosureGate.Of(_options).Charge(OrderOf(subject), new ExactAnswer([1])));
+
     private static string? AtJoin(NodeOptions options, JobTerms job) =>
         DisclosureGate.Of(options).AtJoin("fl", default, default, job)?.Reason;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Commands;
@@ -90,7 +89,8 @@ internal static class ApproveCommand
             );
         }
 
-        ListedRequest[] found = [.. Find(state, table, parsed.GetValue(Name)).Where(request => request.Id == (id ?? request.Id))];
+        var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(Name));
+        ListedRequest[] found = [.. places.SelectMany(ListedRequest.In).Where(request => request.Id == (id ?? request.Id))];
         if (id is null)
         {
             string last = found.Any(request => request.State == RequestState.Pending)
@@ -115,38 +115,31 @@ internal static class ApproveCommand
                 throw new CliException($"The request {id} is for both {one} and {other}. Choose a dataset with --table.");
             }
 
-            var decision =
-                parsed.GetValue(Deny) ? RequestState.Denied
-                : parsed.GetValue(Revoke) ? RequestState.Pending
-                : RequestState.Approved;
-            found = Array.ConvertAll(found, request => request.Decide(decision));
+            found = Array.ConvertAll(found, request => request.Decide(DecisionOf(parsed)));
         }
 
         // An owner who pastes the command from an analyst's message sees what they have approved.
         Write(parsed, Json, found, _ => !parsed.GetValue(Deny) && !parsed.GetValue(Revoke), last: null);
     }
 
-    private static IEnumerable<ListedRequest> Find(string state, string? table, string? node)
+    private static RequestState DecisionOf(ParseResult parsed)
     {
-        var logs = node is null || table is not null ? new DatasetIndex(state).All : [];
-        if (table is not null)
+        if (parsed.GetValue(Deny))
         {
-            string path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(table));
-            string book = Path.Exists(path)
-                ? OwnerTableSource.BookOf(path, parts: 1, part: 0)
-                : throw new CliException($"There is no {path}. Give the path of a node's dataset.");
-            logs = logs.Where(log => log.Table == path).Prepend((Table: path, Beside: book)).DistinctBy(log => log.Beside);
+            return RequestState.Denied;
         }
 
-        var ofDatasets =
-            from log in logs
-            let place = new DisclosureLogPlace(log.Beside, state)
-            from request in ListedRequest.In(log.Table, File.Exists(place.InState) ? place.InUse() : place.Beside)
-            select request;
-        var ofRosters =
-            table is null && node is null
-                ? ListedRequest.In(Path.Combine(state, Identity.RosterStore.FolderName), RosterFollower.RequestsIn(state))
-                : [];
-        return (table is null ? ApprovalStore.In(state, node) : []).SelectMany(ListedRequest.In).Concat(ofDatasets).Concat(ofRosters);
+        return parsed.GetValue(Revoke) ? RequestState.Pending : RequestState.Approved;
+    }
+
+    private static IEnumerable<ApprovalPlace> Choose(ApprovalPlaces places, string? table, string? node)
+    {
+        if (table is null)
+        {
+            return node is null ? places.All() : places.Nodes(node);
+        }
+
+        string path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(table));
+        return Path.Exists(path) ? places.Dataset(path) : throw new CliException($"There is no {path}. Give the path of a node's dataset.");
     }
 }

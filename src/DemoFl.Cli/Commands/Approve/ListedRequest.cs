@@ -29,18 +29,9 @@ internal sealed record ListedRequest(
 
     private string StateName => $"{State}".ToLowerInvariant();
 
-    /// <summary>The jobs of a node with <c>--require-approval</c>.</summary>
-    public static IEnumerable<ListedRequest> In(ApprovalStore store) => store.Requests().Select(job => Of(store, job));
-
-    /// <summary>The cohorts and other requests beside a dataset's disclosure log, oldest first.</summary>
-    public static IEnumerable<ListedRequest> In(string table, string book)
-    {
-        var (cohorts, others) = (new CohortApprovals(book), new OwnerRequests(book));
-        return cohorts
-            .All.Concat(others.All)
-            .OrderBy(request => request.Time)
-            .Select(request => Of(table, request, request.Kind == CohortApprovals.Kind ? cohorts.Decide : others.Decide));
-    }
+    /// <summary>The requests of a node, a dataset or the rosters, oldest first.</summary>
+    public static IEnumerable<ListedRequest> In(ApprovalPlace place) =>
+        place.Approvals.All.Select(request => request.Job is { } job ? Of(place, request, job) : Of(place, request));
 
     public ListedRequest Decide(RequestState state)
     {
@@ -67,10 +58,10 @@ internal sealed record ListedRequest(
         output.WriteLine();
     }
 
-    private static ListedRequest Of(ApprovalStore store, ApprovalRequest job)
+    private static ListedRequest Of(ApprovalPlace place, OwnerRequest request, JobRequest job)
     {
-        var facts = JsonSerializer.SerializeToNode(job, ApprovalJson.Default.ApprovalRequest)!.AsObject();
-        (facts["kind"], facts["node"]) = (ApprovalRequest.Kind, store.Node);
+        var facts = JsonSerializer.SerializeToNode(job, JobRequestJson.Default.JobRequest)!.AsObject();
+        (facts["kind"], facts["node"]) = (request.Kind, place.Name);
         (string, string)[] rows =
         [
             ("name", job.Name),
@@ -82,20 +73,20 @@ internal sealed record ListedRequest(
             ("settings", string.Join(", ", job.Settings)),
             .. Labelled("reveals", job.Reveals),
         ];
-        return new(job.Id, store.Node, job.Title, rows, facts, state => store.Decide(job, state))
+        return new(job.Id, place.Name, job.Title, rows, facts, state => place.Approvals.Decide(request, state))
         {
-            State = store.StateOf(job),
+            State = request.State,
             IsJob = true,
         };
     }
 
-    private static ListedRequest Of(string table, OwnerRequest request, Func<string, RequestState, bool> decide)
+    private static ListedRequest Of(ApprovalPlace place, OwnerRequest request)
     {
         var facts = new JsonObject
         {
             ["id"] = request.Id,
             ["kind"] = request.Kind,
-            ["table"] = table,
+            ["table"] = place.Name,
             ["title"] = request.Title,
             ["author"] = request.Author,
             ["time"] = request.Time,
@@ -109,7 +100,10 @@ internal sealed record ListedRequest(
             ("asked", $"{request.Time:u}"),
             .. Labelled("details", request.Details),
         ];
-        return new(request.Id, table, $"a {request.Kind}", rows, facts, state => decide(request.Id, state)) { State = request.State };
+        return new(request.Id, place.Name, $"a {request.Kind}", rows, facts, state => place.Approvals.Decide(request, state))
+        {
+            State = request.State,
+        };
     }
 
     private static IEnumerable<(string, string)> Labelled(string label, string[] lines) =>

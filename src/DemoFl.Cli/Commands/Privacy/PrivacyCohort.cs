@@ -51,11 +51,11 @@ internal static class PrivacyCohort
         string book = Path.Exists(table)
             ? OwnerTableSource.BookOf(table, parts: 1, part: 0)
             : throw new CliException($"There is no {table}. Give the path of a node's dataset.");
-        var approvals = new CohortApprovals(new DisclosureLogPlace(book, parsed.GetValue(State)!.FullName).InUse());
+        var approvals = Approvals.OfDataset(new DisclosureLogPlace(book, parsed.GetValue(State)!.FullName).InUse());
         Decide(approvals, parsed.GetValue(Approve), RequestState.Approved);
         Decide(approvals, parsed.GetValue(Revoke), RequestState.Pending);
 
-        var cohorts = approvals.All.ToList();
+        var cohorts = approvals.OfKind(RequestKind.Cohort).ToList();
         var listed = cohorts.Select(c => new JsonObject
         {
             ["id"] = c.Id,
@@ -70,18 +70,24 @@ internal static class PrivacyCohort
         );
     }
 
-    private static void Decide(CohortApprovals approvals, string? cohort, RequestState state)
+    private static void Decide(Approvals approvals, string? cohort, RequestState state)
     {
+        if (cohort is null)
+        {
+            return;
+        }
+
         if (File.Exists(cohort))
         {
             string terms = new CohortFile(cohort).Terms()
                 ?? throw new CliException($"{cohort} has no filter or derived column. Ask without an approval.");
-            cohort = approvals.Submit(terms).Id;
+            var inAdvance = OwnerRequest.OfCohort(terms);
+            approvals.Submit(inAdvance);
+            cohort = inAdvance.Id;
         }
 
-        if (cohort is not null && !approvals.Decide(cohort, state))
-        {
-            throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
-        }
+        var request = approvals.OfKind(RequestKind.Cohort).FirstOrDefault(known => known.Id == cohort)
+            ?? throw new CliException($"There is no cohort or file {cohort}. Run the command without options to list the cohorts.");
+        approvals.Decide(request, state);
     }
 }

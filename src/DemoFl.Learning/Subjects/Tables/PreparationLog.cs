@@ -38,7 +38,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             isExact && isAudited && MinRows <= TablePreparation.FullSupport
                 ? preparation.Measure(rows, cancellation)
                 : Screened(preparation, rows, book, isExact, cancellation);
-        return new ExactAnswer(answer) { Book = isExact ? book : null };
+        return isExact ? new ExactAnswer(answer) { Book = book } : new ExactAnswer(answer) { Exemption = LogExemption.Noised };
     }
 
     /// <summary>Reads a task's rows, if the owner accepts its readings and filter. Logs the job or its refusal.</summary>

@@ -38,6 +38,9 @@ public sealed class PreparationParty(TableTask task, Dataset rows) : IPartySubje
                 preparation.IsScreened && Log is not null
                     ? Log.Answer(order, preparation, rows, cancellation)
                     : new ExactAnswer(preparation.Measure(rows, cancellation))
+                    {
+                        Exemption = Log is null ? LogExemption.NoLog : LogExemption.None,
+                    }
             );
         }
 

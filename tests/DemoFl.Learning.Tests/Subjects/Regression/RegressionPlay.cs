@@ -82,7 +82,9 @@ internal sealed class RegressionPlay(TemporaryFolder folder, bool isJob = false)
         {
             Assert.Null(party.Objection(order));
             var vector = new RingVector(RingWidth.Bits64, order.Length);
-            (await party.AnswerAsync(order, new Content(state.Content), default)).Write(vector, lanes);
+            var answer = await party.AnswerAsync(order, new Content(state.Content), default);
+            Assert.False(Declarations.Of(order).LacksEntry(answer));
+            answer.Write(vector, lanes);
             sum.Add(vector);
         }
 

@@ -11,12 +11,16 @@ using DemoFl.V1;
 namespace DemoFl.Hosting.Nodes;
 
 /// <summary>
-/// Decides whether one party joins a job with a study plan, and asks its owner if need be. The server hears only that the party waits
-/// or is denied, whatever its table holds.
+/// Enforces the approvals that one party needs before it joins a job: that of its study plan, or with <c>--require-approval</c> that of the
+/// job itself. The server hears only that the party waits or is denied, whatever its table holds.
 /// </summary>
-internal sealed class PlanApprovals(NodeHost host, string name, Action<string> tell)
+internal sealed class JobConsent(NodeHost host, string name, Action<string> tell)
 {
     private static readonly Holdup Waiting = new("it waits for its owner's approval", HoldKind.Approval);
+
+    private readonly Approvals _jobs = new ApprovalPlaces(host.Owner.State).OfJobs(name, request =>
+        host.Owner.Notifier?.Call(request.Id, request.Kind, request.Title, request.Author, table: null)
+    );
 
     private Review? _review;
 
@@ -48,40 +52,58 @@ internal sealed class PlanApprovals(NodeHost host, string name, Action<string> t
         };
     }
 
-    /// <summary>Returns whether the owner has approved the plan, or false if it needs no approval.</summary>
+    /// <summary>Returns if the owner has approved the job, or need not be asked.</summary>
     /// <param name="job">The job.</param>
     /// <param name="view">The party's view of the job's dataset, with its plan.</param>
     /// <param name="lastWrite">The time at which the dataset last changed.</param>
-    /// <exception cref="NodeRefusedException">The plan is refused or denied, or waits for the owner.</exception>
+    /// <exception cref="NodeRefusedException">The job is refused or denied, or waits for the owner.</exception>
     /// <exception cref="UnreadTableException">The plan must first be evaluated on the table.</exception>
-    public bool Require(JobOffer job, PartyDataset view, Func<DateTime?> lastWrite)
+    public void Require(JobOffer job, PartyDataset view, Func<DateTime?> lastWrite)
     {
-        var offer = view.Plan!;
-        if (offer.Objection(job.Terms.KMin, host.MinRows) is { } objection)
+        if (view.Plan?.Objection(job.Terms.KMin, host.MinRows) is { } objection)
         {
             throw Refusal(objection);
         }
 
-        try
+        // The approval of a plan is also that of its job.
+        if (view.Plan is { NeedsApproval: true } offer)
         {
-            if (offer.NeedsApproval)
+            try
             {
-                RequireApproval(job, offer, view.LoggedSource(), lastWrite);
+                RequirePlan(job, offer, view.LoggedSource(), lastWrite);
             }
-
-            return offer.NeedsApproval;
+            catch (NoAnswerException e)
+            {
+                throw Refusal(e.Message);
+            }
+            catch (Exception e) when (Refusals.IsExpected(e))
+            {
+                throw Unfiled(e);
+            }
         }
-        catch (NoAnswerException e)
+        else if (host.RequiresApproval)
         {
-            throw Refusal(e.Message);
-        }
-        catch (Exception e) when (Refusals.IsExpected(e))
-        {
-            throw Unfiled(e);
+            RequireJob(OwnerRequest.OfJob(JobRequests.Of(job)));
         }
     }
 
-    private void RequireApproval(JobOffer job, PlanOffer offer, OwnerTableSource source, Func<DateTime?> lastWrite)
+    /// <summary>Deletes the requests of the jobs that have ended, by run and number.</summary>
+    public void Forget(Func<string, uint, bool> hasEnded) => _jobs.RemoveAll(request => hasEnded(request.Job!.Run, request.Job.Job));
+
+    private void RequireJob(OwnerRequest request)
+    {
+        try
+        {
+            RequireApproved(_jobs, request, isOutdated: () => false);
+        }
+        catch (Exception e) when (Refusals.IsExpected(e))
+        {
+            var holdup = new Holdup("it cannot store the request for approval") { MayPass = true };
+            throw holdup.ToException(name, Refusals.Line(e).TrimEnd('.'));
+        }
+    }
+
+    private void RequirePlan(JobOffer job, PlanOffer offer, OwnerTableSource source, Func<DateTime?> lastWrite)
     {
         var written = lastWrite();
         if (_review is not { } review || (review.Job, review.Written) != (job.Digest, written))
@@ -89,22 +111,7 @@ internal sealed class PlanApprovals(NodeHost host, string name, Action<string> t
             throw new UnreadTableException(null, job.Terms) { Work = Evaluate };
         }
 
-        var (requests, request) = (source.Requests, review.Request);
-        var state = requests.Submit(request);
-        if (state != RequestState.Approved)
-        {
-            var (holdup, reason) =
-                state == RequestState.Denied
-                    ? (new Holdup("its owner has denied the plan"), $"its owner has denied the plan {request.Id}")
-                    : (
-                        Waiting,
-                        $"the plan waits for approval; review it with `demofl approve {request.Id} --show --state {host.Owner.State}`"
-                    );
-            throw (holdup with { IsLifted = () => lastWrite() != written || HasChanged(requests, request, state) }).ToException(
-                name,
-                reason
-            );
-        }
+        RequireApproved(source.Approvals, review.Request, isOutdated: () => lastWrite() != written);
 
         void Evaluate(CancellationToken cancellation)
         {
@@ -119,11 +126,32 @@ internal sealed class PlanApprovals(NodeHost host, string name, Action<string> t
         }
     }
 
-    private static bool HasChanged(OwnerRequests requests, OwnerRequest request, RequestState state)
+    /// <summary>Submits a request. Without approval, the party stays away until the decision changes or the request is outdated.</summary>
+    private void RequireApproved(Approvals approvals, OwnerRequest request, Func<bool> isOutdated)
+    {
+        var state = approvals.Submit(request);
+        if (state == RequestState.Approved)
+        {
+            return;
+        }
+
+        if (state == RequestState.Denied)
+        {
+            var denied = new Holdup($"its owner has denied the {request.Kind}") { IsLifted = IsLifted };
+            throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the plan {request.Id}"}");
+        }
+
+        string review = $"review it with `demofl approve {request.Id} --show --state {host.Owner.State}`";
+        throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{request.Job?.Title ?? "the plan"} waits for approval; {review}");
+
+        bool IsLifted() => isOutdated() || HasChanged(approvals, request, state);
+    }
+
+    private static bool HasChanged(Approvals approvals, OwnerRequest request, RequestState state)
     {
         try
         {
-            return requests.Find(request)?.State != state;
+            return approvals.StateOf(request.Id) != state;
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {

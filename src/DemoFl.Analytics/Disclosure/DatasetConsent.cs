@@ -1,0 +1,97 @@
+using DemoFl.Privacy;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning;
+
+/// <summary>
+/// Enforces an owner's decisions about a dataset while a job runs. Tasks describe what they are about to do, and never read a decision
+/// themselves. Each <c>Require</c> method returns if the owner has approved. Otherwise it leaves a request, and throws a
+/// <see cref="NoAnswerException"/> that says nothing further about the rows.
+/// </summary>
+internal sealed class DatasetConsent(OwnerTableSource source)
+{
+    /// <summary>The refusal of a filter that waits for approval.</summary>
+    public static string Unapproved(RowFilter filter) =>
+        $"at level strict a filter needs approval, and must not single out rows; {RequestOf(filter).HowToApprove}";
+
+    /// <summary>Requires approval of the filters and derived columns of a question at level strict.</summary>
+    public void RequireCohort(string terms)
+    {
+        if (source.KeepsBook)
+        {
+            var request = OwnerRequest.OfCohort(terms);
+            string pending = $"at level strict its owner must approve the cohort; {request.HowToApprove}";
+            Refuse(RefusalOf(request, pending, denied: "its owner has denied the cohort"));
+        }
+    }
+
+    /// <summary>Requires approval of a question that fails a rule of level strict.</summary>
+    /// <param name="question">The request.</param>
+    /// <param name="rule">The rule that it fails. It names no row count, value or file.</param>
+    public void RequireQuestion(OwnerRequest question, string rule)
+    {
+        string pending = $"{rule}. Or ask again once its owner has approved the question, with `demofl approve {question.Id}`";
+        Refuse(RefusalOf(question, pending, denied: $"{rule}. Its owner has denied the question"));
+    }
+
+    /// <summary>Requires approval of the way in which a job reads the table. The owner gets both requests at once.</summary>
+    /// <param name="reading">The request for the readings of columns that the owner has not accepted, or null.</param>
+    /// <param name="filter">The filter of training or trees, or null.</param>
+    /// <param name="describe">Describes a new filter for the owner.</param>
+    public void RequireReading(OwnerRequest? reading, RowFilter? filter, Func<RowFilter, string[]> describe)
+    {
+        string? ofReading = null;
+        if (reading is not null)
+        {
+            string pending = $"at level strict a schema's changed or regrouping reading of a column needs approval; {reading.HowToApprove}";
+            ofReading = RefusalOf(reading, pending, denied: "its owner has denied the schema's reading of a column");
+        }
+
+        string? ofFilter = null;
+        if (filter is not null && !source.IsOwnJob)
+        {
+            var request = RequestOf(filter);
+            if (source.Approvals.Find(request) is null)
+            {
+                request = request with { Details = describe(filter) };
+            }
+
+            ofFilter = RefusalOf(request, Unapproved(filter), denied: "its owner has denied the filter");
+        }
+
+        Refuse(ofReading, ofFilter);
+    }
+
+    /// <summary>Whether the request that a pinned reading rests on is still approved.</summary>
+    public bool IsApproved(string id) => source.Approvals.StateOf(id) == RequestState.Approved;
+
+    /// <summary>The version of the table for which the owner has approved a plan; null without an approval.</summary>
+    public string? ApprovedVersionOf(OwnerRequest plan) =>
+        source.Approvals.Find(plan) is { State: RequestState.Approved } approved && approved.Terms == plan.Terms ? approved.Version : null;
+
+    /// <summary>Withdraws the approval of a plan that now reveals more than its owner was told, and returns the refusal.</summary>
+    public string AskAgain(OwnerRequest plan)
+    {
+        source.Approvals.Submit(plan);
+        return $"after other answers, the plan needs approval again; {plan.HowToApprove}";
+    }
+
+    private static OwnerRequest RequestOf(RowFilter filter) =>
+        new(RequestKind.Filter, $"where: {filter.Text}\n", $"Training or trees on the rows where {filter.Text}");
+
+    private static void Refuse(params string?[] refusals)
+    {
+        if (Array.Exists(refusals, refusal => refusal is not null))
+        {
+            throw new NoAnswerException(string.Join("; ", refusals.OfType<string>()));
+        }
+    }
+
+    private string? RefusalOf(OwnerRequest request, string pending, string denied) =>
+        source.Approvals.Submit(request with { Author = source.Author }) switch
+        {
+            RequestState.Approved => null,
+            RequestState.Denied => denied,
+            _ => pending,
+        };
+}

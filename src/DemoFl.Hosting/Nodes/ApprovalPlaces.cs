@@ -1,0 +1,53 @@
+using DemoFl.Identity;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Wire;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>Finds the <see cref="Approvals"/> of a state folder's nodes, datasets and rosters.</summary>
+/// <param name="state">The state folder.</param>
+internal sealed class ApprovalPlaces(string state)
+{
+    private string RosterFolder => Path.Combine(state, RosterStore.FolderName);
+
+    /// <summary>The folder of one node's requests for jobs, or the parent of all nodes' folders.</summary>
+    public string JobsFolder(string? node) => Path.Combine(state, "approvals", node ?? "");
+
+    public Approvals OfJobs(string node, Action<OwnerRequest>? arrived = null) =>
+        Approvals.OfJobs(JobsFolder(node), NodeReports.MaxHolds, arrived);
+
+    public Approvals OfRosters(Action<OwnerRequest>? arrived = null) => Approvals.OfRosters(RosterFolder, arrived);
+
+    /// <summary>The nodes, then the datasets, then the rosters.</summary>
+    public IEnumerable<ApprovalPlace> All()
+    {
+        var datasets = new DatasetIndex(state).All.Select(log => PlaceOf(log.Table, log.Beside));
+        return Nodes(only: null).Concat(datasets).Append(new ApprovalPlace(RosterFolder, OfRosters()));
+    }
+
+    /// <summary>The nodes that have run with <c>--require-approval</c>, or only the named one of them.</summary>
+    public ApprovalPlace[] Nodes(string? only)
+    {
+        var root = new DirectoryInfo(JobsFolder(node: null));
+        var names = (root.Exists ? root.GetDirectories() : []).Select(folder => folder.Name).Where(name => name == (only ?? name));
+        return [.. names.Order(StringComparer.Ordinal).Select(name => new ApprovalPlace(name, OfJobs(name)))];
+    }
+
+    /// <summary>A dataset, and its parts if nodes share it.</summary>
+    /// <param name="table">The full path of an existing dataset.</param>
+    public IEnumerable<ApprovalPlace> Dataset(string table)
+    {
+        var logs = new DatasetIndex(state).All.Where(log => log.Table == table).Select(log => log.Beside);
+        return logs.Prepend(OwnerTableSource.BookOf(table, parts: 1, part: 0)).Distinct().Select(beside => PlaceOf(table, beside));
+    }
+
+    private ApprovalPlace PlaceOf(string table, string beside)
+    {
+        var log = new DisclosureLogPlace(beside, state);
+        return new ApprovalPlace(table, Approvals.OfDataset(File.Exists(log.InState) ? log.InUse() : log.Beside));
+    }
+}
+
+/// <summary>Approvals, with the node's name or the path by which their owner knows them.</summary>
+internal sealed record ApprovalPlace(string Name, Approvals Approvals);

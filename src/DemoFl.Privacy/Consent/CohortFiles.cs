@@ -1,0 +1,58 @@
+using System.Text;
+using DemoFl.Storage;
+
+namespace DemoFl.Privacy;
+
+/// <summary>Stores each cohort's terms as <c>ID.pending</c>, <c>ID.approved</c> or <c>ID.denied</c>.</summary>
+internal sealed class CohortFiles(string folder) : IRequestFiles
+{
+    /// <summary>Older requests are dropped, so that a server cannot fill the disk.</summary>
+    private const int MaxPending = 20;
+
+    public IEnumerable<OwnerRequest> All =>
+        from file in Directory.Exists(folder) ? new DirectoryInfo(folder).GetFiles() : []
+        from state in Enum.GetValues<RequestState>()
+        where file.Extension == ExtensionOf(state)
+        orderby file.LastWriteTimeUtc
+        select OwnerRequest.OfCohort(File.ReadAllText(file.FullName)) with
+        {
+            State = state,
+            Time = file.LastWriteTimeUtc,
+        };
+
+    public OwnerRequest? Find(string id) => All.FirstOrDefault(cohort => cohort.Id == id);
+
+    public RequestState? StateOf(string id) => Find(id)?.State;
+
+    public (RequestState State, bool IsNew) Submit(OwnerRequest request)
+    {
+        if (All.FirstOrDefault(cohort => cohort.Terms == request.Terms) is { } known)
+        {
+            return (known.State, IsNew: false);
+        }
+
+        Directory.CreateDirectory(folder);
+        DurableFile.WriteShared(PathOf(request.Id, RequestState.Pending), stream => stream.Write(Encoding.UTF8.GetBytes(request.Terms)));
+        foreach (var old in All.Where(cohort => cohort.State == RequestState.Pending).SkipLast(MaxPending))
+        {
+            Remove(old);
+        }
+
+        return (RequestState.Pending, IsNew: true);
+    }
+
+    public void Decide(OwnerRequest request, RequestState state)
+    {
+        foreach (var cohort in All.Where(cohort => cohort.Id == request.Id && cohort.State != state).ToList())
+        {
+            File.Move(PathOf(cohort.Id, cohort.State), PathOf(cohort.Id, state), overwrite: true);
+            DurableFile.SyncDirectory(folder);
+        }
+    }
+
+    public void Remove(OwnerRequest request) => File.Delete(PathOf(request.Id, request.State));
+
+    private static string ExtensionOf(RequestState state) => $".{state}".ToLowerInvariant();
+
+    private string PathOf(string id, RequestState state) => Path.Combine(folder, id + ExtensionOf(state));
+}

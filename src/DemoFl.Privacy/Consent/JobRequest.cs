@@ -1,0 +1,42 @@
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Privacy;
+
+/// <summary>A job as its owner sees it before approving.</summary>
+/// <param name="Id">The first 128 bits of the announcement's digest, in hex.</param>
+/// <param name="Run">The run id.</param>
+/// <param name="Job">The number in a service's queue; 0 elsewhere.</param>
+/// <param name="Name">The job's name, or empty.</param>
+/// <param name="Task">The job's task.</param>
+/// <param name="Author">The submitter's name, or empty.</param>
+/// <param name="Purpose">The author's explanation, or empty.</param>
+/// <param name="Dataset">The dataset's name; empty for the unnamed one.</param>
+/// <param name="Columns">The columns, if the job announces them.</param>
+/// <param name="Settings">KEY=VALUE for each setting that differs from its default.</param>
+/// <param name="Reveals">The declarations' consent texts. The node derives them from the terms that it enforces.</param>
+internal sealed record JobRequest(
+    string Id,
+    string Run,
+    uint Job,
+    string Name,
+    string Task,
+    string Author,
+    string Purpose,
+    string Dataset,
+    string[] Columns,
+    string[] Settings,
+    string[] Reveals
+)
+{
+    [JsonIgnore]
+    public string Title => Job == 0 ? "the job" : $"job {Job}";
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    WriteIndented = true,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(JobRequest))]
+internal sealed partial class JobRequestJson : JsonSerializerContext;

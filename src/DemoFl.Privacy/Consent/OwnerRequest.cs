@@ -1,0 +1,79 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Serialization;
+
+namespace DemoFl.Privacy;
+
+internal enum RequestState
+{
+    Pending,
+    Approved,
+    Denied,
+}
+
+/// <summary>The kinds of <see cref="OwnerRequest"/>, as files and JSON output name them.</summary>
+internal static class RequestKind
+{
+    public const string Job = "job";
+    public const string Plan = "plan";
+    public const string Cohort = "cohort";
+    public const string Question = "question";
+    public const string Reading = "reading";
+    public const string Filter = "filter";
+    public const string Roster = "roster";
+}
+
+/// <summary>Something that happens only if an owner approves.</summary>
+/// <param name="Kind">One of <see cref="RequestKind"/>.</param>
+/// <param name="Terms">Exactly what an approval covers. The same terms have the same ID at every site.</param>
+/// <param name="Title">One line for the owner.</param>
+internal sealed record OwnerRequest(string Kind, string Terms, string Title)
+{
+    [JsonIgnore]
+    public string Id => Job?.Id ?? IdOf(Kind == RequestKind.Cohort ? Terms : $"{Kind}\n{Terms}");
+
+    /// <summary>The job's description, for <see cref="RequestKind.Job"/>.</summary>
+    [JsonIgnore]
+    public JobRequest? Job { get; private init; }
+
+    /// <summary>The last clause of a refusal.</summary>
+    [JsonIgnore]
+    public string HowToApprove => $"its owner can approve it with `demofl approve {Id}`";
+
+    /// <summary>The version of the data that an approval covers; empty for any. Another version makes the request pending again.</summary>
+    public string Version { get; init; } = "";
+
+    /// <summary>A sketch of the rows of that version, from which the differences to a later one are counted; or empty.</summary>
+    public string Sketch { get; init; } = "";
+
+    /// <summary>The <see cref="Sketch"/> of another version for which the owner has approved the same terms; or empty.</summary>
+    public string ApprovedSketch { get; init; } = "";
+
+    /// <summary>The job's author as the server names it; empty if unknown.</summary>
+    public string Author { get; init; } = "";
+
+    /// <summary>What the owner reads before deciding. It may describe their rows, and never leaves the site.</summary>
+    public string[] Details { get; init; } = [];
+
+    /// <summary>What the owner is told that the answers reveal. An approval does not cover more.</summary>
+    public string[]? Disclosures { get; init; }
+
+    public RequestState State { get; init; }
+
+    public DateTimeOffset Time { get; init; }
+
+    /// <summary>The request for a job. Its terms are the digest of the announcement.</summary>
+    public static OwnerRequest OfJob(JobRequest job) => new(RequestKind.Job, job.Id, job.Title) { Job = job, Author = job.Author };
+
+    public static OwnerRequest OfCohort(string terms) =>
+        new(RequestKind.Cohort, terms, "A cohort for queries at level strict")
+        {
+            Details = terms.Split('\n', StringSplitOptions.RemoveEmptyEntries),
+        };
+
+    /// <summary>The first 128 bits of a text's SHA-256, in hex.</summary>
+    public static string IdOf(string terms) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(terms)), 0, 16);
+
+    /// <summary>Whether a decision on this request also holds for a later one with the same terms.</summary>
+    public bool Covers(OwnerRequest later) => Version == later.Version && !(later.Disclosures ?? []).Except(Disclosures ?? []).Any();
+}

@@ -1,0 +1,74 @@
+using System.Text.Json;
+using DemoFl.Storage;
+
+namespace DemoFl.Privacy;
+
+/// <summary>Stores each request with its state as <c>ID.json</c>. Safe across processes.</summary>
+internal sealed class RequestFiles(string folder) : IRequestFiles
+{
+    /// <summary>Older pending requests are dropped, so that a server cannot fill the disk.</summary>
+    private const int MaxPending = 100;
+
+    public IEnumerable<OwnerRequest> All =>
+        (Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : []).Select(Read).OfType<OwnerRequest>().OrderBy(r => r.Time);
+
+    public OwnerRequest? Find(string id) => Read(PathOf(id));
+
+    public RequestState? StateOf(string id) => Find(id)?.State;
+
+    public (RequestState State, bool IsNew) Submit(OwnerRequest request)
+    {
+        using var fileLock = OwnerBook.AcquireLock(folder);
+        if (Find(request.Id) is { } known && known.Covers(request))
+        {
+            return (known.State, IsNew: false);
+        }
+
+        Write(request with { State = RequestState.Pending, Time = TimeProvider.System.GetUtcNow() });
+        foreach (var old in All.Where(other => other.State == RequestState.Pending).SkipLast(MaxPending))
+        {
+            Remove(old);
+        }
+
+        return (RequestState.Pending, IsNew: true);
+    }
+
+    public void Decide(OwnerRequest request, RequestState state)
+    {
+        using var fileLock = OwnerBook.AcquireLock(folder);
+        if (Find(request.Id) is { } found)
+        {
+            Write(found with { State = state });
+        }
+    }
+
+    public void Remove(OwnerRequest request) => File.Delete(PathOf(request.Id));
+
+    private static OwnerRequest? Read(string path)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), QuestionLogJson.Default.OwnerRequest) ?? throw new JsonException();
+        }
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException($"{path} is damaged; delete it, and the analyst can ask again.", e);
+        }
+    }
+
+    private void Write(OwnerRequest request)
+    {
+        Directory.CreateDirectory(folder);
+        DurableFile.Write(
+            PathOf(request.Id),
+            stream => JsonSerializer.Serialize(stream, request, QuestionLogJson.Default.OwnerRequest),
+            UnixFileMode.UserRead | UnixFileMode.UserWrite
+        );
+    }
+
+    private string PathOf(string id) => Path.Combine(folder, $"{id}.json");
+}
