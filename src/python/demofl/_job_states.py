@@ -64,7 +64,7 @@ class JobStates:
             states = JobStates()
             with contextlib.suppress(TypeError):  # no weak reference to it is possible
                 if _lifetime(trainer) is not Lifetime.PROCESS:
-                    weakref.finalize(trainer, _by_trainer.pop, id(trainer), None)
+                    weakref.finalize(trainer, _by_trainer.__delitem__, id(trainer))
                     _by_trainer[id(trainer)] = states
         return states
 

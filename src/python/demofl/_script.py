@@ -207,7 +207,7 @@ class Script:
         return self._process.wait()
 
     def _round(self, method: str, parameters: Parameters, plan: Plan) -> Any:
-        if self._next_state is not None:
+        if self._next_state is not None and self._running:
             state = self._next_state
             try:
                 self._restart(state)

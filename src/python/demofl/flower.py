@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import pathlib
 import pkgutil
 import sys
+import weakref
 from typing import Any, Callable, Dict, Iterator, Mapping, Optional, Tuple, Union
 
 from . import safetensors
@@ -16,6 +18,7 @@ from ._flower_clients import AppCaller, Reply, caller_of, is_a, warn_if_untested
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
 from ._job_states import Lifetime
 from ._snapshots import Attributes, copy_of
+from ._vectors import sha256_of
 from ._warnings import warn
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
 
@@ -23,6 +26,9 @@ Config = Union[Mapping[str, Any], Callable[[int], Mapping[str, Any]], None]
 """A dict, or a function of the round's number, like Flower's ``on_fit_config_fn``."""
 
 _IGNORED_KEYS = ("lr", "epochs", "batch", "momentum", "weight-decay")
+
+_trained_from: weakref.WeakKeyDictionary[Any, str] = weakref.WeakKeyDictionary()
+"""The hash of the start model that each client object gave before it first trained."""
 
 
 class FlowerTrainer:
@@ -54,7 +60,8 @@ class FlowerTrainer:
         self._has_client_object = is_a(client, "NumPyClient", "Client")
         self._client_object = getattr(client, "numpy_client", client) if self._has_client_object else None
         self._initial = named_arrays(self._client.initial() if initial is None else initial)
-        self._buffers = buffers_of(initial, self._initial)
+        self._own_start = sha256_of(self._initial) if initial is None and self._has_client_object else ""
+        self._buffers: Dict[str, Any] = buffers_of(initial, self._initial)
         self._train_config, self._evaluate_config = train_config, evaluate_config
         self._metrics = MetricNames()
         self.evaluates = self._client.evaluates
@@ -76,6 +83,9 @@ class FlowerTrainer:
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """Calls ``fit``, or the app's train function."""
+        if self._own_start:
+            with contextlib.suppress(TypeError):  # the client cannot be a weak key
+                _trained_from.setdefault(self._client_object, self._own_start)
         arrays = for_client(parameters, self._initial)
         reply = _call(self._client.train, arrays, plan, self._train_config)
         trained, examples = from_client(reply.arrays, arrays), count_of(reply.examples, least=0)
@@ -99,6 +109,10 @@ class FlowerTrainer:
         """Writes the initial model as a job's ``start:`` file."""
         if not self._initial:
             raise ValueError("the Flower client provides no initial model; pass your ServerApp's, as FlowerTrainer(app, initial=Net())")
+        if self._own_start and any(client is self._client_object and start != self._own_start for client, start in _trained_from.items()):
+            warn(
+                "The start model is the one that an earlier run left in the Flower client. To compare settings, make new clients for "
+                "each run. To continue training, pass the earlier result's model as start=.")
         safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)}, **self._buffers)
 
     def _job_state(self) -> Any:

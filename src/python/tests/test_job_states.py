@@ -110,6 +110,17 @@ def test_the_owners_changes_between_two_nodes_stand(kind):
     assert job() == job() == 105
 
 
+@pytest.mark.filterwarnings("error::demofl.RunWarning")
+def test_a_flower_client_that_has_trained_warns_as_the_next_start(stay, tmp_path):
+    client = CountingClient()
+    client.get_parameters = lambda config: [np.full(2, len(client.rounds["seen"]), np.float32)]
+    trainer = FlowerTrainer(client)
+    stay(trainer).job({"0": START["w"]})
+    trainer.save_start(tmp_path / "start")
+    with pytest.warns(demofl.RunWarning, match="an earlier run left"):
+        FlowerTrainer(client).save_start(tmp_path / "start")
+
+
 def test_a_scripts_variables_start_afresh_and_its_end_runs_once(tmp_path):
     source = """
         for count, round in enumerate(rounds(model), 1):

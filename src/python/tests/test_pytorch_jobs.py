@@ -4,6 +4,7 @@ import json
 
 import grpc
 import pytest
+from own_loop import script
 from staying_node import StayingNode, values
 from test_flower import NumPyClient
 from torch_reference import F, X, Y, assert_matches, nn, normed, pytorch, start_of, torch, trainer_of
@@ -58,6 +59,19 @@ def test_local_tensors_in_a_named_file_continue_in_every_job(stay, tmp_path, res
     for each in (reference, node):
         each.job(start, [1])
     assert values((new() if restarts else node).job(start, [1])) == values(reference.rounds(start, [2]))
+
+
+def test_a_restarted_script_gets_its_first_local_tensors_back(stay, tmp_path):
+    node = stay(script(tmp_path, """
+        import torch
+        model = torch.nn.Linear(1, 1)
+        for round in rounds(model, local="bias"):
+            model.bias.data += 1
+            model.weight.data += model.bias.data
+            round.report(1, loss=0)
+        """))
+    start = {"weight": torch.zeros(1, 1).numpy()}
+    assert values(node.job(start)) == values(node.job(start))
 
 
 def test_a_flower_clients_personal_layers_and_optimiser_start_afresh(stay):

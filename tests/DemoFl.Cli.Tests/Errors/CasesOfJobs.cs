@@ -192,6 +192,8 @@ internal static class CasesOfJobs
             f => ["run", "--dry-run", "--set", $"data={Grey}", "--set", "model=mlp:32768,32768"],
         ["start: {file}: its metadata '{name}' is not a JSON array of its tensors' names. Write the file again."] =
             f => StartLine(Start(f, "w", 1, new() { ["buffers"] = "w" })),
+        ["start: {file}: its fingerprint of frozen weights is too long. Write the file again with save_start()."] =
+            f => StartLine(Start(f, "w", 1, new() { ["frozen_fingerprint"] = new string('x', 600_000) })),
         ["start: {file}: {reason}"] =
             f => StartLine(f.Write("w.safetensors", "not a model at all, but long enough to have a length")),
     };

@@ -83,8 +83,9 @@ class Selection:
         sketches = spelling(fingerprint.parse(job.frozen_fingerprint), self.state.model) if checks_frozen else {}
         different = self._different(sketches, names)
         if different:
+            others = f" and {len(different) - 1} more" if len(different) > 1 else ""  # a node quotes only 500 characters
             text = (
-                f"the frozen weights {listed(different)} differ from those that the start file was written with; load the same base "
+                f"the frozen weights '{different[0]}'{others} differ from those that the start file was written with; load the same base "
                 "model, name them in shared= or local= and write a new start file, or pass check_frozen=False")
             if "epsilon" not in job.averaging_keys:
                 raise ValueError(text)
