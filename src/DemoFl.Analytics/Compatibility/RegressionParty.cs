@@ -71,7 +71,8 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
         {
             (_read, _selection) = (null, null);
             var log = new QueryLog(source());
-            _read = read = (plan.Question, log.Read(order, "regression", plan.Schema, plan.Fields, cancellation), log);
+            read = (plan.Question, log.Read(order, "regression", plan.Schema, plan.Fields, cancellation), log);
+            _read = read;
         }
 
         if (state.Stage != RegressionStage.Steps || _selection is null || _selection.Query.Level != state.Level.ToProtection())

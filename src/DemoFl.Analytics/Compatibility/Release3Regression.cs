@@ -22,7 +22,8 @@ internal sealed class Release3Regression
         if (Plan.IsCounted && state.Scales.Length == moments.Words && state.Coefficients.Length == Plan.Width && isFinite)
         {
             _scales = new RegressionScales(Plan, moments.Decode(state.Scales));
-            var fit = _fit = _scales.Begin();
+            var fit = _scales.Begin();
+            _fit = fit;
             (fit.Coefficients, fit.Accepted, fit.Steps) = (state.Coefficients, state.Before is [] ? null : state.Before, state.Steps);
             (fit.Deviance, fit.FirstDeviance) = (state.Deviance, state.NullDeviance);
             fit.Covariance = state.Covariance is [] ? null : state.Covariance;

@@ -124,8 +124,16 @@ internal sealed class ColumnReadings
             };
     }
 
-    private bool Holds(string request) =>
-        _holds.TryGetValue(request, out bool holds) ? holds : _holds[request] = _source.Consent.IsApproved(request);
+    private bool Holds(string request)
+    {
+        if (!_holds.TryGetValue(request, out bool holds))
+        {
+            holds = _source.Consent.IsApproved(request);
+            _holds[request] = holds;
+        }
+
+        return holds;
+    }
 
     private bool IsFirst(ReadingPins pins, ColumnReading reading) =>
         !_accepted.Concat(pins.Pins.Select(pin => pin.Reading)).Any(other => other.Column == reading.Column);

@@ -105,7 +105,9 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         string json = weights.ToJson();
         if (_tested is not { } tested || (tested.Weights, tested.Entries) != (json, earlier.Length))
         {
-            _tested = tested = (json, earlier.Length, Array.Exists(earlier, entry => entry.ToJson() == json) ? null : Test());
+            bool isRepeated = Array.Exists(earlier, entry => entry.ToJson() == json);
+            tested = (json, earlier.Length, isRepeated ? null : Test());
+            _tested = tested;
         }
 
         return tested.Objection;

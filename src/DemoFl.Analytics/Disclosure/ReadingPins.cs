@@ -107,8 +107,16 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
     }
 
     /// <summary>A column's keys. Those of a new column are the field's name and categories.</summary>
-    public ColumnKeys KeysOf(string column, SchemaField field) =>
-        Keys.TryGetValue(column, out var keys) ? keys : Keys[column] = new ColumnKeys(field.Name, [.. field.Levels], []);
+    public ColumnKeys KeysOf(string column, SchemaField field)
+    {
+        if (!Keys.TryGetValue(column, out var keys))
+        {
+            keys = new ColumnKeys(field.Name, [.. field.Levels], []);
+            Keys[column] = keys;
+        }
+
+        return keys;
+    }
 
     private byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, StudyJson.Default.ReadingPins);
 }

@@ -18,11 +18,27 @@ public readonly record struct StudentDistribution(double Freedom)
     public double Tails(double t)
     {
         double size = Math.Abs(t);
-        return double.IsNaN(t) ? double.NaN
-            : double.IsInfinity(t) ? 0
-            : double.IsInfinity(Freedom) ? NormalTails(size / Math.Sqrt(2))
-            : Freedom > Large ? NormalTails(NormalOf(size) / Math.Sqrt(2))
-            : StudentTails(size * size / Freedom);
+        if (double.IsNaN(t))
+        {
+            return double.NaN;
+        }
+
+        if (double.IsInfinity(t))
+        {
+            return 0;
+        }
+
+        if (double.IsInfinity(Freedom))
+        {
+            return NormalTails(size / Math.Sqrt(2));
+        }
+
+        if (Freedom > Large)
+        {
+            return NormalTails(NormalOf(size) / Math.Sqrt(2));
+        }
+
+        return StudentTails(size * size / Freedom);
     }
 
     /// <summary>The two-sided critical value, such as 1.96 for 0.05 under the normal distribution.</summary>

@@ -67,12 +67,23 @@ public sealed class Histogram : IRoundSubject
             throw new UnusableSumException("a histogram bin has a negative count");
         }
 
-        var next =
-            IsAudited && current.Parties is null ? current with { Parties = QueryLevels.PartiesOf(order) }
-            : current.Edges.AsSpan().SequenceEqual(Powers) ? current with { Edges = EdgesFor(counts, current.Bins, current.MinRows ?? 1) }
-            : current.MinRows is { } least ? Merged(current, counts, least)
-            : current with { Counts = counts };
-        return new SubjectStep(next.ToState(), new RoundTotals(0, 0, 0, 0, 0));
+        return new SubjectStep(Advance().ToState(), new RoundTotals(0, 0, 0, 0, 0));
+
+        HistogramState Advance()
+        {
+            if (IsAudited && current.Parties is null)
+            {
+                return current with { Parties = QueryLevels.PartiesOf(order) };
+            }
+
+            bool isRangeSearch = current.Edges.AsSpan().SequenceEqual(Powers);
+            if (isRangeSearch)
+            {
+                return current with { Edges = EdgesFor(counts, current.Bins, current.MinRows ?? 1) };
+            }
+
+            return current.MinRows is { } least ? Merged(current, counts, least) : current with { Counts = counts };
+        }
     }
 
     /// <inheritdoc/>
@@ -117,13 +128,27 @@ public sealed class Histogram : IRoundSubject
     /// </summary>
     private static double[] EdgesFor(long[] counts, int bins, int least)
     {
-        long below = 0,
-            above = 0;
-        int low = Array.FindIndex(counts, 1, Powers.Length - 1, c => (below += c) >= least),
-            high = Array.FindLastIndex(counts, Powers.Length - 1, Powers.Length - 1, c => (above += c) >= least);
+        var inner = Enumerable.Range(1, Powers.Length - 1);
+        int low = FirstReaching(inner);
+        int high = FirstReaching(inner.Reverse());
         var (first, last) = (Math.Min(low, high), Math.Max(low, high));
         var (from, to) = first < 0 ? (0, 1) : (Powers[first - 1], Powers[last]);
         return NiceBinEdges.Between(from, to, bins);
+
+        int FirstReaching(IEnumerable<int> cells)
+        {
+            long rows = 0;
+            foreach (int cell in cells)
+            {
+                rows += counts[cell];
+                if (rows >= least)
+                {
+                    return cell;
+                }
+            }
+
+            return -1;
+        }
     }
 
     private static Plot PlotOf(HistogramState current, long[] counts)

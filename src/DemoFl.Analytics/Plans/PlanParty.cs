@@ -139,7 +139,8 @@ internal sealed class PlanParty(PlanOffer? offer, Func<OwnerTableSource> source,
             Participants = [.. order.Participants.Where(party => own.Parties.Contains(party.Value.ToString()))],
             KMin = own.Parties.Length,
         };
-        var question = _question = _question?.Name == planned.Name ? _question : Open(planned);
+        var question = _question?.Name == planned.Name ? _question : Open(planned);
+        _question = question;
         if (await HeavyWork.OnThreadOfItsOwn(() => ObjectionAfterOtherAnswers(isStart: false, cancellation)) is { } objection)
         {
             throw new UnapprovedException(objection);

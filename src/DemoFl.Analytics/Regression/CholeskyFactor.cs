@@ -20,7 +20,8 @@ internal sealed class CholeskyFactor
         (_lower, _norms) = (new double[matrix.Length][], [.. matrix.Select((row, i) => Math.Sqrt(row[i]))]);
         for (int i = 0; i < matrix.Length && Dependent.Length == 0; i++)
         {
-            double[] row = _lower[i] = new double[i + 1];
+            double[] row = new double[i + 1];
+            _lower[i] = row;
             for (int j = 0; j < i; j++)
             {
                 row[j] = ((matrix[i][j] / (_norms[i] * _norms[j])) - Dot(row, _lower[j], j)) / _lower[j][j];

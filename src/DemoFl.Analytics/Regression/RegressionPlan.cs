@@ -56,7 +56,15 @@ internal sealed class RegressionPlan
         (Fields, Target) = ([.. inputs, target], RegressionTerm.Of(Schema, target).Single());
         Terms = [.. inputs.SelectMany(input => RegressionTerm.Of(Schema, input)), Target];
         int end = Spared + 1;
-        Sizes = [.. Terms.Select(term => end..(end += Math.Max(1, 2 * term.Levels.Length)))];
+        var sizes = new List<Range>();
+        foreach (var term in Terms)
+        {
+            int start = end;
+            end += Math.Max(1, 2 * term.Levels.Length);
+            sizes.Add(start..end);
+        }
+
+        Sizes = [.. sizes];
         if ((IsCounted && Counts.Length != end) || (Barred is not [] && (Barred.Length != Terms.Length - 1 || Barred.Any(b => b is null))))
         {
             throw Invalid();
@@ -105,19 +113,41 @@ internal sealed class RegressionPlan
     public int Width => Columns.Length + 1;
 
     /// <summary>The reason to refuse exact answers, or null.</summary>
-    public string? Refusal =>
-        Least.IsExact && Counts[Complete] < MinRows ? $"fewer than {MinRows} rows are complete; choose fewer columns"
-        : !Least.IsReachedBy(Counts[Complete])
-            ? $"too few complete rows: the noisy count is {Math.Max(0, Counts[Complete])}, and {Least.Threshold()} are needed "
-                + $"for --min-rows {MinRows}; choose fewer columns"
-        : !IsTargetSpread
-            ? $"'{Target.Name}' is nearly constant: fewer than {MinRows} rows may differ, and the sums would expose them; "
-                + "choose another target"
-        : Columns.IsEmpty ? $"no column is left: each may be constant in all rows but fewer than {MinRows}; choose other columns"
-        : Width > MaxCoefficients
-            ? $"it would have {Width} coefficients, and the maximum is {MaxCoefficients}; choose fewer columns, "
-                + "or some with fewer categories"
-        : null;
+    public string? Refusal
+    {
+        get
+        {
+            if (Least.IsExact && Counts[Complete] < MinRows)
+            {
+                return $"fewer than {MinRows} rows are complete; choose fewer columns";
+            }
+
+            if (!Least.IsReachedBy(Counts[Complete]))
+            {
+                return $"too few complete rows: the noisy count is {Math.Max(0, Counts[Complete])}, and {Least.Threshold()} are needed "
+                    + $"for --min-rows {MinRows}; choose fewer columns";
+            }
+
+            if (!IsTargetSpread)
+            {
+                return $"'{Target.Name}' is nearly constant: fewer than {MinRows} rows may differ, and the sums would expose them; "
+                    + "choose another target";
+            }
+
+            if (Columns.IsEmpty)
+            {
+                return $"no column is left: each may be constant in all rows but fewer than {MinRows}; choose other columns";
+            }
+
+            if (Width > MaxCoefficients)
+            {
+                return $"it would have {Width} coefficients, and the maximum is {MaxCoefficients}; choose fewer columns, "
+                    + "or some with fewer categories";
+            }
+
+            return null;
+        }
+    }
 
     /// <summary>Refuses too many coefficients before any exact sum, by an upper bound on the rows.</summary>
     public string? RefusalByCounts => RefusalFor(MostRows, $"at most {MostRows}");

@@ -185,7 +185,8 @@ internal sealed class OwnerTable
         foreach (int field in fields)
         {
             var (name, values, isNumber) = (_versions[field].Name, _columns[field], !_levelHashes.ContainsKey(field));
-            var version = versions[SketchKeys.Subset(name)] = ValuesOf(field, rows);
+            var version = ValuesOf(field, rows);
+            versions[SketchKeys.Subset(name)] = version;
             versions[SketchKeys.Positions(name, DigestOf(field))] = Sketch(rows, row =>
                 double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1
             );
@@ -227,7 +228,13 @@ internal sealed class OwnerTable
             _features[field] = SketchKeys.Feature(of.Name);
         }
 
-        ulong[]? levels = of.HasLevels ? _levelHashes[field] = [.. of.Levels.Append("").Select(HashOf)] : null;
+        ulong[]? levels = null;
+        if (of.HasLevels)
+        {
+            levels = [.. of.Levels.Append("").Select(HashOf)];
+            _levelHashes[field] = levels;
+        }
+
         var version = new ColumnVersion(_salt);
         for (int row = 0; row < values.Length; row++)
         {

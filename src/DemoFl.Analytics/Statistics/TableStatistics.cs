@@ -160,12 +160,9 @@ public sealed record TableStatistics(
             long[] products = plan.State.Exact[open.Parts[AnswerPart.Products, fields[one]]];
             for (int other = one; other < fields.Length; other++)
             {
-                spreads[one, other] = spreads[other, one] = Spread(
-                    rows,
-                    sums[one],
-                    sums[other],
-                    ExactSum.Read(products.AsSpan((other - one) * ExactSum.Words, ExactSum.Words))
-                );
+                var product = ExactSum.Read(products.AsSpan((other - one) * ExactSum.Words, ExactSum.Words));
+                spreads[one, other] = Spread(rows, sums[one], sums[other], product);
+                spreads[other, one] = spreads[one, other];
             }
         }
 

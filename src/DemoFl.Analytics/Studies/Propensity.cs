@@ -34,13 +34,30 @@ internal sealed class Propensity
         var plain = new StudyQuestion(GlmAnalysis.Name, question.Schema, IsStrict: false, question.MinRows) { Derive = question.Derive };
         var model = new GlmAnalysis(plain with { Formula = formula, Family = "binomial" });
         double bound = question.MaxWeight is { } text ? scope.Constant(ExpressionParser.Parse(text)) : DefaultBound;
-        string? problem =
-            question.IsStrict ? "propensity weights can single out a row; ask in a plan that the owners approve, or at level audited"
-            : question.Weights is not null ? "weights and propensity are both set; leave one out"
-            : !model.IsPlain ? "a propensity model takes no offset, strata or groups"
-            : bound < 2 ? "max-weight must be at least 2"
-            : null;
-        return problem is null ? new Propensity(model, bound) : throw new ExpressionException(formula, problem);
+        if (question.IsStrict)
+        {
+            throw new ExpressionException(
+                formula,
+                "propensity weights can single out a row; ask in a plan that the owners approve, or at level audited"
+            );
+        }
+
+        if (question.Weights is not null)
+        {
+            throw new ExpressionException(formula, "weights and propensity are both set; leave one out");
+        }
+
+        if (!model.IsPlain)
+        {
+            throw new ExpressionException(formula, "a propensity model takes no offset, strata or groups");
+        }
+
+        if (bound < 2)
+        {
+            throw new ExpressionException(formula, "max-weight must be at least 2");
+        }
+
+        return new Propensity(model, bound);
     }
 
     /// <summary>Fits the weights, and returns a note on them.</summary>

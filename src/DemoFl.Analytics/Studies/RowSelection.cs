@@ -12,7 +12,8 @@ internal sealed record RowSelection(StudyRows Rows, TableQuery Query, ulong Dige
     /// <summary>Logs the round, then answers it. A dry run only checks the log.</summary>
     public PartyAnswer Answer(RoundOrder order, StudyRound round, QueryLog log, CancellationToken cancellation)
     {
-        Rows.Cancellation = log.Earlier.Cancellation = cancellation;
+        log.Earlier.Cancellation = cancellation;
+        Rows.Cancellation = cancellation;
         if (round.Objection is { } reason)
         {
             log.RequireApproval(order, Query, reason);

@@ -206,8 +206,11 @@ internal sealed class Study
 
         long[][] Split(long[] counts)
         {
-            int end = 0;
-            return Array.ConvertAll(tables, table => counts[end..(end += table.Labels.Length)]);
+long[][] parts = new long[tables.Length][];
+int start = 0;
+for (int i = 0; i < tables.Length; i++) { int end = start + tables[i].Labels.Length; parts[i] = counts[start..end]; start = end; }
+
+return parts;
         }
     }
 

@@ -60,7 +60,8 @@ internal sealed class StudyLabels(TableSchema schema, ColumnNotes[]? notes)
         var json = new JsonObject();
         foreach (var ((variable, category), parts) in _merged)
         {
-            (json[variable] ??= new JsonObject())[category] = JsonOutput.ArrayOf(parts);
+            json[variable] ??= new JsonObject();
+            json[variable]![category] = JsonOutput.ArrayOf(parts);
         }
 
         return json;

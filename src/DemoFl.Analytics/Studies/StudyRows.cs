@@ -71,9 +71,13 @@ internal sealed class StudyRows
         get
         {
             Cancellation.ThrowIfCancellationRequested();
-            return _columns.TryGetValue(variable.Key, out double[]? known)
-                ? known
-                : _columns[variable.Key] = Supplier?.Invoke(variable) ?? Evaluate(variable);
+            if (!_columns.TryGetValue(variable.Key, out double[]? column))
+            {
+                column = Supplier?.Invoke(variable) ?? Evaluate(variable);
+                _columns[variable.Key] = column;
+            }
+
+            return column;
         }
     }
 

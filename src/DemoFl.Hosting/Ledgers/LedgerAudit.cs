@@ -87,10 +87,22 @@ internal sealed class LedgerAudit(string folder)
             }
 
             _file = LedgerModel.Read(ModelFile, terms);
-            return _file is null ? Mismatch("its architecture or schema differs")
-                : ModelBlock < Tip?.Exported ? Mismatch($"it is from block {ModelBlock}, and block {Tip!.Exported} was exported")
-                : Tip?.Exported is not null && Tip.Preprocessing != Model!.Preprocessing ? Mismatch("its columns or scales differ")
-                : null;
+            if (_file is null)
+            {
+                return Mismatch("its architecture or schema differs");
+            }
+
+            if (ModelBlock < Tip?.Exported)
+            {
+                return Mismatch($"it is from block {ModelBlock}, and block {Tip!.Exported} was exported");
+            }
+
+            if (Tip?.Exported is not null && Tip.Preprocessing != Model!.Preprocessing)
+            {
+                return Mismatch("its columns or scales differ");
+            }
+
+            return null;
         }
         catch (InvalidDataException e)
         {

@@ -112,14 +112,33 @@ internal static class LocalParties
         return defaults;
     }
 
-    private static string? Objection(JobValues job, LocalParty[] parties, Dictionary<string, string> given) =>
-        Array.Find(parties, party => !NodeName.IsValid(party.Name) || party.Name == LocalRun.ServerName) is { } invalid
-            ? $"'{invalid.Name}' is not a party's name. A name is not 'server', and has {NodeName.Rule}."
-        : parties.CountBy(party => party.Name).FirstOrDefault(n => n.Value > 1).Key is { } twice
-            ? $"Two parties are named {twice}. Give each its own name."
-        : job.Parties != parties.Length ? $"parties is {job.Parties}, but {parties.Length} are given. Leave the key parties out."
-        : !job.Task.HasServer
-            ? "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`."
-        : given.GetValueOrDefault("partition", "iid") != "iid" ? "partition is set, but each party has its own data. Leave partition out."
-        : null;
+    private static string? Objection(JobValues job, LocalParty[] parties, Dictionary<string, string> given)
+    {
+        if (Array.Find(parties, party => !NodeName.IsValid(party.Name) || party.Name == LocalRun.ServerName) is { } invalid)
+        {
+            return $"'{invalid.Name}' is not a party's name. A name is not 'server', and has {NodeName.Rule}.";
+        }
+
+        if (parties.CountBy(party => party.Name).FirstOrDefault(n => n.Value > 1).Key is { } twice)
+        {
+            return $"Two parties are named {twice}. Give each its own name.";
+        }
+
+        if (job.Parties != parties.Length)
+        {
+            return $"parties is {job.Parties}, but {parties.Length} are given. Leave the key parties out.";
+        }
+
+        if (!job.Task.HasServer)
+        {
+            return "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`.";
+        }
+
+        if (given.GetValueOrDefault("partition", "iid") != "iid")
+        {
+            return "partition is set, but each party has its own data. Leave partition out.";
+        }
+
+        return null;
+    }
 }

@@ -55,21 +55,35 @@ public sealed class ServerTrust
     private Complaint? ComplaintAbout(X509Certificate2 certificate, IEnumerable<X509Certificate2> shown, string host, DateTimeOffset now)
     {
         string subject = $"The certificate of the server '{host}'";
-        return !CertificateProfile.IsFor(certificate, CertificateProfile.ServerAuthentication)
-                ? $"{subject} is not a server's: its extended key usage leaves out server authentication. Its operator must have one issued that is."
-            : now > certificate.NotAfter
-                ? new Complaint(
-                    $"{subject} expired at {certificate.NotAfter.ToUniversalTime():u}. Its operator must have a new one issued.",
-                    Passes: true
-                )
-            : now < certificate.NotBefore
-                ? new Complaint(
-                    $"{subject} is not valid before {certificate.NotBefore.ToUniversalTime():u}. Check the clocks.",
-                    Passes: true
-                )
-            : !certificate.MatchesHostname(host)
-                ? $"{subject} is for another host: {HostsOf(certificate)}. Name the server by --server as its certificate does, or its operator must have one issued for '{host}'."
-            : Describe(subject, Authorities.PathFrom(certificate, shown, CertificateProfile.ServerAuthentication, now).Fault);
+        if (!CertificateProfile.IsFor(certificate, CertificateProfile.ServerAuthentication))
+        {
+            return $"{subject} is not a server's: its extended key usage leaves out server authentication. "
+                + "Its operator must have one issued that is.";
+        }
+
+        if (now > certificate.NotAfter)
+        {
+            return new Complaint(
+                $"{subject} expired at {certificate.NotAfter.ToUniversalTime():u}. Its operator must have a new one issued.",
+                Passes: true
+            );
+        }
+
+        if (now < certificate.NotBefore)
+        {
+            return new Complaint(
+                $"{subject} is not valid before {certificate.NotBefore.ToUniversalTime():u}. Check the clocks.",
+                Passes: true
+            );
+        }
+
+        if (!certificate.MatchesHostname(host))
+        {
+            return $"{subject} is for another host: {HostsOf(certificate)}. Name the server by --server as its certificate does, "
+                + $"or its operator must have one issued for '{host}'.";
+        }
+
+        return Describe(subject, Authorities.PathFrom(certificate, shown, CertificateProfile.ServerAuthentication, now).Fault);
     }
 
     private Complaint? Describe(string subject, ChainFault? fault) =>

@@ -130,11 +130,25 @@ internal abstract record JobSetting(string Key, string Default, string Range, st
         };
 
     /// <summary>A scalar as YAML and JSON understand it unquoted: a number, a truth value or else text.</summary>
-    public static JsonNode Literal(string text) =>
-        text is "true" or "false" ? text == "true"
-        : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long integer) ? integer
-        : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number
-        : text;
+    public static JsonNode Literal(string text)
+    {
+        if (text is "true" or "false")
+        {
+            return text == "true";
+        }
+
+        if (long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long integer))
+        {
+            return integer;
+        }
+
+        if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number))
+        {
+            return number;
+        }
+
+        return text;
+    }
 
     private static JsonObject FormOf(string type, params (string Key, JsonNode Value)[] limits) =>
         new(limits.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)).Prepend(KeyValuePair.Create("type", (JsonNode?)type)));

@@ -96,12 +96,30 @@ internal abstract class JobTask
         values.IsPrivate ? PrivacySpending.Gaussian(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(1)) : null;
 
     /// <summary>The error for a level that contradicts the job, or that its task lacks; otherwise null.</summary>
-    public virtual string? LevelObjection(JobValues values) =>
-        values.NamedLevel() is not { } level ? null
-        : Lacks(level, values) is var (task, remedy) ? $"task {task} has no level {level.Name()}. {remedy}"
-        : level == ProtectionLevel.Dp ? (values.IsPrivate ? null : "level is dp, and epsilon is not set. Set it, for example to 1.")
-        : values.IsPrivate ? $"epsilon is set, which means level dp, and level is {level.Name()}. Leave one of them out."
-        : null;
+    public virtual string? LevelObjection(JobValues values)
+    {
+        if (values.NamedLevel() is not { } level)
+        {
+            return null;
+        }
+
+        if (Lacks(level, values) is var (task, remedy))
+        {
+            return $"task {task} has no level {level.Name()}. {remedy}";
+        }
+
+        if (level == ProtectionLevel.Dp)
+        {
+            return values.IsPrivate ? null : "level is dp, and epsilon is not set. Set it, for example to 1.";
+        }
+
+        if (values.IsPrivate)
+        {
+            return $"epsilon is set, which means level dp, and level is {level.Name()}. Leave one of them out.";
+        }
+
+        return null;
+    }
 
     /// <summary>The error for a key of another task, or null.</summary>
     public virtual string? KeyObjection(JobValues values) =>

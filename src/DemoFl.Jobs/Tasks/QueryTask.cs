@@ -55,12 +55,25 @@ internal abstract class QueryTask : JobTask
                 + "task training with model linear fits a linear or logistic model."
             : base.LevelObjection(values);
 
-    public override string? KeyObjection(JobValues values) =>
-        base.KeyObjection(values) is { } foreign ? foreign
-        : values.IsLedger ? $"layout is ledger, which only trains, and task is {Name}. Leave layout out."
-        : RequiredKeys.FirstOrDefault(key => values.Texts.GetValueOrDefault(key) == QueryKey.None) is { } missing
-            ? $"task is {Name}, and {missing} is not set. Set it."
-        : null;
+    public override string? KeyObjection(JobValues values)
+    {
+        if (base.KeyObjection(values) is { } foreign)
+        {
+            return foreign;
+        }
+
+        if (values.IsLedger)
+        {
+            return $"layout is ledger, which only trains, and task is {Name}. Leave layout out.";
+        }
+
+        if (RequiredKeys.FirstOrDefault(key => values.Texts.GetValueOrDefault(key) == QueryKey.None) is { } missing)
+        {
+            return $"task is {Name}, and {missing} is not set. Set it.";
+        }
+
+        return null;
+    }
 
     public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)
     {

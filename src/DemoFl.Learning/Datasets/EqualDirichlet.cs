@@ -40,8 +40,7 @@ internal static class EqualDirichlet
                 continue;
             }
 
-            var at = random.NextDouble() * total;
-            var drawn = Array.FindIndex(proportions, proportion => (at -= proportion) < 0);
+            var drawn = IndexAt(proportions, random.NextDouble() * total);
 
             // Rounding may lead past the end.
             if (drawn < 0)
@@ -50,5 +49,20 @@ internal static class EqualDirichlet
                 return drawn;
             proportions[drawn] = 0;
         }
+    }
+
+    /// <summary>The first index at which the cumulative proportions exceed the position; -1 if there is none.</summary>
+    private static int IndexAt(double[] proportions, double position)
+    {
+        for (int i = 0; i < proportions.Length; i++)
+        {
+            position -= proportions[i];
+            if (position < 0)
+            {
+                return i;
+            }
+        }
+
+        return -1;
     }
 }

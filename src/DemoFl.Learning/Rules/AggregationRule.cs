@@ -39,15 +39,24 @@ public sealed record AggregationRule(RuleKind Kind, int Number) : IUpdateRule
     {
         string[] parts = text.Split(':', 2);
         var (kind, name, hasNumber) = Array.Find(Names, n => n.Name == parts[0]);
-        return name is null ? null
-            : parts.Length == 1
-                ? !hasNumber || kind == RuleKind.Nearest ? new AggregationRule(kind, 0)
-                    : null
-            : hasNumber
-            && parts[1] is [>= '1' and <= '9', ..] and { Length: <= 4 } digits
-            && int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
-                ? new AggregationRule(kind, number)
-            : null;
+        if (name is null)
+        {
+            return null;
+        }
+
+        if (parts.Length == 1)
+        {
+            bool needsNumber = hasNumber && kind != RuleKind.Nearest;
+            return needsNumber ? null : new AggregationRule(kind, 0);
+        }
+
+        bool isCanonical = parts[1] is [>= '1' and <= '9', ..] and { Length: <= 4 };
+        if (hasNumber && isCanonical && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int number))
+        {
+            return new AggregationRule(kind, number);
+        }
+
+        return null;
     }
 
     /// <summary>The specification in the format of <see cref="Parse"/>.</summary>

@@ -26,7 +26,7 @@ internal static class ParallelChunks
         int taken = 0;
         Parallel.For(0, Math.Min(Environment.ProcessorCount, bounds.Count - 1), _ =>
         {
-            for (int next; (next = Interlocked.Increment(ref taken)) < bounds.Count; )
+            for (int next = Interlocked.Increment(ref taken); next < bounds.Count; next = Interlocked.Increment(ref taken))
             {
                 work(bounds[next - 1], bounds[next]);
             }

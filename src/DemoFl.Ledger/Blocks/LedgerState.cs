@@ -62,24 +62,7 @@ public sealed class LedgerState
     /// </summary>
     public (LedgerState? Next, string? Objection) Judge(BlockHead head, IReadOnlyList<Contribution> contributions)
     {
-        string? objection =
-            head.Height != Height + 1 || head.Previous != Last || head.Writer < 0 || head.Writer >= Terms.Holders.Length
-                ? "it does not extend the previous block"
-            : head.Height > Terms.Schedule?.Blocks ? "the total epsilon is spent"
-            : Terms.IsExtended && contributions.Count < Terms.MinVectors
-                ? $"it has {contributions.Count} gradients, and a block needs {Terms.MinVectors}"
-            : contributions.Count == 0
-            || contributions.Count > Terms.DataHolders
-            || contributions.Where((c, i) => i > 0 && string.CompareOrdinal(c.Author, contributions[i - 1].Author) <= 0).Any()
-                ? "its vectors are missing, duplicated or out of order"
-            : contributions.Select(c => c.By is { } by ? Convert.ToHexString(by.Round.PublicKey.Span) : "").Distinct().Count() > 1
-                ? "its pseudonyms were admitted by more than one key"
-            : contributions.FirstOrDefault(c => c.Vector.Length != Terms.Length || !c.IsInRange) is { } odd
-                ? $"the vector of {NameOf(odd)} has the wrong length or is out of range"
-            : contributions.FirstOrDefault(c => !c.IsSigned(Terms, Last)) is { } forged
-                ? $"the vector of {NameOf(forged)} has an invalid signature"
-            : null;
-        if (objection is not null)
+        if (ObjectionTo(head, contributions) is { } objection)
         {
             return (null, objection);
         }
@@ -127,4 +110,50 @@ public sealed class LedgerState
     private string NameOf(Contribution contribution) =>
         contribution.By?.Name
         ?? (contribution.Holder >= 0 && contribution.Holder < Terms.Holders.Length ? Terms.Holders[contribution.Holder].Name : "nobody");
+
+    private string? ObjectionTo(BlockHead head, IReadOnlyList<Contribution> contributions)
+    {
+        bool isNext = head.Height == Height + 1 && head.Previous == Last;
+        bool isWriterKnown = head.Writer >= 0 && head.Writer < Terms.Holders.Length;
+        if (!isNext || !isWriterKnown)
+        {
+            return "it does not extend the previous block";
+        }
+
+        if (head.Height > Terms.Schedule?.Blocks)
+        {
+            return "the total epsilon is spent";
+        }
+
+        if (Terms.IsExtended && contributions.Count < Terms.MinVectors)
+        {
+            return $"it has {contributions.Count} gradients, and a block needs {Terms.MinVectors}";
+        }
+
+        if (contributions.Count == 0 || contributions.Count > Terms.DataHolders || !AreAuthorsAscending(contributions))
+        {
+            return "its vectors are missing, duplicated or out of order";
+        }
+
+        var admissionKeys = contributions.Select(c => c.By is { } by ? Convert.ToHexString(by.Round.PublicKey.Span) : "");
+        if (admissionKeys.Distinct().Count() > 1)
+        {
+            return "its pseudonyms were admitted by more than one key";
+        }
+
+        if (contributions.FirstOrDefault(c => c.Vector.Length != Terms.Length || !c.IsInRange) is { } malformed)
+        {
+            return $"the vector of {NameOf(malformed)} has the wrong length or is out of range";
+        }
+
+        if (contributions.FirstOrDefault(c => !c.IsSigned(Terms, Last)) is { } forged)
+        {
+            return $"the vector of {NameOf(forged)} has an invalid signature";
+        }
+
+        return null;
+    }
+
+    private static bool AreAuthorsAscending(IReadOnlyList<Contribution> contributions) =>
+        contributions.Zip(contributions.Skip(1)).All(pair => string.CompareOrdinal(pair.First.Author, pair.Second.Author) < 0);
 }

@@ -182,7 +182,8 @@ internal sealed class DenseNetwork
             sum = 0;
         foreach (ref double value in logits.AsSpan())
         {
-            sum += value = Math.Exp(value - largest);
+            value = Math.Exp(value - largest);
+            sum += value;
         }
 
         foreach (ref double value in logits.AsSpan())

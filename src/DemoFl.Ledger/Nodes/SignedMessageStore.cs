@@ -14,7 +14,8 @@ internal sealed class SignedMessageStore
     {
         if (!_messages.TryGetValue(word.From, out var own))
         {
-            _messages.Add(word.From, own = []);
+            own = [];
+            _messages.Add(word.From, own);
         }
 
         if (!own.Exists(w => w.Message == word.Message))

@@ -24,7 +24,8 @@ internal sealed class VectorPool
         {
             if (!_vectors.TryGetValue(vector.Author, out var own))
             {
-                _vectors.Add(vector.Author, own = []);
+                own = [];
+                _vectors.Add(vector.Author, own);
             }
 
             if (own.Exists(v => v.Last == last) || _past.Contains(last))

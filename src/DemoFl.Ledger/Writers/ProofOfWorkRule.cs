@@ -45,15 +45,27 @@ internal sealed record ProofOfWorkRule(TimeSpan Interval) : WriterRule
     internal override string? ObjectionTo(LedgerState before, Block block)
     {
         var head = block.Head;
-        return head.Time <= before.Title.Time || head.Difficulty != new WorkTarget(Interval).After(before.Title, head.Time)
-                ? "its timestamp or difficulty is inconsistent with the previous block"
-            : !WorkTarget.IsReached(head.Hash, head.Difficulty) ? "its proof of work is invalid"
-            : block.Contributions.Length <= before.Terms.DataHolders / 2 ? "it lacks the vectors of a majority of the parties"
-            : block.Signatures is not [var writer]
-            || writer.Holder != head.Writer
-            || !new SignedWord(writer.Holder, head.Title, writer.Signature).IsGenuine(before.Terms)
-                ? "its writer has not signed it"
-            : null;
+        bool followsPrevious = head.Time > before.Title.Time && head.Difficulty == new WorkTarget(Interval).After(before.Title, head.Time);
+        if (!followsPrevious)
+        {
+            return "its timestamp or difficulty is inconsistent with the previous block";
+        }
+
+        if (!WorkTarget.IsReached(head.Hash, head.Difficulty))
+        {
+            return "its proof of work is invalid";
+        }
+
+        if (block.Contributions.Length <= before.Terms.DataHolders / 2)
+        {
+            return "it lacks the vectors of a majority of the parties";
+        }
+
+        bool isSignedByWriter =
+            block.Signatures is [var writer]
+            && writer.Holder == head.Writer
+            && new SignedWord(writer.Holder, head.Title, writer.Signature).IsGenuine(before.Terms);
+        return isSignedByWriter ? null : "its writer has not signed it";
     }
 
     private BlockHead? Search(BlockHead head, TimeProvider clock, Func<bool> isOver)

@@ -30,11 +30,22 @@ internal sealed record RoundRobinRule : WriterRule
     {
         var (holders, signatures, quorum) = (before.Terms.Holders, block.Signatures, BlockRules.QuorumOf(before.Terms.Holders.Length));
         var vote = VoteFor(block.Head, block.Attempt);
-        return IsUnordered(signatures) ? "its signatures are duplicated or out of order"
-            : signatures.FirstOrDefault(s => !new SignedWord(s.Holder, vote, s.Signature).IsGenuine(before.Terms)) is { } forged
-                ? $"{holders[forged.Holder].Name}'s signature is invalid"
-            : signatures.Length < quorum ? $"{signatures.Length} of {holders.Length} parties have signed it, but the quorum is {quorum}"
-            : null;
+        if (IsUnordered(signatures))
+        {
+            return "its signatures are duplicated or out of order";
+        }
+
+        if (signatures.FirstOrDefault(s => !new SignedWord(s.Holder, vote, s.Signature).IsGenuine(before.Terms)) is { } forged)
+        {
+            return $"{holders[forged.Holder].Name}'s signature is invalid";
+        }
+
+        if (signatures.Length < quorum)
+        {
+            return $"{signatures.Length} of {holders.Length} parties have signed it, but the quorum is {quorum}";
+        }
+
+        return null;
     }
 
     /// <summary>The precommit vote that a block's commit signatures sign.</summary>

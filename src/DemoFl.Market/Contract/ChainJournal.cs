@@ -66,15 +66,24 @@ internal sealed record ChainEvent(long Time, ReadOnlyMemory<byte> Call, Account 
     public static ChainEvent? Parse(string line)
     {
         string[] words = line.Split(' ');
-        return !long.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out long time) ? null
-            : words.Length == 3 && words[1] == "call" && words[2].Length % 2 == 0 && words[2].All(char.IsAsciiHexDigit)
-                ? new ChainEvent(time, Convert.FromHexString(words[2]), default, 0)
-            : words.Length == 4
-            && words[1] == "grant"
-            && Account.Is(words[2])
-            && BigInteger.TryParse(words[3], NumberStyles.None, CultureInfo.InvariantCulture, out var money)
-                ? new ChainEvent(time, default, new Account(words[2]), money)
-            : null;
+        if (!long.TryParse(words[0], NumberStyles.None, CultureInfo.InvariantCulture, out long time))
+        {
+            return null;
+        }
+
+        bool isCall = words.Length == 3 && words[1] == "call" && words[2].Length % 2 == 0 && words[2].All(char.IsAsciiHexDigit);
+        if (isCall)
+        {
+            return new ChainEvent(time, Convert.FromHexString(words[2]), default, 0);
+        }
+
+        bool isGrant = words.Length == 4 && words[1] == "grant" && Account.Is(words[2]);
+        if (isGrant && BigInteger.TryParse(words[3], NumberStyles.None, CultureInfo.InvariantCulture, out var money))
+        {
+            return new ChainEvent(time, default, new Account(words[2]), money);
+        }
+
+        return null;
     }
 
     /// <summary>Formats the journal line.</summary>

@@ -26,7 +26,8 @@ internal sealed class FixedBasePowers
         var power = modulus.Enter(number);
         for (int table = 0; table < Tables; table++)
         {
-            var products = _products[table] = new Residue[1 << _rows];
+            var products = new Residue[1 << _rows];
+            _products[table] = products;
             products[0] = modulus.Enter(BigInteger.One);
             for (int row = 0; row < _rows; row++, power = modulus.Multiply(power, _columns, []))
             {

@@ -69,12 +69,25 @@ internal sealed class DatasetDraft
         return new TableSchema([.. Chosen.Select(Published)], Chosen.LastOrDefault(f => f.IsNumeric)?.Name);
     }
 
-    private static string CellOf(SchemaField field, double value) =>
-        double.IsNaN(value) ? ""
-        : field.HasLevels ? field.Levels[(int)value]
-        : field.Type == FieldType.Date
-            ? DateTime.UnixEpoch.AddSeconds(Math.Round(value * TimeSpan.SecondsPerDay)).ToString("s", CultureInfo.InvariantCulture)
-        : value.ToString("R", CultureInfo.InvariantCulture);
+    private static string CellOf(SchemaField field, double value)
+    {
+        if (double.IsNaN(value))
+        {
+            return "";
+        }
+
+        if (field.HasLevels)
+        {
+            return field.Levels[(int)value];
+        }
+
+        if (field.Type == FieldType.Date)
+        {
+            return DateTime.UnixEpoch.AddSeconds(Math.Round(value * TimeSpan.SecondsPerDay)).ToString("s", CultureInfo.InvariantCulture);
+        }
+
+        return value.ToString("R", CultureInfo.InvariantCulture);
+    }
 
     private static string Quoted(string cell) =>
         cell.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-')

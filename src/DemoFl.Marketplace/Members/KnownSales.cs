@@ -31,7 +31,14 @@ internal sealed class KnownSales
                 facts.Id == facts.Request.Id()
                 && facts.Request == (earlier?.Facts.Request ?? facts.Request)
                 && (agreed is null || (agreed.Text == facts.Terms && agreed.Terms.Request == facts.Request));
-            return isSame ? _sales[facts.Id] = new KnownSale(facts, request, earlier?.Columns ?? request.Columns(), agreed) : null;
+            if (!isSame)
+            {
+                return null;
+            }
+
+            var verified = new KnownSale(facts, request, earlier?.Columns ?? request.Columns(), agreed);
+            _sales[facts.Id] = verified;
+            return verified;
         }
         catch (Exception e) when (e is InvalidDataException or ArgumentException)
         {

@@ -25,12 +25,27 @@ public sealed record OwnerRules
     public string? ObjectionTo(ModelRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        return Buyers.Count > 0 && !Buyers.Contains(request.Buyer) ? "Your rules exclude this buyer."
-            : Purposes.Count > 0 && !Purposes.Any(p => request.Purpose.Contains(p, StringComparison.OrdinalIgnoreCase))
-                ? "Your rules exclude this purpose."
-            : (request.HasGuarantees ? request.AffordablePay : request.PayOfTrainer) < LeastPay ? "It pays less than your rules ask for."
-            : request.HasGuarantees && request.LargestGuarantee < LeastPay
-                ? "If the model misses its quality threshold, it pays less than your rules ask for. Lower your least pay to take part."
-            : null;
+        if (Buyers.Count > 0 && !Buyers.Contains(request.Buyer))
+        {
+            return "Your rules exclude this buyer.";
+        }
+
+        if (Purposes.Count > 0 && !Purposes.Any(p => request.Purpose.Contains(p, StringComparison.OrdinalIgnoreCase)))
+        {
+            return "Your rules exclude this purpose.";
+        }
+
+        var pay = request.HasGuarantees ? request.AffordablePay : request.PayOfTrainer;
+        if (pay < LeastPay)
+        {
+            return "It pays less than your rules ask for.";
+        }
+
+        if (request.HasGuarantees && request.LargestGuarantee < LeastPay)
+        {
+            return "If the model misses its quality threshold, it pays less than your rules ask for. Lower your least pay to take part.";
+        }
+
+        return null;
     }
 }

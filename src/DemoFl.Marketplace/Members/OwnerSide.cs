@@ -96,12 +96,31 @@ internal sealed partial class OwnerSide
         }
 
         var table = _tables.Values.Where(t => t.Has(sale.Columns)).MaxBy(t => (t.Rules.ObjectionTo(sale.Request) is null, t.Rows));
-        return table is null ? (RequestState.Waiting, null, "You share no dataset with these columns.")
-            : _declined.ContainsKey(sale.Id) ? (RequestState.Declined, table, "You declined.")
-            : table.Rules.ObjectionTo(sale.Request) is { } objection ? (RequestState.Declined, table, objection)
-            : table.Rows < 2 * sale.Columns.Names.Count
-                ? (RequestState.Waiting, table, $"This model needs {2 * sale.Columns.Names.Count} rows, and your dataset has {table.Rows}.")
-            : (RequestState.Ready, table, null);
+        if (table is null)
+        {
+            return (RequestState.Waiting, null, "You share no dataset with these columns.");
+        }
+
+        if (_declined.ContainsKey(sale.Id))
+        {
+            return (RequestState.Declined, table, "You declined.");
+        }
+
+        if (table.Rules.ObjectionTo(sale.Request) is { } objection)
+        {
+            return (RequestState.Declined, table, objection);
+        }
+
+        if (table.Rows < 2 * sale.Columns.Names.Count)
+        {
+            return (
+                RequestState.Waiting,
+                table,
+                $"This model needs {2 * sale.Columns.Names.Count} rows, and your dataset has {table.Rows}."
+            );
+        }
+
+        return (RequestState.Ready, table, null);
     }
 
     /// <summary>Declines a request. The owner can still consent while it is open.</summary>

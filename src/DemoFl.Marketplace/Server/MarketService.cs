@@ -95,21 +95,38 @@ internal sealed class MarketService : IAsyncDisposable
         return Sales.Change(sale, facts =>
         {
             var others = facts.Consents.Select(c => c.ReadConsent().Owner).ToHashSet();
-            return said.Owner != owner || !said.Request.Span.SequenceEqual(facts.Request.Hash()) || owner == BuyerOf(facts)
-                    ? throw new InvalidDataException("The consent is another owner's, or to another request.")
-                : others.Contains(owner) ? facts
-                : facts.Stage != SaleStage.Asking || facts.IsClosed
-                    ? throw new InvalidDataException("The sale has begun without this owner.")
-                : !said.Fits(facts.ReadRequest()) || owner == Facts.Aggregator
-                    ? throw new InvalidDataException("The consent does not fit the request. A member of release 2 must upgrade for it.")
-                : facts.Dropped?.FirstOrDefault(d => d.Owner == owner && !d.MayReturn) is { } dropped
-                    ? throw new InvalidDataException(dropped.Reason)
-                : facts with
-                {
-                    Consents = [.. facts.Consents, consent],
-                    Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray(),
-                    PricedOut = _pricedOut.GetValueOrDefault(sale, []).Except([.. others, owner]).Count(),
-                };
+            bool isOwnConsent = said.Owner == owner && said.Request.Span.SequenceEqual(facts.Request.Hash());
+            if (!isOwnConsent || owner == BuyerOf(facts))
+            {
+                throw new InvalidDataException("The consent is another owner's, or to another request.");
+            }
+
+            if (others.Contains(owner))
+            {
+                return facts;
+            }
+
+            if (facts.Stage != SaleStage.Asking || facts.IsClosed)
+            {
+                throw new InvalidDataException("The sale has begun without this owner.");
+            }
+
+            if (!said.Fits(facts.ReadRequest()) || owner == Facts.Aggregator)
+            {
+                throw new InvalidDataException("The consent does not fit the request. A member of release 2 must upgrade for it.");
+            }
+
+            if (facts.Dropped?.FirstOrDefault(d => d.Owner == owner && !d.MayReturn) is { } dropped)
+            {
+                throw new InvalidDataException(dropped.Reason);
+            }
+
+            return facts with
+            {
+                Consents = [.. facts.Consents, consent],
+                Dropped = facts.Dropped?.Where(d => d.Owner != owner).ToArray(),
+                PricedOut = _pricedOut.GetValueOrDefault(sale, []).Except([.. others, owner]).Count(),
+            };
         });
     }
 

@@ -54,7 +54,8 @@ internal sealed class RosterExchange(NodeOptions options)
 
         try
         {
-            _trust!.Store!.Offer(_known = roster!);
+            _known = roster;
+            _trust!.Store!.Offer(roster!);
         }
         catch (IdentityFileException e)
         {

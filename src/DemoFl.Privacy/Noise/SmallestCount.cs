@@ -46,9 +46,13 @@ public sealed class SmallestCount(int least, int parties)
     {
         lock (_bounds)
         {
-            return _bounds.TryGetValue((counts, rarity), out long bound)
-                ? bound
-                : _bounds[(counts, rarity)] = Noise.Bound(checked(parties * counts), rarity);
+            if (!_bounds.TryGetValue((counts, rarity), out long bound))
+            {
+                bound = Noise.Bound(checked(parties * counts), rarity);
+                _bounds[(counts, rarity)] = bound;
+            }
+
+            return bound;
         }
     }
 }

@@ -26,10 +26,11 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         _key = keyring.Create(offers: true);
         _offer = offer(_key.PublicKey) with { EncapsulationKey = _key.EncapsulationKey };
         (_classical, _hybrid) = (Hashed(_offer.Statement()), Hashed(_offer.HybridStatement()));
-        return Published = new SignedOffer(_offer, keyring.Own, keyring.Sign(KeyOffer.Domain, _classical.Bytes))
+        Published = new SignedOffer(_offer, keyring.Own, keyring.Sign(KeyOffer.Domain, _classical.Bytes))
         {
             HybridSignature = _offer.IsHybrid ? keyring.Sign(KeyOffer.Domain, _hybrid.Bytes) : default,
         };
+        return Published;
 
         static (byte[], Hash256) Hashed(byte[] statement) => (statement, Hash256.Of(statement));
     }
@@ -58,12 +59,8 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         byte[] statement = answer.Statement();
         var hash = Hash256.Of(statement);
         int taken = _counts.GetValueOrDefault(sender);
-        string? objection =
-            answer.Party != sender ? "it is another node's answer"
-            : _answers.Contains(hash) ? "it has been taken already"
-            : taken == ChannelBook.MaxAnswersOfOne ? $"more than {taken} answers of that node were taken for this seat"
-            : _answers.Count == ChannelBook.MaxAnswers ? $"more than {ChannelBook.MaxAnswers} answers were taken for this seat"
-            : keyring.Objection(sender, signed.Signer, KeyAnswer.Domain, statement, signed.Signature);
+        string? objection = ObjectionTo(sender, answer, hash, taken)
+            ?? keyring.Objection(sender, signed.Signer, KeyAnswer.Domain, statement, signed.Signature);
         if (objection is not null)
         {
             return objection;
@@ -93,5 +90,30 @@ internal sealed class PartyChannels<TKeys>(IKeyring<TKeys> keyring) : IDisposabl
         _counts.Clear();
         _key?.Dispose();
         (_key, _offer, Published) = (null, null, null);
+    }
+
+    private string? ObjectionTo(NodeId sender, KeyAnswer answer, Hash256 hash, int taken)
+    {
+        if (answer.Party != sender)
+        {
+            return "it is another node's answer";
+        }
+
+        if (_answers.Contains(hash))
+        {
+            return "it has been taken already";
+        }
+
+        if (taken == ChannelBook.MaxAnswersOfOne)
+        {
+            return $"more than {taken} answers of that node were taken for this seat";
+        }
+
+        if (_answers.Count == ChannelBook.MaxAnswers)
+        {
+            return $"more than {ChannelBook.MaxAnswers} answers were taken for this seat";
+        }
+
+        return null;
     }
 }

@@ -53,7 +53,8 @@ internal sealed class EarlierNodes
                 + "Upgrade them, and start a new run";
             if (warning != _warning)
             {
-                effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(_warning = warning)));
+                _warning = warning;
+                effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Warning(warning)));
             }
         }
 

@@ -31,11 +31,25 @@ internal sealed class RollbackDetector(Election election, ReplicatedLog log)
     }
 
     /// <summary>The log length that this member once confirmed, if the message proves that it has less now; otherwise null.</summary>
-    public long? Lost(ConsensusMessage message, DiskRegistration self) =>
-        message.Watermark is not { } mark ? null
-        : self.Counts && IsBehind(mark.Highest, message) ? mark.Highest.Index
-        : self.Disk == mark.Disk && IsBehind(mark.OnDisk, message) ? mark.OnDisk.Index
-        : null;
+    public long? Lost(ConsensusMessage message, DiskRegistration self)
+    {
+        if (message.Watermark is not { } mark)
+        {
+            return null;
+        }
+
+        if (self.Counts && IsBehind(mark.Highest, message))
+        {
+            return mark.Highest.Index;
+        }
+
+        if (self.Disk == mark.Disk && IsBehind(mark.OnDisk, message))
+        {
+            return mark.OnDisk.Index;
+        }
+
+        return null;
+    }
 
     private static LogPosition Later(LogPosition one, LogPosition other) => one.IsUpToDateWith(other) ? one : other;
 

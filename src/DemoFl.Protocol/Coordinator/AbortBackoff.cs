@@ -53,7 +53,8 @@ internal sealed class AbortBackoff(CoordinatorRules rules)
     /// <summary>Pauses after an abort for which <see cref="IsOutage"/> holds.</summary>
     public void AfterOutage(CoordinatorRound round, int aborts, Abandonment? without, TimeSpan now, List<CoordinatorEffect> effects)
     {
-        var since = _outageSince ??= now;
+        _outageSince ??= now;
+        var since = _outageSince.Value;
         var pause = Min(FirstAfterFault * (1 << Math.Min(Outages++, MaxDoublings)), LongestInOutage);
         pause = without is null ? pause : Min(pause, since + without.Patience - now);
         (_faults, Deadline) = (FaultsOf(round, DeclineKind.Outage), now + pause);

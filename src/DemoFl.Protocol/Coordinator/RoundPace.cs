@@ -59,7 +59,12 @@ internal sealed class RoundPace(CoordinatorRules rules, Membership members, bool
         bool isAnybodyAway = _isResumed ? eligible < rules.MinimumNodes : _away.Count > 0;
         var wait = ShareOfARound * Usual;
         bool waits = rules.DeadlineCap is not null && isAnybodyAway && wait >= ShortestWait;
-        Deadline = waits && now < (_until ??= _since + wait) ? _until : null;
+        if (waits)
+        {
+            _until ??= _since + wait;
+        }
+
+        Deadline = waits && now < _until ? _until : null;
         return Deadline is not null;
     }
 

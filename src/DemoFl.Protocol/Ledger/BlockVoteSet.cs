@@ -90,7 +90,8 @@ internal sealed class BlockVoteSet(BlockRules rules, long height)
         var key = (vote.Attempt, vote.Step);
         if (!_votes.TryGetValue(key, out var votes))
         {
-            _votes.Add(key, votes = [.. Enumerable.Range(0, rules.Holders).Select(_ => new List<BlockMessage.Vote>(1))]);
+            votes = [.. Enumerable.Range(0, rules.Holders).Select(_ => new List<BlockMessage.Vote>(1))];
+            _votes.Add(key, votes);
         }
 
         var own = votes[from];

@@ -16,7 +16,8 @@ internal struct Memoized<T> : IEquatable<Memoized<T>>
         var entry = _entry;
         if (!ReferenceEquals(entry?.Owner, owner))
         {
-            _entry = entry = new Entry(owner, work(owner));
+            entry = new Entry(owner, work(owner));
+            _entry = entry;
         }
 
         return entry!.Value;

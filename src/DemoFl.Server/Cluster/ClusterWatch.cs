@@ -64,10 +64,22 @@ internal sealed class ClusterWatch(
             long expected = _expected;
             _expected = Newest(own);
             _led = own.Coordinator is null ? _led : clock.GetTimestamp();
-            return !own.Counts ? "this server's folder was empty, and the others have not admitted it yet"
-                : clock.GetElapsedTime(_led) > ElectionPatience ? "no quorum: a majority of the servers is unreachable"
-                : own.Agreed < expected ? $"this server is {expected - own.Agreed} entries behind the others"
-                : null;
+            if (!own.Counts)
+            {
+                return "this server's folder was empty, and the others have not admitted it yet";
+            }
+
+            if (clock.GetElapsedTime(_led) > ElectionPatience)
+            {
+                return "no quorum: a majority of the servers is unreachable";
+            }
+
+            if (own.Agreed < expected)
+            {
+                return $"this server is {expected - own.Agreed} entries behind the others";
+            }
+
+            return null;
         }
     }
 

@@ -101,7 +101,13 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
             brought.Numbering.Delete(gone);
         }
 
-        var fitting = Enumerable.Reverse(jobs).Where(j => (room -= j.CalculateSize()) > 0 || !JobStore.IsOver(j));
+        var fitting = Enumerable
+            .Reverse(jobs)
+            .Where(job =>
+            {
+                room -= job.CalculateSize();
+                return room > 0 || !JobStore.IsOver(job);
+            });
         brought.Jobs.AddRange(fitting.Reverse().Select(WithRun));
         if (Array.Find(jobs, j => !JobStore.IsOver(j)) is { } first && JournalOf(first) is var journal && File.Exists(journal))
         {

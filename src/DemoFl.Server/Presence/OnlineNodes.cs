@@ -31,7 +31,13 @@ internal static class OnlineNodes
                 Left = node.Left,
                 Roster = doubts.GetValueOrDefault(node.Name) ?? node.Roster,
             };
-            if (row is not { Left: true, Holds.Count: 0 } && (bytes += row.CalculateSize()) <= MaxBytes)
+            if (row is { Left: true, Holds.Count: 0 })
+            {
+                continue;
+            }
+
+            bytes += row.CalculateSize();
+            if (bytes <= MaxBytes)
             {
                 nodes.Add(row);
             }

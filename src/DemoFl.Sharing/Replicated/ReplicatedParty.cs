@@ -195,7 +195,9 @@ public sealed class ReplicatedParty : IDisposable
         {
             if (speakers[i] == Index)
             {
-                (own[i], next[i]) = (masks[mine], message[mine] = less(known[i], masks[mine]));
+                message[mine] = less(known[i], masks[mine]);
+                own[i] = masks[mine];
+                next[i] = message[mine];
                 mine++;
             }
             else if (speakers[i] == after)

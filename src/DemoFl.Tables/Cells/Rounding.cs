@@ -16,10 +16,22 @@ internal static class Rounding
     {
         int found = edges.BinarySearch(value),
             above = ~found;
-        return found >= 0 ? found
-            : above < edges.Length && AreEqual(value, edges[above], tolerance) ? above
-            : above > 0 && AreEqual(value, edges[above - 1], tolerance) ? above - 1
-            : found;
+        if (found >= 0)
+        {
+            return found;
+        }
+
+        if (above < edges.Length && AreEqual(value, edges[above], tolerance))
+        {
+            return above;
+        }
+
+        if (above > 0 && AreEqual(value, edges[above - 1], tolerance))
+        {
+            return above - 1;
+        }
+
+        return found;
     }
 
     /// <summary>Whether float32, in which models compute, has fewer than 16 values per standard deviation around a centre.</summary>

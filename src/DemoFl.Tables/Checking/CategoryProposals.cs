@@ -65,16 +65,26 @@ internal sealed class CategoryProposals(SchemaField field, MappingDraft draft, F
 
         // A file that uses both values often tells them apart: Niger and Nigeria, "A to B" and "B to A".
         bool IsVariant(int category) => rowsOf(category) == 0 || misfit.Count <= Math.Max(1, MaxTypoRate * rowsOf(category));
-        return Only(l => AnswerOf(l) == answer) is >= 0 and var same ? (same, "a synonym")
-            : words.Length > 0
-            && Alike(l => Words(l) == words) is >= 0 and var ordered
-            && (IsVariant(ordered) || NameWords.Joined(cell) == NameWords.Joined(field.Levels[ordered]))
-                ? (ordered, "the same words")
-            : Alike(l => Begins(l, cell) || (l.Length == 1 && Begins(cell, l))) is >= 0 and var begun
-            && (IsVariant(begun) || cell.Length == 1 || field.Levels[begun].Length == 1)
-                ? (begun, "a unique prefix")
-            : Alike(l => Spelling.IsTypo(l, cell)) is >= 0 and var slipped && IsVariant(slipped) ? (slipped, "a typing error")
-            : (-1, "");
+        int same = Only(l => AnswerOf(l) == answer);
+        if (same >= 0)
+        {
+            return (same, "a synonym");
+        }
+
+        int reordered = words.Length > 0 ? Alike(l => Words(l) == words) : -1;
+        if (reordered >= 0 && (IsVariant(reordered) || NameWords.Joined(cell) == NameWords.Joined(field.Levels[reordered])))
+        {
+            return (reordered, "the same words");
+        }
+
+        int prefixed = Alike(l => Begins(l, cell) || (l.Length == 1 && Begins(cell, l)));
+        if (prefixed >= 0 && (IsVariant(prefixed) || cell.Length == 1 || field.Levels[prefixed].Length == 1))
+        {
+            return (prefixed, "a unique prefix");
+        }
+
+        int mistyped = Alike(l => Spelling.IsTypo(l, cell));
+        return mistyped >= 0 && IsVariant(mistyped) ? (mistyped, "a typing error") : (-1, "");
     }
 
     /// <summary>A category's English synonym; 0 and 1 mean no and yes only in boolean fields.</summary>

@@ -82,15 +82,31 @@ internal sealed class CategoryDraft
     }
 
     /// <summary>A question for a column that is not learned from, although it does not look like free text.</summary>
-    private string? TextQuestion(long rows) =>
-        2 * _column.Kinds.Dates > rows
-            ? "Dates mixed with other text: set its type to 'date', and `demofl data check` lists the other cells."
-        : 2 * _column.Kinds.Numbers > rows
-            ? "Numbers mixed with other text: set its type to 'number', and `demofl data check` lists the other cells."
-        : _categories.Length == 0 || _categories.Length > rows / 2 ? null
-        : _categories.Length > MaxCategories
-            ? $"More than {MaxCategories} categories: group them or list them in 'categories', or the column is not used."
-        : "Most values are in fewer than 10 rows and not shown: list in 'categories' those that may be public, or the column is not used.";
+    private string? TextQuestion(long rows)
+    {
+        if (2 * _column.Kinds.Dates > rows)
+        {
+            return "Dates mixed with other text: set its type to 'date', and `demofl data check` lists the other cells.";
+        }
+
+        if (2 * _column.Kinds.Numbers > rows)
+        {
+            return "Numbers mixed with other text: set its type to 'number', and `demofl data check` lists the other cells.";
+        }
+
+        if (_categories.Length == 0 || _categories.Length > rows / 2)
+        {
+            return null;
+        }
+
+        if (_categories.Length > MaxCategories)
+        {
+            return $"More than {MaxCategories} categories: group them or list them in 'categories', or the column is not used.";
+        }
+
+        return "Most values are in fewer than 10 rows and not shown: list in 'categories' those that may be public, "
+            + "or the column is not used.";
+    }
 
     private SchemaField Kind()
     {
@@ -110,10 +126,22 @@ internal sealed class CategoryDraft
 
         field = CategoryOrder.Drafted(field, [.. shown.Select(l => l.Text), .. _markers], _column.Declared);
         field = DoubtfulValues.WithMarkers(field, field.Levels.Intersect(_markers));
-        return shown.Sum(l => (long)l.Count) < rows ? DoubtfulValues.WithRareCategories(field)
-            : field.Levels.Length == 1 ? field.Asking(OnlyOne)
-            : _isTarget && CategoryOrder.InDeclaredOrder(field.Levels, _column.Declared) is null ? AskingForEvent(field)
-            : field;
+        if (shown.Sum(l => (long)l.Count) < rows)
+        {
+            return DoubtfulValues.WithRareCategories(field);
+        }
+
+        if (field.Levels.Length == 1)
+        {
+            return field.Asking(OnlyOne);
+        }
+
+        if (_isTarget && CategoryOrder.InDeclaredOrder(field.Levels, _column.Declared) is null)
+        {
+            return AskingForEvent(field);
+        }
+
+        return field;
     }
 
     /// <summary>Asks which of a target's two categories is the event, unless their words say so.</summary>

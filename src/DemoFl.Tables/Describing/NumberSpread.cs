@@ -82,6 +82,15 @@ internal sealed class NumberSpread
     {
         double wanted = share * _numbers.Sum(n => n.Count);
         long seen = 0;
-        return _numbers.First(n => (seen += n.Count) >= wanted).Value;
+        foreach (var number in _numbers)
+        {
+            seen += number.Count;
+            if (seen >= wanted)
+            {
+                return number.Value;
+            }
+        }
+
+        throw new InvalidOperationException("A quantile needs a number, and a share of at most 1.");
     }
 }

@@ -147,10 +147,22 @@ internal sealed partial class ExpressionParser
 
         Advance();
         var invariant = CultureInfo.InvariantCulture;
-        return number.Success ? Node(SyntaxKind.Number, double.Parse(number.Value, invariant).ToString(invariant), start)
-            : text.Success ? Node(SyntaxKind.Text, text.Value, start)
-            : Take("(") ? Node(SyntaxKind.Call, name.Value.Replace("np.", "", StringComparison.Ordinal), start, ListUntil(")"))
-            : Node(SyntaxKind.Name, name.Value, start);
+        if (number.Success)
+        {
+            return Node(SyntaxKind.Number, double.Parse(number.Value, invariant).ToString(invariant), start);
+        }
+
+        if (text.Success)
+        {
+            return Node(SyntaxKind.Text, text.Value, start);
+        }
+
+        if (Take("("))
+        {
+            return Node(SyntaxKind.Call, name.Value.Replace("np.", "", StringComparison.Ordinal), start, ListUntil(")"));
+        }
+
+        return Node(SyntaxKind.Name, name.Value, start);
     }
 
     private Syntax Node(SyntaxKind kind, string value, int start, params Syntax[] operands) =>

@@ -90,11 +90,7 @@ internal sealed class CategoryCells : FieldCells
         string text = table.TextOf(column);
         if (!_known.TryGetValue(text, out category))
         {
-            category =
-                SaysMissing(text) || Field.Markers.Contains(text) ? Missing
-                : MissingValue.Is(text) ? (MissingCodes.CouldBeCategory(text, Field) ? Doubtful : Missing)
-                : _known.TryGetValue(Accents.Composed(text), out int composed) ? composed
-                : Meant(Field, text);
+            category = CategoryOfNew(text);
             if (_known.Count < MostKept)
             {
                 _known[text] = category;
@@ -136,4 +132,24 @@ internal sealed class CategoryCells : FieldCells
     }
 
     private static int AnswerOf(string text) => Array.FindIndex(NoAndYes, words => words.Contains(text.ToLowerInvariant()));
+
+    private int CategoryOfNew(string text)
+    {
+        if (SaysMissing(text) || Field.Markers.Contains(text))
+        {
+            return Missing;
+        }
+
+        if (MissingValue.Is(text))
+        {
+            return MissingCodes.CouldBeCategory(text, Field) ? Doubtful : Missing;
+        }
+
+        if (_known.TryGetValue(Accents.Composed(text), out int composed))
+        {
+            return composed;
+        }
+
+        return Meant(Field, text);
+    }
 }

@@ -60,10 +60,22 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
             value = (value * Mapping.Factor) + Mapping.Offset;
         }
 
-        return Field.Type == FieldType.Integer && value != Math.Floor(value) ? Misfits(MisfitKind.Fraction, table, column, value)
-            : Field.IsBelow(value) ? Misfits(MisfitKind.TooSmall, table, column, value)
-            : Field.IsAbove(value) ? Misfits(MisfitKind.TooLarge, table, column, value)
-            : value;
+        if (Field.Type == FieldType.Integer && value != Math.Floor(value))
+        {
+            return Misfits(MisfitKind.Fraction, table, column, value);
+        }
+
+        if (Field.IsBelow(value))
+        {
+            return Misfits(MisfitKind.TooSmall, table, column, value);
+        }
+
+        if (Field.IsAbove(value))
+        {
+            return Misfits(MisfitKind.TooLarge, table, column, value);
+        }
+
+        return value;
     }
 
     private static string? ExpectedSymbol(SchemaField field, FieldMapping mapping) =>

@@ -297,10 +297,22 @@ public sealed class SchemaRows : IDisposable
         try
         {
             double value = cells.Read(_table, _columns[index]);
-            return field.HasLevels ? value
-                : value < field.Minimum ? field.Minimum.Value
-                : value > field.Maximum ? field.Maximum.Value
-                : value;
+            if (field.HasLevels)
+            {
+                return value;
+            }
+
+            if (value < field.Minimum)
+            {
+                return field.Minimum.Value;
+            }
+
+            if (value > field.Maximum)
+            {
+                return field.Maximum.Value;
+            }
+
+            return value;
         }
         catch (InvalidDataException)
         {

@@ -231,13 +231,28 @@ internal static partial class SchemaText
             ? value.ToString()
             : category.ToString();
 
-    private static double? NumberOf(string name, JsonElement? bound) =>
-        bound is null ? null
-        : double.TryParse(bound.Value.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
-        && double.IsFinite(number)
-            ? number
-        : DurationCell.Seconds(bound.Value.ToString()) is { } seconds ? (double)seconds
-        : throw new InvalidDataException($"'{name}' has a minimum or maximum that is not a number");
+    private static double? NumberOf(string name, JsonElement? bound)
+    {
+        if (bound is null)
+        {
+            return null;
+        }
+
+        if (
+            double.TryParse(bound.Value.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
+            && double.IsFinite(number)
+        )
+        {
+            return number;
+        }
+
+        if (DurationCell.Seconds(bound.Value.ToString()) is { } seconds)
+        {
+            return (double)seconds;
+        }
+
+        throw new InvalidDataException($"'{name}' has a minimum or maximum that is not a number");
+    }
 
     private static string? KeyOf(JsonElement? key) =>
         key?.ValueKind switch

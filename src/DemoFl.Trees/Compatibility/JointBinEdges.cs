@@ -63,20 +63,16 @@ internal static class JointBinEdges
     /// <summary>Decodes the leaders' result into bin edges per feature.</summary>
     public static float[][] CutsOf(long[] concluded, IReadOnlyList<TreeFeature> features, int bins)
     {
-        int at = 1 - bins;
-        return
-        [
-            .. features.Select(feature =>
-                feature.HasLevels
-                    ? []
-                    : concluded
-                        .AsSpan(at += bins, bins)
-                        .ToArray()
-                        .Distinct()
-                        .Select(cell => FloatOrder.At((uint)cell << (32 - CellBits)))
-                        .Where(float.IsFinite)
-                        .ToArray()
-            ),
-        ];
+        float[][] edges = new float[features.Count][];
+        int start = 1;
+        for (int i = 0; i < edges.Length; i++)
+        {
+            int count = features[i].HasLevels ? 0 : bins;
+            var cells = concluded[start..(start + count)].Distinct();
+            edges[i] = [.. cells.Select(cell => FloatOrder.At((uint)cell << (32 - CellBits))).Where(float.IsFinite)];
+            start += count;
+        }
+
+        return edges;
     }
 }

@@ -34,10 +34,22 @@ internal static class FineOrder
     public static int FinestBits(ulong key, bool isInteger)
     {
         float value = FloatAt(key);
-        return !float.IsNormal(value) ? int.MaxValue
-            : isInteger ? Math.Max(0, ExtraBits + FloatOrder.FractionBits - MathF.ILogB(value))
-            : IsExtended(value) ? 0
-            : ExtraBits;
+        if (!float.IsNormal(value))
+        {
+            return int.MaxValue;
+        }
+
+        if (isInteger)
+        {
+            return Math.Max(0, ExtraBits + FloatOrder.FractionBits - MathF.ILogB(value));
+        }
+
+        if (IsExtended(value))
+        {
+            return 0;
+        }
+
+        return ExtraBits;
     }
 
     /// <summary>The origin for values in a range: its start if it has fewer than about 1,000 floats, and otherwise 0.</summary>

@@ -47,11 +47,25 @@ public static class TreesFile
 
     /// <summary>The model in a run's state; null if there is none yet, it is sealed, or the state is not of a tree run.</summary>
     /// <exception cref="InvalidDataException">The state is malformed.</exception>
-    internal static BoostedTrees? GrownIn(ReadOnlyMemory<byte> state) =>
-        IsJoint(state.Span) ? VerifiedTreeRun.TreesOf(new SubjectState(state)).Model
-        : state.Span.StartsWith(PrivateProgress.Name) ? PrivateProgress.Read(state).Model
-        : IsRun(state.Span) ? TreeRun.ModelOf(new SubjectState(state))
-        : null;
+    internal static BoostedTrees? GrownIn(ReadOnlyMemory<byte> state)
+    {
+        if (IsJoint(state.Span))
+        {
+            return VerifiedTreeRun.TreesOf(new SubjectState(state)).Model;
+        }
+
+        if (state.Span.StartsWith(PrivateProgress.Name))
+        {
+            return PrivateProgress.Read(state).Model;
+        }
+
+        if (IsRun(state.Span))
+        {
+            return TreeRun.ModelOf(new SubjectState(state));
+        }
+
+        return null;
+    }
 
     private static byte[] BeginningOf(string path)
     {

@@ -134,7 +134,8 @@ public static class XgboostFile
         int[] parents = [.. Enumerable.Repeat(NoParent, tree.Length)];
         foreach (var (index, node) in tree.Index().Where(n => n.Item.Split is not null))
         {
-            parents[node.Left] = parents[node.Left + 1] = index;
+            parents[node.Left] = index;
+            parents[node.Left + 1] = index;
         }
 
         // Categorical splits. Their category lists are concatenated.

@@ -41,7 +41,8 @@ internal sealed class FloatRows(int width)
             row[column] = (float)values[column];
             if (FineOrder.ResidualOf(values[column]) is not 0 and float residual)
             {
-                (_residuals[^1][column] ??= new float[BlockRows])[offset] = residual;
+                _residuals[^1][column] ??= new float[BlockRows];
+                _residuals[^1][column]![offset] = residual;
             }
         }
     }

@@ -67,7 +67,8 @@ internal sealed class Gradients(Objective objective, GradientUnits units)
         Span<double> shares = margins.Length <= 64 ? stackalloc double[margins.Length] : new double[margins.Length];
         for (int i = 0; i < shares.Length; i++)
         {
-            sum += shares[i] = Exponential.Of(margins[i] - largest);
+            shares[i] = Exponential.Of(margins[i] - largest);
+            sum += shares[i];
         }
 
         double weight = WeightOf(label);

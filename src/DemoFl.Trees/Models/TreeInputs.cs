@@ -34,7 +34,15 @@ public sealed class TreeInputs
     /// <summary>Per feature, the value that is subtracted before rounding to float32; 0 unless float32 cannot resolve the column.</summary>
     internal ImmutableArray<double> Origins
     {
-        get => field.IsDefaultOrEmpty ? field = [.. new double[_sources.Length]] : field;
+        get
+        {
+            if (field.IsDefaultOrEmpty)
+            {
+                field = [.. new double[_sources.Length]];
+            }
+
+            return field;
+        }
         init;
     }
 

@@ -82,10 +82,11 @@ internal sealed class NoisyLeaves
         {
             // Covers are positive integers, because SHAP divides by them and needs children to add up to their parent.
             var (left, at) = ((2 * node) + 1, ((node - inner) * (sums.Length >> splits.Length)) + (2 * output));
-            var (gradient, hessian) = totals[node] =
+            var (gradient, hessian) =
                 node < inner
                     ? (totals[left].Gradient + totals[left + 1].Gradient, totals[left].Hessian + totals[left + 1].Hessian)
                     : (sums[at] / _gradientUnit, Math.Max(1, Math.Round(sums[at + 1] / _hessianUnit)));
+            totals[node] = (gradient, hessian);
             nodes[node] = new TreeNode((float)(settings.LearningRate * rules.ValueOf(gradient, hessian)), (float)hessian);
             if (node < inner)
             {

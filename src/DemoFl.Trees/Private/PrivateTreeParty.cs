@@ -68,7 +68,8 @@ internal sealed class PrivateTreeParty(Func<OwnerTableSource> source) : IPartySu
         if (_margins is null)
         {
             table.Sample?.WarnOfCrowdedCells(progress.Histograms);
-            _table = table = table with { Values = table.Values.Minus(progress.Origins) };
+            table = table with { Values = table.Values.Minus(progress.Origins) };
+            _table = table;
         }
 
         var (rows, outputs) = (table.Targets.Length, progress.Outputs);

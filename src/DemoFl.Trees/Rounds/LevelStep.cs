@@ -84,8 +84,8 @@ internal sealed class LevelStep(
                 }
 
                 // Siblings are adjacent.
-                var sibling = all[at ^ 1] = arrays is null ? GC.AllocateUninitializedArray<long>(parent.Count) : parent;
-                LevelSums.Subtract(parent, all[at], sibling);
+                all[at ^ 1] = arrays is null ? GC.AllocateUninitializedArray<long>(parent.Count) : parent;
+                LevelSums.Subtract(parent, all[at], all[at ^ 1]);
             }
         }
 

@@ -141,11 +141,15 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             : null;
     }
 
-    private static int? LengthOf(TreeState state, int rounds) =>
-        state.Progress.Stage == TreeStage.Spread ? new BinningLayout(state.Progress).AdaptiveLength
-        : state.Progress.Stage != TreeStage.Level ? new BinningLayout(state.Progress).Length
-        : KindOf(state, rounds) is { } kind ? new LevelLayout(state.Progress, kind).Length
-        : ScoreRanking.Pending(state.Progress)?.Length;
+    private static int? LengthOf(TreeState state, int rounds) {
+if (state.Progress.Stage == TreeStage.Spread) { return new BinningLayout(state.Progress).AdaptiveLength; }
+
+if (state.Progress.Stage != TreeStage.Level) { return new BinningLayout(state.Progress).Length; }
+
+if (KindOf(state, rounds) is { } kind) { return new LevelLayout(state.Progress, kind).Length; }
+
+return ScoreRanking.Pending(state.Progress)?.Length;
+}
 
     /// <summary>Ends the run when a party is lost: a sum without it would expose its data to a differencing attack.</summary>
     private static NextStep.End EndWithout(TreeProgress progress) =>

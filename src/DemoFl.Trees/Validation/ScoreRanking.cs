@@ -126,8 +126,15 @@ internal sealed record ScoreRanking(int Rounds, ImmutableArray<ScoreCells> Cells
                 : new(Rounds, []) { Auc = areas.Average(area => area.Auc), Error = areas.Average(area => area.Error) };
         }
 
+        long[][] counts = new long[Cells.Length][];
         int end = 0;
-        long[][] counts = [.. Cells.Select(cells => sum[end..(end += cells.Starts.Length)])];
+        for (int i = 0; i < counts.Length; i++)
+        {
+            int start = end;
+            end += Cells[i].Starts.Length;
+            counts[i] = sum[start..end];
+        }
+
         long rows = counts[0].Sum();
         if (Array.Exists(counts, other => other.Sum() != rows))
         {

@@ -128,9 +128,12 @@ internal sealed class LinearTest
     {
         int[] columns = [.. uses.Select(use => use.Vector).Distinct().Order()];
         string key = string.Join(',', columns);
-        return (_projections.TryGetValue(key, out var known) ? known : _projections[key] = new Projection(_gram, columns)).Isolates(
-            row,
-            limit
-        );
+        if (!_projections.TryGetValue(key, out var projection))
+        {
+            projection = new Projection(_gram, columns);
+            _projections[key] = projection;
+        }
+
+        return projection.Isolates(row, limit);
     }
 }

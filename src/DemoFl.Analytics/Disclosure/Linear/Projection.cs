@@ -58,7 +58,8 @@ internal sealed class Projection
         for (int i = _basis.Count - 1; i >= 0; i--)
         {
             var (column, lower) = _basis[i];
-            LikelihoodSums.AddTo(coordinates, -(weights[column] = coordinates[i] / lower[i]), lower.AsSpan(0, i));
+            weights[column] = coordinates[i] / lower[i];
+            LikelihoodSums.AddTo(coordinates, -weights[column], lower.AsSpan(0, i));
         }
 
         return weights;

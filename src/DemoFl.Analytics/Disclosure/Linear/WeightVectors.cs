@@ -195,7 +195,8 @@ internal sealed class WeightVectors
             if (!_conditions.TryGetValue(key, out var holds))
             {
                 var valueAt = OwnerTable.ReaderOf(expression, source.ColumnOf);
-                _conditions[key] = holds = new BitArray(_rows);
+                holds = new BitArray(_rows);
+                _conditions[key] = holds;
                 for (int row = 0; row < _rows; row++)
                 {
                     holds[row] = isFilter ? valueAt(row) == 1 : !double.IsNaN(valueAt(row));

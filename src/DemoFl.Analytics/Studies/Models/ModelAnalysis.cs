@@ -232,9 +232,12 @@ internal abstract class ModelAnalysis : Analysis
         {
             if (!await StepAsync(study, fits, sumsOf))
             {
-                withheld += Array.TrueForAll(fits, fit => fit.Halve()) ? 1 : throw Dominance.Refusal;
-            }
-            else if ((fits = Array.FindAll(fits, fit => fit.Covariance is null)) is [])
+if (!Array.TrueForAll(fits, fit => fit.Halve())) { throw Dominance.Refusal; }
+
+withheld++; continue; }
+
+fits = Array.FindAll(fits, fit => fit.Covariance is null);
+if (fits is [])
             {
                 return;
             }
@@ -262,7 +265,8 @@ internal abstract class ModelAnalysis : Analysis
             }
             else
             {
-                fit.Step(new(fit.Columns.Length, values[end..(end += LikelihoodSums.LengthOf(fit.Columns.Length))]));
+int start = end; end += LikelihoodSums.LengthOf(fit.Columns.Length);
+fit.Step(new(fit.Columns.Length, values[start..end]));
             }
         }
 

@@ -128,7 +128,8 @@ internal sealed class NewtonFit(RowExpression[] columns, double[] start)
         }
 
         var factor = new CholeskyFactor(sums.Information);
-        if ((_dependent = factor.Dependent) is not [])
+        _dependent = factor.Dependent;
+        if (_dependent is not [])
         {
             return;
         }

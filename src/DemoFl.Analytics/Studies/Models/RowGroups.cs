@@ -20,7 +20,8 @@ internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
         {
             if (!groups.TryGetValue(keys[row], out var rows, out indices[row]))
             {
-                groups.TryAdd(keys[row], rows = [], out indices[row]);
+                rows = [];
+                groups.TryAdd(keys[row], rows, out indices[row]);
             }
 
             rows.Add(row);
@@ -52,7 +53,12 @@ internal sealed class ClusterScores(double[] clusters)
 
     public void Add(int row, double residual, ReadOnlySpan<double> x)
     {
-        double[] sum = _sums.TryGetValue(clusters[row], out double[]? known) ? known : _sums[clusters[row]] = new double[1 + x.Length];
+        if (!_sums.TryGetValue(clusters[row], out double[]? sum))
+        {
+            sum = new double[1 + x.Length];
+            _sums[clusters[row]] = sum;
+        }
+
         sum[0] += residual;
         LikelihoodSums.AddTo(sum.AsSpan(1), residual, x);
     }

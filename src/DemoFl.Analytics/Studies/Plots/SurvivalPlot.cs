@@ -77,7 +77,8 @@ internal static class SurvivalPlot
             )
             {
                 yield return (X(point.Time), Y(before));
-                yield return (X(point.Time), Y(before = value(point)));
+                before = value(point);
+                yield return (X(point.Time), Y(before));
             }
         }
     }

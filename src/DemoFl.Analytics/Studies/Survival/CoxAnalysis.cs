@@ -77,18 +77,29 @@ internal sealed class CoxAnalysis : ModelAnalysis
     {
         var happened = _outcome.Oriented(study).Event;
         RowExpression[] columns = [.. design.Variables.SelectMany(DesignMatrix.IndicatorsOf), .. design.Columns];
-        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, rows =>
+        var round = new StudyRound.Counts(2 * columns.Length, IsExact: true, CountEvents)
         {
-            double[] events = rows[happened];
-            return columns
-                .Select(rows.ReaderOf)
-                .SelectMany(_ => (int[])[0, 1], (x, usual) => (long)rows.CountUnits(row => events[row] != 0 && x(row) != usual, limit: 2));
-        }) { Redact = counts => Array.ConvertAll(counts, n => n == 1 ? 1L : 0) };
-        if (Array.IndexOf(await study.AskAsync(round), 1.0) is >= 0 and int at)
+            Redact = counts => Array.ConvertAll(counts, n => n == 1 ? 1L : 0),
+        };
+        double[] isSingleEvent = await study.AskAsync(round);
+        int first = Array.IndexOf(isSingleEvent, 1.0);
+        if (first >= 0)
         {
             await study.RequireApprovalAsync(
-                $"'{columns[at / 2].Name}' singles out an event, whose time the model would expose; leave it out or merge categories"
+                $"'{columns[first / 2].Name}' singles out an event, whose time the model would expose; leave it out or merge categories"
             );
+        }
+
+        // Two counts for each column: the events at which it is not 0, and those at which it is not 1.
+        IEnumerable<long> CountEvents(StudyRows rows)
+        {
+            double[] events = rows[happened];
+            foreach (var column in columns)
+            {
+                var valueAt = rows.ReaderOf(column);
+                yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 0, limit: 2);
+                yield return rows.CountUnits(row => events[row] != 0 && valueAt(row) != 1, limit: 2);
+            }
         }
     }
 
@@ -100,13 +111,16 @@ internal sealed class CoxAnalysis : ModelAnalysis
         Func<double, double>? factorAt = null
     )
     {
-        var ((_, events), columns, predictor) = (outcome.ValuesOf(rows), fit.ValuesAt(rows), OffsetsOf(rows));
+        var (_, events) = outcome.ValuesOf(rows);
+        double[][] columns = fit.ValuesAt(rows);
+        double[] predictor = OffsetsOf(rows);
         foreach (var (column, coefficient) in columns.Zip(fit.Coefficients))
         {
             LikelihoodSums.AddTo(predictor, coefficient, column);
         }
 
-        var (sums, weights) = (new LikelihoodSums(columns.Length), WeightsOf(rows));
+        var sums = new LikelihoodSums(columns.Length);
+        double[] weights = WeightsOf(rows);
         var clusters = ofResiduals && ClustersOf(rows) is { } ids ? new ClusterScores(ids) : null;
         foreach (var (stratum, likelihood) in outcome.Likelihoods(rows, Strata, weights, predictor, columns))
         {
@@ -126,10 +140,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
         // A row that dominates the risk sets enters the sums once per event. A site with few events cannot stand out among the others.
         sums = clusters?.Products(columns.Length) ?? sums;
-        sums.Weights = RowWeights.Of([.. predictor.Select((value, row) => weights[row] * Math.Exp(value))]) with
-        {
-            Rows = (int)events.Sum(),
-        };
+        double[] risks = [.. predictor.Select((value, row) => weights[row] * Math.Exp(value))];
+        sums.Weights = RowWeights.Of(risks) with { Rows = (int)events.Sum() };
         return sums;
     }
 }

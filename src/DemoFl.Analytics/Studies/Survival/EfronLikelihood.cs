@@ -41,10 +41,8 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
         );
         for (int row = 0; row < times.Length; row++)
         {
-            var (observed, expected) = (
-                events[row] == 0 ? 0 : weights[row] * (factorAt?.Invoke(times[row]) ?? 1),
-                Risks[row] * hazards[row]
-            );
+            double observed = events[row] == 0 ? 0 : weights[row] * (factorAt?.Invoke(times[row]) ?? 1);
+            double expected = Risks[row] * hazards[row];
             sums.Deviance -= 2 * observed * predictor[row];
             LikelihoodSums.AddTo(sums.Score, observed - expected, Load(row));
             sums.AddOuter(expected, _x);
@@ -64,7 +62,9 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
             double[] x = Load(row);
             for (int i = 0; i < x.Length; i++)
             {
-                x[i] = (weights[row] * events[row] * (x[i] - means[i][row])) - (Risks[row] * ((x[i] * hazards[row]) - weighted[i][row]));
+                double observed = weights[row] * events[row] * (x[i] - means[i][row]);
+                double expected = Risks[row] * ((x[i] * hazards[row]) - weighted[i][row]);
+                x[i] = observed - expected;
             }
 
             take(row, x);
@@ -78,33 +78,40 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
     /// </summary>
     private double[] Cumulate(Func<double, double, (double AtRisk, double Own)> visit)
     {
-        var (result, steps) = (new double[times.Length], new double[times.Length]);
-        var (risk, moment, tiedMoment) = (0.0, new double[columns.Length], new double[columns.Length]);
+        double[] result = new double[times.Length];
+        double[] steps = new double[times.Length];
+        double risk = 0;
+        double[] moment = new double[columns.Length];
+        double[] tiedMoment = new double[columns.Length];
         var leaving = new Queue<int>(Starts is null ? [] : Enumerable.Range(0, times.Length).OrderByDescending(row => Starts[row]));
         var entries = new List<(int Row, int First)>();
         foreach (var (first, end) in SurvivalOutcome.Ties(times))
         {
             // Going back in time, a row leaves the risk set at its start.
-            for (_time = times[first]; leaving.TryPeek(out int late) && Starts![late] >= _time; entries.Add((leaving.Dequeue(), first)))
+            _time = times[first];
+            while (leaving.TryPeek(out int late) && Starts![late] >= _time)
             {
+                leaving.Dequeue();
+                entries.Add((late, first));
                 risk -= Risks[late];
                 LikelihoodSums.AddTo(moment, -Risks[late], Load(late));
             }
 
-            var (tied, tiedWeight, tiedRisk, correction) = (0.0, 0.0, 0.0, 0.0);
+            double tied = 0;
+            double tiedWeight = 0;
+            double tiedRisk = 0;
             Array.Clear(tiedMoment);
             for (int row = first; row < end; row++)
             {
                 risk += Risks[row];
                 LikelihoodSums.AddTo(moment, Risks[row], Load(row));
                 LikelihoodSums.AddTo(tiedMoment, events[row] * Risks[row], _x);
-                (tied, tiedWeight, tiedRisk) = (
-                    tied + events[row],
-                    tiedWeight + (events[row] * weights[row]),
-                    tiedRisk + (events[row] * Risks[row])
-                );
+                tied += events[row];
+                tiedWeight += events[row] * weights[row];
+                tiedRisk += events[row] * Risks[row];
             }
 
+            double correction = 0;
             for (int k = 0; k < tied; k++)
             {
                 // Before the k-th of d tied events, each of their rows has left the risk set with probability k / d.
@@ -123,14 +130,25 @@ internal sealed class EfronLikelihood(double[] times, double[] events, double[] 
             LikelihoodSums.AddTo(result.AsSpan(first), correction, events.AsSpan(first..end));
         }
 
-        double earlier = 0;
-        for (int row = times.Length - 1; row >= 0; row--)
+        AddTimeAtRisk(result, steps, entries);
+        return result;
+    }
+
+    /// <summary>Adds to each row the steps up to its time, less those before a late entry. The steps become cumulative.</summary>
+    private static void AddTimeAtRisk(double[] result, double[] steps, List<(int Row, int First)> entries)
+    {
+        double cumulative = 0;
+        for (int row = steps.Length - 1; row >= 0; row--)
         {
-            result[row] += steps[row] = earlier += steps[row];
+            cumulative += steps[row];
+            steps[row] = cumulative;
+            result[row] += cumulative;
         }
 
-        entries.ForEach(entry => result[entry.Row] -= steps[entry.First]);
-        return result;
+        foreach (var (row, first) in entries)
+        {
+            result[row] -= steps[first];
+        }
     }
 
     private double[] Load(int row)

@@ -134,7 +134,18 @@ internal sealed class SurvivalCurve
     private static int ShownIntervals(Exits[] exits, int minAtRisk)
     {
         long remaining = exits.Sum(n => n.All);
-        return exits.TakeWhile(n => (remaining -= n.All) + n.All - n.Before >= minAtRisk).Count();
+        for (int interval = 0; interval < exits.Length; interval++)
+        {
+            long atRisk = remaining - exits[interval].Before;
+            if (atRisk < minAtRisk)
+            {
+                return interval;
+            }
+
+            remaining -= exits[interval].All;
+        }
+
+        return exits.Length;
     }
 
     /// <summary>When a curve falls to one half. As in R, that is the middle of a stretch at exactly one half.</summary>

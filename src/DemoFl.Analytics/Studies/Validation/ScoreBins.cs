@@ -102,7 +102,8 @@ internal sealed class ScoreBins
 
             if (below[i] - last >= _least && _edges[next].Below - below[i] >= _least)
             {
-                kept[i] = 2 * (last = below[i]);
+                last = below[i];
+                kept[i] = 2 * last;
             }
 
             kept[i] += i % (Parts + 1) < Parts && below[i + 1] - below[i] >= _least ? 1 : 0;

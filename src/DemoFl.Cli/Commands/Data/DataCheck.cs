@@ -145,12 +145,21 @@ internal static class DataCheck
         output.WriteLine(TextTable.Printable(Next(table, check, mapping)));
     }
 
-    private static string Next(OwnTable table, TableCheck check, string? mapping) =>
-        !check.Fits
-            ? mapping is null
+    private static string Next(OwnTable table, TableCheck check, string? mapping)
+    {
+        if (!check.Fits)
+        {
+            return mapping is null
                 ? "It does not fit yet. `--out MAPPING` writes what is proposed, for you to complete."
-                : $"It does not fit yet. {mapping} has what is proposed: complete it where the above says so, and check again with --mapping {mapping}."
-            : mapping is null && check.Mapping.Fields.Count > 0
-                ? "It fits with what is proposed. Write that by --out mapping.json, and look at it."
-                : $"It fits{(mapping is null ? "" : $" with {mapping}")}. Next: demofl node --server URL {table.DataOption(mapping)}";
+                : $"It does not fit yet. {mapping} has what is proposed: complete it where the above says so, "
+                    + $"and check again with --mapping {mapping}.";
+        }
+
+        if (mapping is null && check.Mapping.Fields.Count > 0)
+        {
+            return "It fits with what is proposed. Write that by --out mapping.json, and look at it.";
+        }
+
+        return $"It fits{(mapping is null ? "" : $" with {mapping}")}. Next: demofl node --server URL {table.DataOption(mapping)}";
+    }
 }

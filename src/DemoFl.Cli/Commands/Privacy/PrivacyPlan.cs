@@ -141,12 +141,18 @@ internal static class PrivacyPlan
         return ExitCode.Success;
     }
 
-    private static int RowsOf(ParseResult parsed, JobValues values) =>
-        parsed.GetValue(Rows) is { } rows
-            ? rows is > 0 and <= 10_000_000
-                ? rows
-                : throw new CliException($"--rows is {rows}; it must be 1 to 10000000.")
-            : values.HasSchema && !Datasets.IsTable(values.Data)
-                ? throw new CliException("The job has no local data to count. Give the approximate total number of rows with --rows.")
-                : JobFactory.Load(values).Data.Train.Count;
+    private static int RowsOf(ParseResult parsed, JobValues values)
+    {
+        if (parsed.GetValue(Rows) is { } rows)
+        {
+            return rows is > 0 and <= 10_000_000 ? rows : throw new CliException($"--rows is {rows}; it must be 1 to 10000000.");
+        }
+
+        if (values.HasSchema && !Datasets.IsTable(values.Data))
+        {
+            throw new CliException("The job has no local data to count. Give the approximate total number of rows with --rows.");
+        }
+
+        return JobFactory.Load(values).Data.Train.Count;
+    }
 }

@@ -63,13 +63,26 @@ internal static class AggregationKeys
     /// <summary>The number of parties in a round.</summary>
     public static int Selected(this JobValues v) => (int)Math.Ceiling(v.Parties * v.Fraction);
 
-    private static string? TooFew(JobValues v) =>
-        !v.Task.HasServer ? null
-        : v.KMin > v.Parties ? $"k-min is {v.KMin}, more than the {v.Parties} parties. Lower it, or raise parties."
-        : v.KMin > v.Selected()
-            ? $"k-min is {v.KMin}, but fraction {v.Fraction} of {v.Parties} parties selects only {v.Selected()}. "
-                + "Lower k-min, or raise fraction."
-        : null;
+    private static string? TooFew(JobValues v)
+    {
+        if (!v.Task.HasServer)
+        {
+            return null;
+        }
+
+        if (v.KMin > v.Parties)
+        {
+            return $"k-min is {v.KMin}, more than the {v.Parties} parties. Lower it, or raise parties.";
+        }
+
+        if (v.KMin > v.Selected())
+        {
+            return $"k-min is {v.KMin}, but fraction {v.Fraction} of {v.Parties} parties selects only {v.Selected()}. "
+                + "Lower k-min, or raise fraction.";
+        }
+
+        return null;
+    }
 
     private static string? TooMany(JobValues v) =>
         v.Selected() > RoundSpec.MaxParticipants

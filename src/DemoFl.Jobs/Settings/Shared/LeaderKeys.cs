@@ -68,10 +68,23 @@ internal static class LeaderKeys
         Rules = [new(["mode", "intersect", "layout"], "mode sofl and intersect leaders require layout masked or rotating", Objection)],
     };
 
-    private static string? Objection(JobValues v) =>
-        v.Delivery.HasLeaders ? null
-        : v.Sofl ? "mode is sofl, and layout plain has no leaders. Set layout to masked or rotating, or leave mode out."
-        : v.LeadersIntersect
-            ? "intersect is leaders, and layout plain has none. Set layout to masked or rotating, or intersect to coordinator."
-        : null;
+    private static string? Objection(JobValues v)
+    {
+        if (v.Delivery.HasLeaders)
+        {
+            return null;
+        }
+
+        if (v.Sofl)
+        {
+            return "mode is sofl, and layout plain has no leaders. Set layout to masked or rotating, or leave mode out.";
+        }
+
+        if (v.LeadersIntersect)
+        {
+            return "intersect is leaders, and layout plain has none. Set layout to masked or rotating, or intersect to coordinator.";
+        }
+
+        return null;
+    }
 }

@@ -137,16 +137,39 @@ internal sealed partial class LedgerKeys(JobValues job)
         : null;
 
     /// <summary>The error for keys that contradict each other, or null.</summary>
-    public string? Objection =>
-        job is { IsPrivate: true, RoundEpsilon: > 0 } ? "epsilon and epsilon-round are both set. Keep the total, or the epsilon per block."
-        : Decays && !job.IsPrivate ? $"{ScheduleKey} is set, and epsilon is not. Leave it out, or set epsilon."
-        : RateSchedule == LearningRateSchedule.EpsilonSquared && !Decays
-            ? $"{RateKey} is epsilon-squared, which needs {ScheduleKey} decaying. Set that, or leave {RateKey} out."
-        : L2Penalty * job.LearningRate > 1 ? "l2-penalty times lr is above 1, so each block would flip the weights' signs. Lower either."
-        : Demands.FirstOrDefault(d => job.Parties > 0 && d.Holders > DataHolders) is { Key: { } key } demand
-            ? $"{key} needs {demand.Holders} or more data holders, and {Math.Max(0, DataHolders)} of the {job.Parties} parties have data. "
-                + "Lower it, or raise parties."
-        : null;
+    public string? Objection
+    {
+        get
+        {
+            if (job is { IsPrivate: true, RoundEpsilon: > 0 })
+            {
+                return "epsilon and epsilon-round are both set. Keep the total, or the epsilon per block.";
+            }
+
+            if (Decays && !job.IsPrivate)
+            {
+                return $"{ScheduleKey} is set, and epsilon is not. Leave it out, or set epsilon.";
+            }
+
+            if (RateSchedule == LearningRateSchedule.EpsilonSquared && !Decays)
+            {
+                return $"{RateKey} is epsilon-squared, which needs {ScheduleKey} decaying. Set that, or leave {RateKey} out.";
+            }
+
+            if (L2Penalty * job.LearningRate > 1)
+            {
+                return "l2-penalty times lr is above 1, so each block would flip the weights' signs. Lower either.";
+            }
+
+            if (Demands.FirstOrDefault(d => job.Parties > 0 && d.Holders > DataHolders) is { Key: { } key } demand)
+            {
+                return $"{key} needs {demand.Holders} or more data holders, "
+                    + $"and {Math.Max(0, DataHolders)} of the {job.Parties} parties have data. Lower it, or raise parties.";
+            }
+
+            return null;
+        }
+    }
 
     private bool Decays => job.TextOf(ScheduleKey) == Decaying;
 

@@ -67,16 +67,42 @@ internal static class LedgerLayout
     private static IEnumerable<string> Keys => Group.Settings.Select(setting => setting.Key);
 
     /// <summary>Validates a ledger job; null if it is valid or not a ledger job.</summary>
-    private static string? Objection(JobValues values) =>
-        !values.IsLedger ? null
-        : new LedgerKeys(values).Hidden is null ? $"model is {values.Model}, and a ledger trains softmax or mlp:UNITS. Set one of them."
-        : values.FirstChanged(JobSettings.All.Select(s => s.Key).Except([.. Keys, "layout", "model", .. Allowed.Split(", ")])) is { } odd
-            ? $"{odd} is set, but does not apply to a ledger. {AdviceFor(odd)}."
-        : values.Parties > MaxParties ? $"parties is {values.Parties}, and a ledger has {MaxParties} parties at most. Lower parties."
-        : values.Garbage > values.Parties ? $"garbage is {values.Garbage}, more than the {values.Parties} parties. Lower it."
-        : 3 * values.Liars >= values.Parties && values.Liars > 0
-            ? $"liars is {values.Liars} of {values.Parties} parties, and more than two thirds must be honest for any block. Lower liars."
-        : new LedgerKeys(values).Objection;
+    private static string? Objection(JobValues values)
+    {
+        if (!values.IsLedger)
+        {
+            return null;
+        }
+
+        if (new LedgerKeys(values).Hidden is null)
+        {
+            return $"model is {values.Model}, and a ledger trains softmax or mlp:UNITS. Set one of them.";
+        }
+
+        var unusedKeys = JobSettings.All.Select(s => s.Key).Except([.. Keys, "layout", "model", .. Allowed.Split(", ")]);
+        if (values.FirstChanged(unusedKeys) is { } odd)
+        {
+            return $"{odd} is set, but does not apply to a ledger. {AdviceFor(odd)}.";
+        }
+
+        if (values.Parties > MaxParties)
+        {
+            return $"parties is {values.Parties}, and a ledger has {MaxParties} parties at most. Lower parties.";
+        }
+
+        if (values.Garbage > values.Parties)
+        {
+            return $"garbage is {values.Garbage}, more than the {values.Parties} parties. Lower it.";
+        }
+
+        if (3 * values.Liars >= values.Parties && values.Liars > 0)
+        {
+            return $"liars is {values.Liars} of {values.Parties} parties, and more than two thirds must be honest for any block. "
+                + "Lower liars.";
+        }
+
+        return new LedgerKeys(values).Objection;
+    }
 
     private static string AdviceFor(string key) =>
         key switch

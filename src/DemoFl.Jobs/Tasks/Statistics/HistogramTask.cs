@@ -37,12 +37,25 @@ internal sealed class HistogramTask : QueryTask
                 }
         );
 
-    public override string? Objection(JobValues values) =>
-        values.TextOf("range") is { } text && RangeOf(values) is null ? $"range is {text}. Give two numbers, the smaller first: 0,120."
-        : values.IsPrivate && RangeOf(values) is null ? "level dp needs public bin edges. Set range, or give --from and --to."
-        : values.Level() == ProtectionLevel.Strict && values.FirstChanged("min-rows") is not null
-            ? "min-rows is set, but a histogram merges small bins only at level audited. Set that level, or leave min-rows out."
-        : PrivateQueryJob.Objection(values);
+    public override string? Objection(JobValues values)
+    {
+        if (values.TextOf("range") is { } text && RangeOf(values) is null)
+        {
+            return $"range is {text}. Give two numbers, the smaller first: 0,120.";
+        }
+
+        if (values.IsPrivate && RangeOf(values) is null)
+        {
+            return "level dp needs public bin edges. Set range, or give --from and --to.";
+        }
+
+        if (values.Level() == ProtectionLevel.Strict && values.FirstChanged("min-rows") is not null)
+        {
+            return "min-rows is set, but a histogram merges small bins only at level audited. Set that level, or leave min-rows out.";
+        }
+
+        return PrivateQueryJob.Objection(values);
+    }
 
     public override Job Create(JobValues values)
     {

@@ -7,13 +7,25 @@ namespace DemoFl.Jobs;
 /// <summary>Validation and noise calibration of statistics and histograms at level dp.</summary>
 internal static class PrivateQueryJob
 {
-    public static string? Objection(JobValues values) =>
-        !values.IsPrivate ? null
-        : !values.Delivery.HasLeaders
-            ? $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating."
-        : values.FirstChanged("min-rows", "noised") is { } odd
-            ? $"{odd} is set, but does not apply at level dp, where every count is noisy. Leave it out."
-        : null;
+    public static string? Objection(JobValues values)
+    {
+        if (!values.IsPrivate)
+        {
+            return null;
+        }
+
+        if (!values.Delivery.HasLeaders)
+        {
+            return $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating.";
+        }
+
+        if (values.FirstChanged("min-rows", "noised") is { } odd)
+        {
+            return $"{odd} is set, but does not apply at level dp, where every count is noisy. Leave it out.";
+        }
+
+        return null;
+    }
 
     /// <summary>One attempt only: an aborted round has spent the budget.</summary>
     public static Job Create(JobValues values, PrivateQuery query, string title)

@@ -59,10 +59,17 @@ internal static partial class QuestionsKey
                 return null;
             }
 
-            var own = questions[text] = new JsonObject();
+            var own = new JsonObject();
+            questions[text] = own;
             foreach (var (key, node) in keys.Children)
             {
-                if (key is not YamlScalarNode { Value: { } known } || TextOf(node) is not { } value || (length += value.Length) > MaxLength)
+                if (key is not YamlScalarNode { Value: { } known } || TextOf(node) is not { } value)
+                {
+                    return null;
+                }
+
+                length += value.Length;
+                if (length > MaxLength)
                 {
                     return null;
                 }

@@ -124,24 +124,56 @@ internal static class TreeKeys
             ? $"task is {v.Task.Name}, and model is {v.Model}. Leave one of them out."
             : null;
 
-    private static string? Objection(JobValues v) =>
-        v.Model != Model ? null
-        : !v.HasSchema
-            ? "model is trees, and there is no schema to define the target and features. Set schema; `demofl data describe` writes one."
-        : v.FirstChanged(TrainingTask.KeysExcept(Allowed)) is { } key ? $"{key} is set, but does not apply to trees. Leave it out."
-        : v.Get(IsSealed) && !v.IsCoopetitive
-            ? "model-for is parties, but in this layout the server computes the model. Set layout to coopetitive."
-        : null;
+    private static string? Objection(JobValues v)
+    {
+        if (v.Model != Model)
+        {
+            return null;
+        }
 
-    private static string? CoopetitiveObjection(JobValues v) =>
-        !v.IsCoopetitive ? null
-        : v.Model != Model
-            ? $"layout is coopetitive, which supports only trees, and model is {v.Model}. Set model to trees, or layout to masked."
-        : v.Leaders != JointTreeRun.Leaders
-            ? $"leaders is {v.Leaders}, and {JointTreeRun.Leaders} are required with layout coopetitive. Leave it out."
-        : v.FirstChanged(HeldOut.Key, Patience.Key, Alpha.Key) is { } key
-            ? $"{key} is set, which needs revealed sums, and layout is coopetitive. Leave it out."
-        : null;
+        if (!v.HasSchema)
+        {
+            return "model is trees, and there is no schema to define the target and features. "
+                + "Set schema; `demofl data describe` writes one.";
+        }
+
+        if (v.FirstChanged(TrainingTask.KeysExcept(Allowed)) is { } key)
+        {
+            return $"{key} is set, but does not apply to trees. Leave it out.";
+        }
+
+        if (v.Get(IsSealed) && !v.IsCoopetitive)
+        {
+            return "model-for is parties, but in this layout the server computes the model. Set layout to coopetitive.";
+        }
+
+        return null;
+    }
+
+    private static string? CoopetitiveObjection(JobValues v)
+    {
+        if (!v.IsCoopetitive)
+        {
+            return null;
+        }
+
+        if (v.Model != Model)
+        {
+            return $"layout is coopetitive, which supports only trees, and model is {v.Model}. Set model to trees, or layout to masked.";
+        }
+
+        if (v.Leaders != JointTreeRun.Leaders)
+        {
+            return $"leaders is {v.Leaders}, and {JointTreeRun.Leaders} are required with layout coopetitive. Leave it out.";
+        }
+
+        if (v.FirstChanged(HeldOut.Key, Patience.Key, Alpha.Key) is { } key)
+        {
+            return $"{key} is set, which needs revealed sums, and layout is coopetitive. Leave it out.";
+        }
+
+        return null;
+    }
 
     private static string? WithoutTrees(JobValues v) =>
         v is { Model: not Model, Task.HasModel: true }

@@ -93,11 +93,24 @@ internal static class StrictMoments
             .ToList();
 
         // The median bin, because noise in one distant bin would dominate a mean.
-        long total = bins.Sum(bin => bin.Rows),
-            below = 0;
-        double median = bins.Find(bin => 2 * (below += bin.Rows) >= total).Middle;
-        below = 0;
-        double size = bins.OrderBy(bin => Math.Abs(bin.Middle)).First(bin => 4 * (below += bin.Rows) >= 3 * total).Middle;
+        long total = bins.Sum(bin => bin.Rows);
+        double median = Quartile(2, bins);
+        double size = Quartile(3, bins.OrderBy(bin => Math.Abs(bin.Middle)));
         return total == 0 || size == 0 ? null : (modes.Count > 0 ? modes.Mean : median, Math.Abs(size));
+
+        double Quartile(int quarters, IEnumerable<(long Rows, double Middle)> ordered)
+        {
+            long below = 0;
+            foreach (var bin in ordered)
+            {
+                below += bin.Rows;
+                if (4 * below >= quarters * total)
+                {
+                    return bin.Middle;
+                }
+            }
+
+            return 0;
+        }
     }
 }

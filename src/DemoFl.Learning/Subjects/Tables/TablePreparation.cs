@@ -38,7 +38,8 @@ internal partial class TablePreparation
         {
             int first = 1 + (index * ColumnMoments.Words),
                 screening = 2 + (column.Bounds is null ? PowerOfTwoBins.Count : 0);
-            Columns[index] = column with { Moments = first..(first + ColumnMoments.Words), Screening = _length..(_length += screening) };
+            Columns[index] = column with { Moments = first..(first + ColumnMoments.Words), Screening = _length..(_length + screening) };
+            _length += screening;
         }
     }
 
@@ -128,11 +129,23 @@ internal partial class TablePreparation
         string remedy = column.Feature is null
             ? "subtract a constant with \"offset\" in the mappings"
             : "give it a \"center\" and a \"scale\" in the schema";
-        return stdDev > 0 ? $"the values of {name} lie too close together for float32, and are rounded; {remedy}"
-            : column.Field.Indicator ? null
-            : column.Feature is null ? $"the target {name} has one value as float32; if its values lie close together, {remedy}"
-            : $"the model ignores {name}, which has one value; if a blank means no, set \"indicator\": true in the schema"
-                + (column.Field.HasLevels ? "" : $", and if its values lie too close together for float32, {remedy}");
+        if (stdDev > 0)
+        {
+            return $"the values of {name} lie too close together for float32, and are rounded; {remedy}";
+        }
+
+        if (column.Field.Indicator)
+        {
+            return null;
+        }
+
+        if (column.Feature is null)
+        {
+            return $"the target {name} has one value as float32; if its values lie close together, {remedy}";
+        }
+
+        return $"the model ignores {name}, which has one value; if a blank means no, set \"indicator\": true in the schema"
+            + (column.Field.HasLevels ? "" : $", and if its values lie too close together for float32, {remedy}");
     }
 
     private static IEnumerable<string> Warnings(string? caveat, List<string> ignored, List<string> rough)

@@ -35,7 +35,8 @@ internal sealed class RotatedUpdates
             if (left.IsEmpty)
             {
                 // Dithering makes the first update unbiased. In later rounds the residual is effectively random and serves as the dither.
-                _encoding.Dither(rounding, dither ??= new float[block.Length]);
+                dither ??= new float[block.Length];
+                _encoding.Dither(rounding, dither);
             }
 
             var values = update.Slice(start, block.Length);

@@ -98,10 +98,17 @@ public sealed class TrainingParty(
             (spec.Purpose == RoundPurpose.Update || spec.Training.Stage == TrainingStage.Training)
             && (spec.Purpose != RoundPurpose.Calibration || (details.IsExact && spec.IsInRing))
             && !(details.IsExact && spec.Encoding.IsRotated);
-        return details.Tensors != tensors ? $"the round has counters for {details.Tensors} tensors, which does not match the job's model"
-            : !Matches(details.Wide) ? "the round's 64-bit tensors do not match the job's model"
-            : isConsistent ? null
-            : "the round's purpose, stage and encoding contradict each other";
+        if (details.Tensors != tensors)
+        {
+            return $"the round has counters for {details.Tensors} tensors, which does not match the job's model";
+        }
+
+        if (!Matches(details.Wide))
+        {
+            return "the round's 64-bit tensors do not match the job's model";
+        }
+
+        return isConsistent ? null : "the round's purpose, stage and encoding contradict each other";
     }
 
     private RoundSpec ForTrainer(RoundSpec spec) => spec with { Training = spec.Training with { IsRepeatable = IsRepeatable } };

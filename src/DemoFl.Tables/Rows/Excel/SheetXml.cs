@@ -46,11 +46,26 @@ internal sealed class SheetXml : IDisposable
     }
 
     /// <summary>Whether a formula was never calculated. openpyxl saves no result; XlsxWriter saves 0 for all of them.</summary>
-    public bool LacksResult(StoredCell cell) =>
-        cell.IsFormula
-        && (
-            cell.Value is null || (_recalculatesOnLoad && (_areAllResultsZero ??= Cells().All(c => !c.IsFormula || c.Value is null or "0")))
-        );
+    public bool LacksResult(StoredCell cell)
+    {
+        if (!cell.IsFormula)
+        {
+            return false;
+        }
+
+        if (cell.Value is null)
+        {
+            return true;
+        }
+
+        if (!_recalculatesOnLoad)
+        {
+            return false;
+        }
+
+        _areAllResultsZero ??= Cells().All(c => !c.IsFormula || c.Value is null or "0");
+        return _areAllResultsZero.Value;
+    }
 
     public void Dispose() => _cells.Dispose();
 

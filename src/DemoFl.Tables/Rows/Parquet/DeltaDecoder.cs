@@ -22,7 +22,8 @@ internal sealed class DeltaDecoder
         _miniblocks = checked((int)data.Varint());
         _count = checked((int)data.Varint());
         _value = PageCursor.ZigZag(data.Varint());
-        _index = _miniblockSize = blockSize / _miniblocks;
+        _miniblockSize = blockSize / _miniblocks;
+        _index = _miniblockSize;
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(_miniblockSize);
     }
 
@@ -52,7 +53,9 @@ internal sealed class DeltaDecoder
             StartMiniblock();
         }
 
-        return _value += _minDelta + PageCursor.Unpack(_packed, _index++, _width);
+        _value += _minDelta + PageCursor.Unpack(_packed, _index, _width);
+        _index++;
+        return _value;
     }
 
     private void StartMiniblock()

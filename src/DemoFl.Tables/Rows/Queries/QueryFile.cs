@@ -93,11 +93,25 @@ internal sealed class QueryFile
     /// <summary>Creates an error that names the file.</summary>
     public InvalidDataException Malformed(string why) => new($"{_path}: {why}.");
 
-    private string DatabaseOf(DbConnectionStringBuilder connection) =>
-        _settings.TryGetValue(Database, out string? named) && connection.Count > 0 ? named.ToLowerInvariant()
-        : connection.ContainsKey("Host") || connection.ContainsKey("Server") ? Postgres
-        : connection.ContainsKey("Data Source") || connection.ContainsKey("DataSource") || connection.ContainsKey("Filename") ? Sqlite
-        : "";
+    private string DatabaseOf(DbConnectionStringBuilder connection)
+    {
+        if (_settings.TryGetValue(Database, out string? named) && connection.Count > 0)
+        {
+            return named.ToLowerInvariant();
+        }
+
+        if (connection.ContainsKey("Host") || connection.ContainsKey("Server"))
+        {
+            return Postgres;
+        }
+
+        if (connection.ContainsKey("Data Source") || connection.ContainsKey("DataSource") || connection.ContainsKey("Filename"))
+        {
+            return Sqlite;
+        }
+
+        return "";
+    }
 
     private string? PasswordOf() =>
         !_settings.TryGetValue(Password, out string? variable) ? null

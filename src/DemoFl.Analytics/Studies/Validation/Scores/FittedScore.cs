@@ -119,12 +119,25 @@ internal sealed class FittedScore : ScoreSource
     }
 
     /// <summary>The outcome in the order of the model's two categories; null if it has others.</summary>
-    private ValidatedOutcome? WithModelsEvent() =>
-        Outcome.Value is not { Type: FieldType.Category, Levels: [var first, var second] } ? null
-        : _modelled.Levels.SequenceEqual([first, second], StringComparer.OrdinalIgnoreCase) ? Outcome
-        : _modelled.Levels.SequenceEqual([second, first], StringComparer.OrdinalIgnoreCase)
-            ? Outcome.With(RareCategories.Recode(Outcome.Value, level => 1 - level, [second, first]))
-        : null;
+    private ValidatedOutcome? WithModelsEvent()
+    {
+        if (Outcome.Value is not { Type: FieldType.Category, Levels: [var first, var second] })
+        {
+            return null;
+        }
+
+        if (_modelled.Levels.SequenceEqual([first, second], StringComparer.OrdinalIgnoreCase))
+        {
+            return Outcome;
+        }
+
+        if (_modelled.Levels.SequenceEqual([second, first], StringComparer.OrdinalIgnoreCase))
+        {
+            return Outcome.With(RareCategories.Recode(Outcome.Value, level => 1 - level, [second, first]));
+        }
+
+        return null;
+    }
 
     private double[] Run(StudyRows rows)
     {

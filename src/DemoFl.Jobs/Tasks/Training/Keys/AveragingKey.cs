@@ -55,12 +55,30 @@ internal static class AveragingKey
     };
 
     /// <summary>The key that rules exact averaging out, or null.</summary>
-    private static string? ClippedBy(JobValues v, string? bound) =>
-        v.IsLedger || v.IsPrivate || v.Model == TreeKeys.Model ? null
-        : v.Compress > 0 ? "compress"
-        : v.Ring == 16 ? "ring"
-        : !v.Rule.IsMean ? "rule"
-        : bound;
+    private static string? ClippedBy(JobValues v, string? bound)
+    {
+        if (v.IsLedger || v.IsPrivate || v.Model == TreeKeys.Model)
+        {
+            return null;
+        }
+
+        if (v.Compress > 0)
+        {
+            return "compress";
+        }
+
+        if (v.Ring == 16)
+        {
+            return "ring";
+        }
+
+        if (!v.Rule.IsMean)
+        {
+            return "rule";
+        }
+
+        return bound;
+    }
 
     private static string? Inexact(JobValues v) =>
         v.IsExact && ClippedBy(v, v.FirstChanged(Bounds)) is { } key

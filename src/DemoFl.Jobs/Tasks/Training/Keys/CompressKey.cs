@@ -61,13 +61,29 @@ internal static class CompressKey
 
         int selected = v.Selected(),
             most = NarrowEncoding.MostParties((RingWidth)v.Compress);
-        return !v.Delivery.HasLeaders && !v.IsLedger
-                ? $"compress is {v.Compress}, which needs secure aggregation, and layout {v.Delivery.Name} has none. Set layout to masked or rotating."
-            : v.Rule.Groups > 0
-                ? $"compress is {v.Compress}, which needs adaptive clipping, but rule {v.Texts["rule"]} keeps the clip fixed. Leave one of them out."
-            : v.Ring != 32 ? $"compress is {v.Compress}, and ring {v.Ring}, but both set the bits per value. Leave ring out."
-            : selected > most
-                ? $"compress is {v.Compress}, which has room for {most} parties in a sum, and a round selects {selected}. Set compress to 16, or lower fraction."
-            : null;
+        if (!v.Delivery.HasLeaders && !v.IsLedger)
+        {
+            return $"compress is {v.Compress}, which needs secure aggregation, and layout {v.Delivery.Name} has none. "
+                + "Set layout to masked or rotating.";
+        }
+
+        if (v.Rule.Groups > 0)
+        {
+            return $"compress is {v.Compress}, which needs adaptive clipping, but rule {v.Texts["rule"]} keeps the clip fixed. "
+                + "Leave one of them out.";
+        }
+
+        if (v.Ring != 32)
+        {
+            return $"compress is {v.Compress}, and ring {v.Ring}, but both set the bits per value. Leave ring out.";
+        }
+
+        if (selected > most)
+        {
+            return $"compress is {v.Compress}, which has room for {most} parties in a sum, and a round selects {selected}. "
+                + "Set compress to 16, or lower fraction.";
+        }
+
+        return null;
     }
 }

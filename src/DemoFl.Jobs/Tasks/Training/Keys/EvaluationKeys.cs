@@ -98,13 +98,30 @@ internal static class EvaluationKeys
             ? null
             : $"best-by is {v.BestBy}, which is not among the job's metrics. Add it to metrics.";
 
+    /// <summary>The first key that makes the parties evaluate the model; null if none does.</summary>
+    private static string? EvaluatingKey(JobValues v)
+    {
+        if (v.Metrics.Count > 0)
+        {
+            return Metrics.Key;
+        }
+
+        if (v.EvaluateEvery > 0)
+        {
+            return "evaluate-every";
+        }
+
+        if (v is { Patience: > 0, Evaluate: false })
+        {
+            return "patience";
+        }
+
+        return null;
+    }
+
     private static string? RuleObjection(JobValues v)
     {
-        string? key =
-            v.Metrics.Count > 0 ? Metrics.Key
-            : v.EvaluateEvery > 0 ? "evaluate-every"
-            : v is { Patience: > 0, Evaluate: false } ? "patience"
-            : null;
+        string? key = EvaluatingKey(v);
         return v.Rule.IsMean || key is null
             ? null
             : $"{key} relies on the parties' own metrics, which a robust rule does not protect. Remove it, or set rule to mean.";

@@ -81,13 +81,16 @@ internal static class PrivateJob
     public static NoiseTerms NoiseOf(JobValues values, bool findsMiddles)
     {
         double deviation = Math.Ceiling(new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(values.Rounds) * ClippedSum.MostChange);
-        var noise =
-            deviation <= DiscreteGaussian.MostDeviation
-                ? new NoiseTerms((uint)deviation, values.Rounds, values.GradientClip, values.Unit)
-                {
-                    Middles = findsMiddles ? values.Rounds / RoundsForEachOfMiddles : 0,
-                }
-                : throw TooMuchNoise(values);
+        bool canBeSampled = deviation <= DiscreteGaussian.MostDeviation;
+        if (!canBeSampled)
+        {
+            throw TooMuchNoise(values);
+        }
+
+        var noise = new NoiseTerms((uint)deviation, values.Rounds, values.GradientClip, values.Unit)
+        {
+            Middles = findsMiddles ? values.Rounds / RoundsForEachOfMiddles : 0,
+        };
         return PrivateTrainerJob.Samples(values)
             ? GaussianRounds.Amplify(noise, values.Get(PrivateTrainerJob.SampleRate), new PrivacyBudget(values.Epsilon, values.Delta))
             : noise;
@@ -98,21 +101,44 @@ internal static class PrivateJob
             $"epsilon is {values.Epsilon} for {values.Rounds} rounds, which needs more noise than leaders can sample and would make the model useless. Raise epsilon, or lower rounds."
         );
 
-    private static string? Objection(JobValues values) =>
-        !values.IsPrivate || values.IsLedger || values.Task is QueryTask ? null
-        : !values.Delivery.HasLeaders
-            ? $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating."
-        : values.Model == TreeKeys.Model ? PrivateTreesJob.Objection(values)
-        : Datasets.IsTable(values.Data) && !values.HasSchema && !values.Data.Contains("scale=none", StringComparison.Ordinal)
-            ? "epsilon is set, and the columns of data would be scaled by their exact means, which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds."
-        : !PrivateTrainerJob.Samples(values) && values.FirstChanged("sample-rate") is not null
-            ? "sample-rate is set, but applies only to model external with unit record. Leave it out."
-        : values.FirstChanged(
-            TrainingTask.KeysExcept(Allowed).Except([Key, .. Dependent]).Where(key => !PrivateTrainerJob.Uses(key, values))
-        )
-            is { } odd
-            ? $"{odd} is set, but does not apply to training with epsilon. Leave it out."
-        : null;
+    private static string? Objection(JobValues values)
+    {
+        if (!values.IsPrivate || values.IsLedger || values.Task is QueryTask)
+        {
+            return null;
+        }
+
+        if (!values.Delivery.HasLeaders)
+        {
+            return $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating.";
+        }
+
+        if (values.Model == TreeKeys.Model)
+        {
+            return PrivateTreesJob.Objection(values);
+        }
+
+        bool scalesByExactMeans =
+            Datasets.IsTable(values.Data) && !values.HasSchema && !values.Data.Contains("scale=none", StringComparison.Ordinal);
+        if (scalesByExactMeans)
+        {
+            return "epsilon is set, and the columns of data would be scaled by their exact means, "
+                + "which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds.";
+        }
+
+        if (!PrivateTrainerJob.Samples(values) && values.FirstChanged("sample-rate") is not null)
+        {
+            return "sample-rate is set, but applies only to model external with unit record. Leave it out.";
+        }
+
+        var unusedKeys = TrainingTask.KeysExcept(Allowed).Except([Key, .. Dependent]).Where(key => !PrivateTrainerJob.Uses(key, values));
+        if (values.FirstChanged(unusedKeys) is { } odd)
+        {
+            return $"{odd} is set, but does not apply to training with epsilon. Leave it out.";
+        }
+
+        return null;
+    }
 
     private static string? WithoutEpsilon(JobValues values) =>
         !values.IsPrivate && values.FirstChanged(Dependent) is { } odd

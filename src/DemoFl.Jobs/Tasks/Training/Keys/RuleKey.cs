@@ -81,40 +81,86 @@ internal static class RuleKey
     }
 
     /// <summary>Why the aggregation rule conflicts with the aggregation mode, or null.</summary>
-    private static string? LayoutObjection(JobValues v) =>
-        v.Rule.Groups > 0 && (v.IsLedger || !v.Delivery.HasLeaders)
-            ? $"rule is {v.Texts["rule"]}, which is for secure aggregation, and layout {v.Texts["layout"]} reveals individual updates. Set rule to median."
-        : v.Rule.Groups == 0 && !v.Rule.IsMean && !v.IsLedger && v.Delivery.HasLeaders
-            ? $"rule is {v.Texts["rule"]}, which needs individual updates, and layout {v.Delivery.Name} reveals only their sum. Set rule to group-median:GROUPS, or layout to plain, which has no privacy."
-        : v.Rule.IsTrusting && v.IsLedger
-            ? "rule is fltrust, which needs a trusted server's root dataset, and a ledger has no server. Use another rule."
-        : null;
+    private static string? LayoutObjection(JobValues v)
+    {
+        if (v.Rule.Groups > 0 && (v.IsLedger || !v.Delivery.HasLeaders))
+        {
+            return $"rule is {v.Texts["rule"]}, which is for secure aggregation, "
+                + $"and layout {v.Texts["layout"]} reveals individual updates. Set rule to median.";
+        }
+
+        bool needsIndividualUpdates = v.Rule.Groups == 0 && !v.Rule.IsMean;
+        if (needsIndividualUpdates && !v.IsLedger && v.Delivery.HasLeaders)
+        {
+            return $"rule is {v.Texts["rule"]}, which needs individual updates, and layout {v.Delivery.Name} reveals only their sum. "
+                + "Set rule to group-median:GROUPS, or layout to plain, which has no privacy.";
+        }
+
+        if (v.Rule.IsTrusting && v.IsLedger)
+        {
+            return "rule is fltrust, which needs a trusted server's root dataset, and a ledger has no server. Use another rule.";
+        }
+
+        return null;
+    }
 
     /// <summary>Why there are too few parties for a rule, or null.</summary>
     private static string? PartiesObjection(JobValues v)
     {
         int selected = v.Selected();
-        return v.Rule.Groups > 0 && v.Fraction < 1
-                ? $"fraction is {v.Fraction}, and under rule {v.Texts["rule"]} all parties of a group take part. Leave it out."
-            : v.Rule.Groups * v.KMin > v.Parties
-                ? $"rule is {v.Texts["rule"]}, and so many groups of k-min {v.KMin} take {v.Rule.Groups * v.KMin} parties; there are {v.Parties}. Lower GROUPS, or raise parties."
-            : v.Rule.OfVectors.LeastHolders > selected
-                ? $"rule is {v.Texts["rule"]}, which takes {v.Rule.OfVectors.LeastHolders} parties, and there are {selected}. Lower its number, or raise parties."
-            : null;
+        if (v.Rule.Groups > 0 && v.Fraction < 1)
+        {
+            return $"fraction is {v.Fraction}, and under rule {v.Texts["rule"]} all parties of a group take part. Leave it out.";
+        }
+
+        if (v.Rule.Groups * v.KMin > v.Parties)
+        {
+            return $"rule is {v.Texts["rule"]}, and so many groups of k-min {v.KMin} take {v.Rule.Groups * v.KMin} parties; "
+                + $"there are {v.Parties}. Lower GROUPS, or raise parties.";
+        }
+
+        if (v.Rule.OfVectors.LeastHolders > selected)
+        {
+            return $"rule is {v.Texts["rule"]}, which takes {v.Rule.OfVectors.LeastHolders} parties, and there are {selected}. "
+                + "Lower its number, or raise parties.";
+        }
+
+        return null;
     }
 
     /// <summary>The error for a setting that lets a Byzantine party bypass the aggregation rule, or null.</summary>
-    private static string? OtherWaysObjection(JobValues v) =>
-        v.Rule.IsMean || v.IsLedger ? null
-        : v.Standardize
-            ? "standardize is true, but a Byzantine party could poison the column statistics. Leave it out, or scale the columns beforehand."
-        : v.HasSchema && v.Start == StartModel.Random
-            ? "schema is set, but a Byzantine party could poison the preprocessing statistics. Set start to a model of an earlier run, which includes them."
-        : !v.Evaluate && v.Rule.IsTrusting
-            ? "rule is fltrust, which draws its root dataset from the test examples, and evaluate is false. Set evaluate to true."
-        : !v.Evaluate && (v.StopAccuracy > 0 || v.StopLoss > 0)
-            ? "evaluate is false, so one party's reported metrics could end the run. Set evaluate to true, or leave stop-accuracy and stop-loss out."
-        : null;
+    private static string? OtherWaysObjection(JobValues v)
+    {
+        if (v.Rule.IsMean || v.IsLedger)
+        {
+            return null;
+        }
+
+        if (v.Standardize)
+        {
+            return "standardize is true, but a Byzantine party could poison the column statistics. Leave it out, "
+                + "or scale the columns beforehand.";
+        }
+
+        if (v.HasSchema && v.Start == StartModel.Random)
+        {
+            return "schema is set, but a Byzantine party could poison the preprocessing statistics. "
+                + "Set start to a model of an earlier run, which includes them.";
+        }
+
+        if (!v.Evaluate && v.Rule.IsTrusting)
+        {
+            return "rule is fltrust, which draws its root dataset from the test examples, and evaluate is false. Set evaluate to true.";
+        }
+
+        if (!v.Evaluate && (v.StopAccuracy > 0 || v.StopLoss > 0))
+        {
+            return "evaluate is false, so one party's reported metrics could end the run. Set evaluate to true, "
+                + "or leave stop-accuracy and stop-loss out.";
+        }
+
+        return null;
+    }
 
     /// <summary>The error for adaptive clipping with the group median, or null.</summary>
     private static string? ClipObjection(JobValues v) =>
@@ -122,14 +168,26 @@ internal static class RuleKey
             ? $"{key} is set, and under rule {v.Texts["rule"]} clip is fixed, since a Byzantine party could move it. Leave it out."
             : null;
 
-    private static JobRule? Parse(string text) =>
-        text == Trust ? new JobRule(new AggregationRule(RuleKind.Mean, 0)) { IsTrusting = true }
-        : text.StartsWith(Groups, StringComparison.Ordinal)
-            ? text[Groups.Length..] is [>= '1' and <= '9', ..] and { Length: <= 3 } digits
-                && int.TryParse(digits, out int groups)
-                && groups is >= 3 and <= MostGroups
-                    ? new JobRule(new AggregationRule(RuleKind.Mean, 0)) { Groups = groups }
-                : null
-        : AggregationRule.Parse(text) is { } rule ? new JobRule(rule)
-        : null;
+    private static JobRule? Parse(string text)
+    {
+        var mean = new JobRule(new AggregationRule(RuleKind.Mean, 0));
+        if (text == Trust)
+        {
+            return mean with { IsTrusting = true };
+        }
+
+        if (!text.StartsWith(Groups, StringComparison.Ordinal))
+        {
+            return AggregationRule.Parse(text) is { } rule ? new JobRule(rule) : null;
+        }
+
+        string digits = text[Groups.Length..];
+        bool isCanonical = digits is [>= '1' and <= '9', ..] and { Length: <= 3 };
+        if (!isCanonical || !int.TryParse(digits, out int groups))
+        {
+            return null;
+        }
+
+        return groups is >= 3 and <= MostGroups ? mean with { Groups = groups } : null;
+    }
 }

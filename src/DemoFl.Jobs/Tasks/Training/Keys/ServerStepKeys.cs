@@ -71,12 +71,25 @@ internal static class ServerStepKeys
             : null;
 
     /// <summary>Why the strategy conflicts with other settings, or null.</summary>
-    private static string? Objection(JobValues v) =>
-        v.Strategy is null ? null
-        : v.ServerStep.Method != ServerMethod.None
-            ? "strategy and server-optimizer are set, and both make the next model. Leave one of them out."
-        : v.Rule.Groups > 0 ? $"strategy is set, and rule {v.Texts["rule"]} selects the parties itself. Leave one of them out."
-        : null;
+    private static string? Objection(JobValues v)
+    {
+        if (v.Strategy is null)
+        {
+            return null;
+        }
+
+        if (v.ServerStep.Method != ServerMethod.None)
+        {
+            return "strategy and server-optimizer are set, and both make the next model. Leave one of them out.";
+        }
+
+        if (v.Rule.Groups > 0)
+        {
+            return $"strategy is set, and rule {v.Texts["rule"]} selects the parties itself. Leave one of them out.";
+        }
+
+        return null;
+    }
 
     private static (TrainerAddress? Value, string Canonical)? Parse(string text)
     {

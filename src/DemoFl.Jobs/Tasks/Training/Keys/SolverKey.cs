@@ -57,13 +57,25 @@ internal static class SolverKey
             },
     };
 
-    private static string? Objection(JobValues v) =>
-        !v.IsLbfgs ? null
-        : !Applies(v)
-            ? "solver is lbfgs, which needs model linear, a schema, exact averaging, and the usual or huber loss. Set solver to sgd."
-        : v.FirstChanged(TrainingTask.KeysExcept(Allowed)) is { } key
-            ? $"{key} is set, but does not apply to solver lbfgs. Remove one of them."
-        : null;
+    private static string? Objection(JobValues v)
+    {
+        if (!v.IsLbfgs)
+        {
+            return null;
+        }
+
+        if (!Applies(v))
+        {
+            return "solver is lbfgs, which needs model linear, a schema, exact averaging, and the usual or huber loss. Set solver to sgd.";
+        }
+
+        if (v.FirstChanged(TrainingTask.KeysExcept(Allowed)) is { } key)
+        {
+            return $"{key} is set, but does not apply to solver lbfgs. Remove one of them.";
+        }
+
+        return null;
+    }
 
     private static bool Applies(JobValues v) =>
         v is { Model: "linear" or "softmax", HasSchema: true, IsExact: true, IsLedger: false }

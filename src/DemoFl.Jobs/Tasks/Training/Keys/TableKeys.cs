@@ -70,18 +70,50 @@ internal static class TableKeys
             ? $"model is {v.Model}, but that prefix is added by standardize. Leave 'standardized:' out, and set standardize to true."
         : null;
 
-    private static string? WithSchema(JobValues v) =>
-        !v.HasSchema ? null
-        : v.Model == TrainingPlan.ExternalModel ? "schema is set, but model external defines its own inputs. Leave schema out."
-        : Models.IsPrepared(v.Model) ? $"model is {v.Model}, but that prefix is added by schema. Leave 'prepared:' out."
-        : v.Standardize ? "schema is set, which scales the columns by itself. Leave standardize out."
-        : null;
+    private static string? WithSchema(JobValues v)
+    {
+        if (!v.HasSchema)
+        {
+            return null;
+        }
 
-    private static string? Filtered(JobValues v) =>
-        v.TextOf(CohortKeys.Where) is null || v.Task is not TrainingTask ? null
-        : v.Model == TrainingPlan.ExternalModel ? "where is set, but with model external the trainer reads the data. Filter the rows there."
-        : !v.HasSchema ? "where is set, and there is no schema to define its columns. Set schema, or leave it out."
-        : null;
+        if (v.Model == TrainingPlan.ExternalModel)
+        {
+            return "schema is set, but model external defines its own inputs. Leave schema out.";
+        }
+
+        if (Models.IsPrepared(v.Model))
+        {
+            return $"model is {v.Model}, but that prefix is added by schema. Leave 'prepared:' out.";
+        }
+
+        if (v.Standardize)
+        {
+            return "schema is set, which scales the columns by itself. Leave standardize out.";
+        }
+
+        return null;
+    }
+
+    private static string? Filtered(JobValues v)
+    {
+        if (v.TextOf(CohortKeys.Where) is null || v.Task is not TrainingTask)
+        {
+            return null;
+        }
+
+        if (v.Model == TrainingPlan.ExternalModel)
+        {
+            return "where is set, but with model external the trainer reads the data. Filter the rows there.";
+        }
+
+        if (!v.HasSchema)
+        {
+            return "where is set, and there is no schema to define its columns. Set schema, or leave it out.";
+        }
+
+        return null;
+    }
 
     private static string? Learned(JobValues v) =>
         v.HasSchema || (v.Loss is null && v.ClassWeights.IsEmpty)
