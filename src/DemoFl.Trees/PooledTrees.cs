@@ -54,7 +54,7 @@ public static class PooledTrees
                 {
                     var binning = new BinningLayout(progress);
                     bool isFirst = progress.Stage == TreeStage.Spread;
-                    long[] counts = new long[isFirst && method == TableMethod.Adaptive ? binning.AdaptiveLength : binning.Length];
+                    long[] counts = new long[isFirst ? method.FirstLength(binning) : binning.Length];
                     BinningAnswer.Write(progress, table, counts, workers);
                     return BinningRounds.Take(progress, [], counts, log);
                 }

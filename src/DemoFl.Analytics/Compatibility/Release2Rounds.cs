@@ -12,6 +12,17 @@ internal static class Release2Rounds
         "This query used the rounds of release 2, because a node or the stored run is of that release. They lack rules of level strict. "
         + "Upgrade every node, and start a new query.";
 
+    private static readonly StatisticsRules Release2 = new()
+    {
+        FirstGrid = (powers, least, _) => EqualWidthGrid.Look(powers, least),
+        CloserGrid = EqualWidthGrid.Closer,
+        FineGrid = EqualWidthGrid.Fine,
+        AddFlags = AddFlags,
+    };
+
+    /// <summary>The rules of a query that has begun.</summary>
+    public static StatisticsRules Rules(this StatisticsState state) => state.IsRelease2() ? Release2 : StatisticsRules.Current;
+
     /// <summary>The protection of a stored query or a declared round. Those of release 2 have no level.</summary>
     public static Protection ToProtection(this ProtectionLevel? level) =>
         level switch
@@ -23,10 +34,10 @@ internal static class Release2Rounds
         };
 
     /// <summary>Whether a query that has begun uses these rounds.</summary>
-    public static bool IsRelease2(this StatisticsState state) => state.Level is null;
+    private static bool IsRelease2(this StatisticsState state) => state.Level is null;
 
     /// <summary>Adds a non-empty flag for every category and every crossed cell.</summary>
-    public static void AddFlags(StatisticsPlan plan, AnswerParts parts)
+    private static void AddFlags(StatisticsPlan plan, AnswerParts parts)
     {
         foreach (int field in plan.Fields.Where(f => plan.Schema.Fields[f].HasLevels))
         {

@@ -1,5 +1,6 @@
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
 
@@ -14,11 +15,36 @@ internal static class Release3Study
     /// <summary>The length of a first dry run that begins a study in the current format.</summary>
     public const int OfferLength = QueryLevels.DryRunLength + 1;
 
-    public const int MaxIntervals = 1_000;
+    private const int MaxIntervals = 1_000;
 
     private const long Dropped = 0,
         Merged = 1,
         Kept = 2;
+
+    private static readonly StudyRules Rules = new()
+    {
+        TestsIsolatedRows = false,
+        TestsDeclaredWeights = false,
+        TestsCrossCells = false,
+        PoolsDominance = false,
+        CountsUndefinedRows = false,
+        CategoryFates = (_, _, counts) => FatesOf(counts),
+        CategoryGroups = GroupsOf,
+        NamesMergedCategories = false,
+        MergesBeforeReleveling = false,
+        AllowsEmptyCells = false,
+        DetectsSiteConstants = false,
+        ChoosesEventByWords = false,
+        UsesColumnBasis = false,
+        TimeGridOf = (study, time, step, _) => GridOfAsync(study, time, step),
+        KeepsChosenTimes = false,
+        SeparatesExitsAtEdges = false,
+        PoolsEventMinimum = false,
+        SupportsPropensityAndPhTest = false,
+        SupportsValidation = false,
+    };
+
+    public static StudyRules RulesOf(int format) => format == Format ? Rules : StudyRules.Current;
 
     public static SubjectQuestion Offer(SubjectQuestion dryRun, string drawback) =>
         dryRun with
@@ -31,14 +57,15 @@ internal static class Release3Study
     public static int FormatOf(RoundOrder first) => first.Length == OfferLength ? StudyState.Current : Format;
 
     /// <summary>A grid of round steps, which starts after time 0.</summary>
-    public static TimeGrid GridOf(Study study, GroupMoments time, double? step)
+    private static async Task<TimeGrid> GridOfAsync(Study study, RowExpression variable, double? step)
     {
+        var time = (await GroupMoments.OfAsync(study, [variable], Tabulation.Of()))[0][0];
         double width = step ?? TimeGrid.RoundStep(study, time, auditedIntervals: 80);
         return new TimeGrid(width, TimeGrid.Multiples(width, study.IsStrict ? TimeGrid.CoarseIntervals(time, width) : MaxIntervals));
     }
 
     /// <summary>Each category's fate. Rare categories are joined in one, with the smallest others as needed.</summary>
-    public static long[] FatesOf(CategoryCounts counts)
+    private static long[] FatesOf(CategoryCounts counts)
     {
         var rare = counts.Present.FindAll(level => !counts.IsSafe([level]));
         while (rare.Count > 0 && !counts.IsSafe(rare))
@@ -58,7 +85,7 @@ internal static class Release3Study
     }
 
     /// <summary>The categories that the fates leave, each as the original ones that it joins.</summary>
-    public static int[][] GroupsOf(long[] fates) =>
+    private static int[][] GroupsOf(long[] fates) =>
         [
             .. Enumerable
                 .Range(0, fates.Length)

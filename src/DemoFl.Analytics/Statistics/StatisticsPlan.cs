@@ -154,7 +154,7 @@ internal sealed class StatisticsPlan
             return parts;
         }
 
-        AddFlags(parts);
+        State.Rules().AddFlags(this, parts);
         parts.Add(AnswerPart.Complete, 0, 1);
         foreach (int field in Compared)
         {
@@ -166,14 +166,8 @@ internal sealed class StatisticsPlan
     }
 
     /// <summary>Level strict does not ask which cells are empty: the only non-empty cell of a rare category is one person's.</summary>
-    private void AddFlags(AnswerParts parts)
+    public void AddMissingFlags(AnswerParts parts)
     {
-        if (State.IsRelease2())
-        {
-            Release2Rounds.AddFlags(this, parts);
-            return;
-        }
-
         State.Crossed.SelectMany(pair => pair).Distinct().ToList().ForEach(field => parts.Add(AnswerPart.AnyMissing, field, 1));
     }
 

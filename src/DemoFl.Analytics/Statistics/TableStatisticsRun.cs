@@ -139,13 +139,11 @@ public sealed class TableStatisticsRun : IRoundSubject
 
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {
-        bool isOld = plan.State.IsRelease2();
+        var rules = plan.State.Rules();
         var columns = plan
             .Numbers.Select(f => (Grid: plan.GridOf(f), Counts: answer[plan.Parts[AnswerPart.Numbers, f]], IsWhole: IsInteger(plan, f)))
             .ToArray();
-        var closer = Array.ConvertAll(columns, c =>
-            isOld ? EqualWidthGrid.Closer(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Closer(c.Counts, plan.Least, c.IsWhole)
-        );
+        var closer = Array.ConvertAll(columns, c => rules.CloserGrid(c.Grid, c.Counts, plan.Least, c.IsWhole));
         return plan.State.Looks < MaxSearchRounds && Array.Exists(closer, grid => grid is not null)
             ? plan.State with
             {
@@ -155,9 +153,7 @@ public sealed class TableStatisticsRun : IRoundSubject
             : plan.State with
             {
                 Stage = StatisticsStage.Fine,
-                Grids = Array.ConvertAll(columns, c =>
-                    isOld ? EqualWidthGrid.Fine(c.Grid, c.Counts, plan.Least, c.IsWhole) : c.Grid.Fine(c.Counts, plan.Least, c.IsWhole)
-                ),
+                Grids = Array.ConvertAll(columns, c => rules.FineGrid(c.Grid, c.Counts, plan.Least, c.IsWhole)),
             };
     }
 
@@ -174,7 +170,6 @@ public sealed class TableStatisticsRun : IRoundSubject
             Grids = [.. plan.Numbers.Select(f => GridOf(f, answer[plan.Parts[AnswerPart.Numbers, f]]))],
         };
 
-        double[] GridOf(int field, long[] powers) =>
-            plan.State.IsRelease2() ? EqualWidthGrid.Look(powers, least) : NumberGrid.Look(powers, least, IsInteger(plan, field));
+        double[] GridOf(int field, long[] powers) => plan.State.Rules().FirstGrid(powers, least, IsInteger(plan, field));
     }
 }

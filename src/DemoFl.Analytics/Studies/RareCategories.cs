@@ -29,7 +29,11 @@ internal static class RareCategories
             Tabulation.Of([factor, .. by]) with
             {
                 Redact = counts =>
-                    [.. Decide(study, factor, new(study, [.. counts.Chunk(groups)])).SelectMany(fate => Enumerable.Repeat(fate, groups))],
+                    [
+                        .. study
+                            .Rules.CategoryFates(study, factor, new(study, [.. counts.Chunk(groups)]))
+                            .SelectMany(fate => Enumerable.Repeat(fate, groups)),
+                    ],
             }
         );
         return
@@ -57,13 +61,8 @@ internal static class RareCategories
     }
 
     /// <summary>Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped.</summary>
-    private static long[] Decide(Study study, RowExpression factor, CategoryCounts counts)
+    public static long[] FatesOf(Study study, RowExpression factor, CategoryCounts counts)
     {
-        if (study.IsRelease3)
-        {
-            return Release3Study.FatesOf(counts);
-        }
-
         var groups = study.Labels.IsOrdered(factor)
             ? counts.JoinNeighbours()
             : counts.JoinInOther(factor.Levels.IndexOf(Other, 0, StringComparer.OrdinalIgnoreCase));
@@ -76,12 +75,16 @@ internal static class RareCategories
         return fates;
     }
 
-    private static RowExpression? Apply(Study study, RowExpression factor, long[] fates)
+    /// <summary>The categories that the fates leave, each as the original ones that it joins.</summary>
+    public static int[][] GroupsOf(long[] fates)
     {
         var kept = Enumerable.Range(0, fates.Length).Where(level => fates[level] > 0);
-        int[][] groups = study.IsRelease3
-            ? Release3Study.GroupsOf(fates)
-            : [.. kept.OrderBy(level => fates[level]).GroupBy(level => fates[level], (_, levels) => levels.ToArray())];
+        return [.. kept.OrderBy(level => fates[level]).GroupBy(level => fates[level], (_, levels) => levels.ToArray())];
+    }
+
+    private static RowExpression? Apply(Study study, RowExpression factor, long[] fates)
+    {
+        int[][] groups = study.Rules.CategoryGroups(fates);
         var codes = groups.SelectMany((group, code) => group.Select(level => (level, code))).ToDictionary();
         string[] labels = Array.ConvertAll(groups, group => LabelOf(Array.ConvertAll(group, level => factor.Levels[level])));
         var merged = Recode(factor, level => codes.GetValueOrDefault(level, -1), labels);
@@ -95,9 +98,9 @@ internal static class RareCategories
                 return only;
             }
 
-            bool isOrdered = study.Labels.IsOrdered(factor) && !study.IsRelease3;
+            bool isOrdered = study.Labels.IsOrdered(factor) && study.Rules.NamesMergedCategories;
             string listed = isOrdered ? StudyLabels.Join(parts) : string.Join(" + ", parts);
-            string label = isOrdered || study.IsRelease3 || groups.Length == 1 ? listed : Other;
+            string label = isOrdered || !study.Rules.NamesMergedCategories || groups.Length == 1 ? listed : Other;
             study.Labels.AddMerged(factor, label, parts);
             study.Warnings.Add(
                 $"The categories {listed} of '{factor.Name}' are merged{(label == listed ? "" : $" into '{label}'")}, "

@@ -60,8 +60,7 @@ internal sealed class Study
     /// <summary>The longest answer of any round, in 64-bit words.</summary>
     public int MaxWords { get; }
 
-    /// <summary>Whether the rounds are those of <see cref="Release3Study"/>.</summary>
-    public bool IsRelease3 => State.Format == Release3Study.Format;
+    public StudyRules Rules => Release3Study.RulesOf(State.Format);
 
     /// <summary>Exactly one of the next round, the result and the refusal is not null.</summary>
     public StudyRound? Next { get; private set; }
@@ -138,7 +137,7 @@ internal sealed class Study
     public async Task DeclareWeightsAsync()
     {
         HasDeclaredWeights = true;
-        if (IsStrict && !IsRelease3)
+        if (IsStrict && Rules.TestsDeclaredWeights)
         {
             await AskAsync(StudyRound.DryRun);
         }
@@ -206,11 +205,16 @@ internal sealed class Study
 
         long[][] Split(long[] counts)
         {
-long[][] parts = new long[tables.Length][];
-int start = 0;
-for (int i = 0; i < tables.Length; i++) { int end = start + tables[i].Labels.Length; parts[i] = counts[start..end]; start = end; }
+            long[][] parts = new long[tables.Length][];
+            int start = 0;
+            for (int i = 0; i < tables.Length; i++)
+            {
+                int end = start + tables[i].Labels.Length;
+                parts[i] = counts[start..end];
+                start = end;
+            }
 
-return parts;
+            return parts;
         }
     }
 
@@ -238,7 +242,7 @@ return parts;
     private async Task<TaskResult> RunAsync()
     {
         await AskAsync(StudyRound.DryRun);
-        if (IsRelease3 && State.Question is not { Propensity: null, PhTest: null })
+        if (!Rules.SupportsPropensityAndPhTest && State.Question is not { Propensity: null, PhTest: null })
         {
             throw new StudyRefusal("a node of an earlier release knows neither propensity nor ph-test; upgrade it, or leave the key out");
         }

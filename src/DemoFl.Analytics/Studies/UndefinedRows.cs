@@ -16,7 +16,7 @@ internal static class UndefinedRows
                 .Where(variable => variable.Column is null && !variable.Fields.IsEmpty)
                 .DistinctBy(variable => variable.Key),
         ];
-        if (study.IsRelease3 || computed is [])
+        if (!study.Rules.CountsUndefinedRows || computed is [])
         {
             return;
         }

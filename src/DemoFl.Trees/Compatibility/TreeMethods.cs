@@ -5,7 +5,7 @@ namespace DemoFl.Trees;
 
 /// <summary>
 /// The differences of trees with <see cref="TableMethod.Release3"/>. A run's first round offers both methods, with different vector
-/// lengths. Where a member takes today's value, it returns that for today's method.
+/// lengths.
 /// </summary>
 internal static class TreeMethods
 {
@@ -13,19 +13,31 @@ internal static class TreeMethods
         "the trees are grown as in release 3, which draws equal rows together, gives a narrow column few bins and can miss that a blank "
         + "cell is informative";
 
-    public static int GradientBits(this TableMethod method, int today) => method == TableMethod.Release3 ? 24 : today;
+    private static readonly BoostingRules Release3 = new()
+    {
+        MaxGradientBits = 24,
+        MaxOneHotCategories = 4,
+        MinBaseShare = 1e-4,
+        ScalesMinBaseByRows = false,
+        ScalesMinGain = false,
+        SplitsByPresence = false,
+        DrawsEqualRowsApart = false,
+        RefinesGrids = false,
+        SumsTargetSquares = false,
+        CountsMissingValues = false,
+        KeepsThinRows = false,
+        KeepsPrecision = false,
+        WarnsOfData = false,
+        Validation = progress => new Release3Validation(progress),
+    };
 
-    /// <summary>Release 3 never split two categories against two.</summary>
-    public static int OneHotCategories(this TableMethod method, int today) => method == TableMethod.Release3 ? 4 : today;
+    public static BoostingRules Rules(this TableMethod method) => method == TableMethod.Release3 ? Release3 : BoostingRules.Current;
 
-    /// <summary>The least base probability, and the row count that divides it for the least base score of counts.</summary>
-    public static (double Share, long Rows) LeastBase(this TableMethod method, (double Share, long Rows) today) =>
-        method == TableMethod.Release3 ? (1e-4, 1) : today;
+    public static TreeValidation Validation(this TreeProgress progress) => progress.Method.Rules().Validation(progress);
 
-    public static bool DrawsEqualRowsTogether(this TableMethod method) => method == TableMethod.Release3;
-
-    public static TreeValidation Validation(this TreeProgress progress) =>
-        progress.Method == TableMethod.Release3 ? new Release3Validation(progress) : new TreeValidation(progress);
+    /// <summary>The length of the first round that selects the method.</summary>
+    public static int FirstLength(this TableMethod method, BinningLayout layout) =>
+        method == TableMethod.Release3 ? layout.Length : layout.AdaptiveLength;
 
     /// <summary>The method that the blank round of private trees fixes: release 3 asked for one value.</summary>
     public static TableMethod OfBlankRound(int length) =>

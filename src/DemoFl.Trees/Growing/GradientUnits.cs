@@ -9,9 +9,6 @@ namespace DemoFl.Trees;
 /// </summary>
 internal sealed class GradientUnits
 {
-    /// <summary>The most fractional bits of a gradient.</summary>
-    private const int MostBits = 48;
-
     /// <summary>Clipping bound of a gradient, in gradient units.</summary>
     public const double Most = 4;
 
@@ -33,7 +30,7 @@ internal sealed class GradientUnits
             ? 1
             : BitOperations.RoundUpToPowerOf2((uint)Math.Ceiling(objective.ClassWeights.Max()));
         _countBits = countBits;
-        Bits = Math.Min(method.GradientBits(MostBits), 60 - _countBits);
+        Bits = Math.Min(method.Rules().MaxGradientBits, 60 - _countBits);
         HessianBits = Math.Min(Bits, 60 - (2 * _countBits));
         if (HessianBits < FewestBits)
         {

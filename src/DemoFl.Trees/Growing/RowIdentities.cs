@@ -21,7 +21,7 @@ internal static class RowIdentities
         }
 
         workers.DoRows(hashes.Length, (from, to) => Hash(values, targets, from, hashes.AsSpan(from..to)));
-        if (progress.Method.DrawsEqualRowsTogether())
+        if (!progress.Method.Rules().DrawsEqualRowsApart)
         {
             return hashes;
         }

@@ -10,9 +10,6 @@ internal sealed class SplitSearch
     /// <summary>Smaller gains are rounding error.</summary>
     private const double LeastGain = 1e-6;
 
-    /// <summary>Up to this many categories, splits are one-versus-rest, as in XGBoost.</summary>
-    private const int MaxOneHotCategories = 3;
-
     /// <summary>Relative slack of the gain bound, far above rounding error.</summary>
     private const double BoundSlack = 1e-9;
 
@@ -47,10 +44,10 @@ internal sealed class SplitSearch
     public SplitDecision? Best(ReadOnlySpan<long> pairs, double cover)
     {
         var all = Total(pairs);
-        bool isAdaptive = _progress.Method == TableMethod.Adaptive;
+        var rules = _progress.Method.Rules();
 
         // Gains scale with the square of the target, which may be tiny, or vary by a millionth of its size.
-        bool isScaled = isAdaptive && _progress.Task.Objective.Loss == LossKind.Squared;
+        bool isScaled = rules.ScalesMinGain && _progress.Task.Objective.Loss == LossKind.Squared;
         double least = isScaled ? Math.Min(LeastGain, Math.Pow(LeastGain * _progress.TargetUnit, 2)) : LeastGain;
         var best = new Candidate(-1, 0, default, null, Math.Max(least, _settings.Gamma), []);
         double before = GainOf(all);
@@ -69,7 +66,7 @@ internal sealed class SplitSearch
                 TryThresholds(column, cells[..(2 * bins)], all, missing, before, ref best);
             }
 
-            if (isAdaptive && missing.Packed != 0)
+            if (rules.SplitsByPresence && missing.Packed != 0)
             {
                 TryPresence(column, all, missing, before, ref best);
             }
@@ -156,7 +153,7 @@ internal sealed class SplitSearch
             }
         }
 
-        bool isOneHot = categories.Count <= _progress.Method.OneHotCategories(MaxOneHotCategories);
+        bool isOneHot = categories.Count <= _progress.Method.Rules().MaxOneHotCategories;
         if (!isOneHot)
         {
             categories.Sort((one, other) => one.Value == other.Value ? one.Level.CompareTo(other.Level) : one.Value.CompareTo(other.Value));

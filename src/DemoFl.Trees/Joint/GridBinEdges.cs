@@ -90,9 +90,9 @@ internal static class GridBinEdges
                 .Where(cell => grids[root.Column].Crowded.Length == 0 || (found.Count < EnoughBins && IsCoarse(cell)))
                 .Select(cell => cell.From / JointGrid.CellWidth)
                 .ToArray();
-            return method == TableMethod.Release3
-                ? Merge(found, bins).Select(key => key / JointGrid.CellWidth)
-                : Merge(found, bins).Concat(cells.Concat(Enumerable.Repeat(JointBinning.NoCell, bins)).Take(bins));
+            return method.Rules().RefinesGrids
+                ? Merge(found, bins).Concat(cells.Concat(Enumerable.Repeat(JointBinning.NoCell, bins)).Take(bins))
+                : Merge(found, bins).Select(key => key / JointGrid.CellWidth);
         }
 
         static bool IsCoarse(Interval cell) => Math.Abs(FloatOrder.At((uint)cell.From)) >= LeastCoarse;

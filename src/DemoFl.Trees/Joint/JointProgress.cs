@@ -87,7 +87,7 @@ internal sealed record JointProgress
     /// <exception cref="InvalidDataException">The result does not continue this log.</exception>
     public JointProgress With(ImmutableArray<NodeId> parties, long[] concluded)
     {
-        if (Trees is not null || Method == TableMethod.Release3)
+        if (Trees is not null || !Method.Rules().RefinesGrids)
         {
             return And(LineOf(parties, concluded));
         }
@@ -123,7 +123,7 @@ internal sealed record JointProgress
         var layout = new LevelLayout(Trees!, LevelKind.WithoutParents);
         var candidates = new JointCandidates(
             [.. layout.Columns.Select((column, i) => (layout.Offsets[i], Trees!.BinsOf(column), Trees.Features[column].HasLevels))],
-            splitsByPresence: Method == TableMethod.Adaptive
+            splitsByPresence: Method.Rules().SplitsByPresence
         );
         return (layout, candidates, new JointUnits(RowBits, candidates.All.Count));
     }

@@ -111,7 +111,7 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
 
         var (sums, noise) = (Counts.Select((count, cell) => count + counts[cell]).ToArray(), deviation * Math.Sqrt(Rounds + 1));
         double[] kept = Array.ConvertAll(sums, count => Math.Max(0, count - (Significance * noise)));
-        kept = method == TableMethod.Adaptive ? WithThinRows(kept, sums, noise) : kept;
+        kept = method.Rules().KeepsThinRows ? WithThinRows(kept, sums, noise) : kept;
         double all = kept.Sum();
         var crowded = Spans
             .Select(span => (First: Enumerable.Range(0, Cells - span + 1).MaxBy(first => kept[first..(first + span)].Sum()), Count: span))
@@ -124,7 +124,7 @@ internal sealed record NoisyHistogram(double Minimum, double Width, bool IsInteg
             Shares = Array.ConvertAll(kept, count => all > 0 ? count / all : 1.0 / Cells),
             Crowded = crowded,
             Inner =
-                method == TableMethod.Adaptive && !isLast && isClear && IsDivisible
+                method.Rules().RefinesGrids && !isLast && isClear && IsDivisible
                     ? new(Minimum + (crowded.First * Width), Width * crowded.Count / Cells, IsInteger) { IsInner = true }
                     : null,
         };

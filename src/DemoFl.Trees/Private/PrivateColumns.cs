@@ -60,7 +60,7 @@ internal sealed class PrivateColumns
         ];
 
     /// <summary>Counts per column in a histogram round. An adaptive run adds one for missing values.</summary>
-    public static int CellsOf(TableMethod method) => NoisyHistogram.Cells + (method == TableMethod.Adaptive ? 1 : 0);
+    public static int CellsOf(TableMethod method) => NoisyHistogram.Cells + (method.Rules().CountsMissingValues ? 1 : 0);
 
     /// <summary>Number of counts in a histogram round.</summary>
     public int LengthOf(TableMethod method) => _numeric.Length * CellsOf(method);
@@ -75,7 +75,7 @@ internal sealed class PrivateColumns
             for (int row = 0; row < table.Targets.Length; row++)
             {
                 double value = feature == Target ? table.Targets[row] : table.Values[row, feature];
-                value += feature != Target && method == TableMethod.Adaptive ? table.Values.ResidualOf(row, feature) : 0;
+                value += feature != Target && method.Rules().KeepsPrecision ? table.Values.ResidualOf(row, feature) : 0;
                 if ((double.IsNaN(value) ? NoisyHistogram.Cells : histogram.CellOf(value)) is { } cell && cell < CellsOf(method))
                 {
                     answer[(index * CellsOf(method)) + cell] += unit;

@@ -53,7 +53,7 @@ internal sealed record PrivateProgress(TableTask Task, TreeSettings Settings, in
 
     /// <summary>Per feature, the value that is subtracted before rounding to float32.</summary>
     public ImmutableArray<double> Origins =>
-        [.. Columns.Inputs.Features.Select((_, i) => Method == TableMethod.Adaptive ? Histograms.GetValueOrDefault(i)?.Origin ?? 0 : 0)];
+        [.. Columns.Inputs.Features.Select((_, i) => Method.Rules().KeepsPrecision ? Histograms.GetValueOrDefault(i)?.Origin ?? 0 : 0)];
 
     private int Entries { get; init; }
 

@@ -58,7 +58,7 @@ internal static class BinningAnswer
             {
                 var (scaled, one) = (target / progress.TargetUnit, 1L << progress.Units!.Bits);
                 answer[0] += (long)Math.Round(scaled * one);
-                if (progress.Method == TableMethod.Adaptive)
+                if (progress.Method.Rules().SumsTargetSquares)
                 {
                     answer[1] += (long)Math.Round(scaled * scaled * one);
                 }

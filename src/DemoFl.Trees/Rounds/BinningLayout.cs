@@ -30,7 +30,7 @@ internal sealed class BinningLayout
 
         Target = Length;
         Length += isSpread ? (objective.IsRegression ? FloatOrder.Powers : 0) : objective.Outputs;
-        Length += !isSpread && objective.IsRegression && progress.Method == TableMethod.Adaptive ? 1 : 0;
+        Length += !isSpread && objective.IsRegression && progress.Method.Rules().SumsTargetSquares ? 1 : 0;
     }
 
     /// <summary>

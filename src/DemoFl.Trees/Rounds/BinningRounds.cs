@@ -8,9 +8,6 @@ namespace DemoFl.Trees;
 /// <summary>Coordinator side of the binning rounds.</summary>
 internal static class BinningRounds
 {
-    /// <summary>Keeps the base probability away from 0 and 1, so that its log-odds are finite.</summary>
-    private const double LeastShare = 1e-6;
-
     /// <summary>Logs the round's result. Returns no parent histograms, since no node is split yet.</summary>
     /// <exception cref="UnusableSumException">There are too few rows.</exception>
     public static ParentSums[] Take(TreeProgress progress, ImmutableArray<NodeId> parties, long[] sum, TreeLogWriter log)
@@ -61,7 +58,7 @@ internal static class BinningRounds
         var (layout, settings, inputs) = (new BinningLayout(progress), progress.Settings, new TreeInputs(progress.Task.Schema));
         float start = (float)Base(progress, sum.AsSpan(layout.Target), sum[0]);
         var cells = progress.Grids.Select((grid, i) => grid?.Occupied(sum.AsSpan(layout[i], grid.Length)));
-        if (progress.Method != TableMethod.Adaptive)
+        if (!progress.Method.Rules().RefinesGrids)
         {
             log.AddBinEdges(start, [.. cells.Select(own => TreeMethods.FixedGridEdges(own ?? [], settings.Bins - 1))]);
             return;
@@ -75,12 +72,15 @@ internal static class BinningRounds
 
     private static double Base(TreeProgress progress, ReadOnlySpan<long> target, long rows)
     {
-        var (objective, unit, least) = (progress.Task.Objective, progress.TargetUnit, progress.Method.LeastBase((LeastShare, rows)));
+        var objective = progress.Task.Objective;
+        double unit = progress.TargetUnit;
+        var rules = progress.Method.Rules();
         if (objective.IsRegression)
         {
             // The mean of counts is at least half the unit over the rows, unless all are zero.
             double mean = target[0] / (double)(1L << progress.Units!.Bits) * unit / rows;
-            return objective.Loss == LossKind.Poisson ? Math.Max(mean, least.Share * unit / least.Rows) : mean;
+            double minCount = rules.MinBaseShare * unit / (rules.ScalesMinBaseByRows ? rows : 1);
+            return objective.Loss == LossKind.Poisson ? Math.Max(mean, minCount) : mean;
         }
 
         if (objective.Outputs > 2)
@@ -95,6 +95,6 @@ internal static class BinningRounds
             (no, yes) = (no * objective.ClassWeights[0], yes * objective.ClassWeights[1]);
         }
 
-        return Math.Clamp(yes / (yes + no), least.Share, 1 - least.Share);
+        return Math.Clamp(yes / (yes + no), rules.MinBaseShare, 1 - rules.MinBaseShare);
     }
 }

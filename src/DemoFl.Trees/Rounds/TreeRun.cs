@@ -93,13 +93,13 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
                 var layout = new LevelLayout(standing.Progress, kind);
                 return new LevelStep(standing.Progress, layout, standing.Parents, Workers.All).Take(LevelSums.Of(layout, integers), log);
             });
-        bool isBinned =
-            standing.Progress.Stage == TreeStage.Cuts && next.Progress is { Stage: TreeStage.Level, Method: TableMethod.Adaptive };
+        bool isBinned = standing.Progress.Stage == TreeStage.Cuts && next.Progress.Stage == TreeStage.Level;
         return new SubjectStep(next, new RoundTotals(0, 0, 0, 0, 0))
         {
-            Notice = isBinned
-                ? TreeWarnings.AfterBinning(next.Progress, integers[0], integers.AsSpan(new BinningLayout(standing.Progress).Target))
-                : null,
+            Notice =
+                isBinned && next.Progress.Method.Rules().WarnsOfData
+                    ? TreeWarnings.AfterBinning(next.Progress, integers[0], integers.AsSpan(new BinningLayout(standing.Progress).Target))
+                    : null,
         };
     }
 
@@ -141,15 +141,25 @@ public sealed class TreeRun(int rounds, TimeSpan? patience = null) : IRoundSubje
             : null;
     }
 
-    private static int? LengthOf(TreeState state, int rounds) {
-if (state.Progress.Stage == TreeStage.Spread) { return new BinningLayout(state.Progress).AdaptiveLength; }
+    private static int? LengthOf(TreeState state, int rounds)
+    {
+        if (state.Progress.Stage == TreeStage.Spread)
+        {
+            return new BinningLayout(state.Progress).AdaptiveLength;
+        }
 
-if (state.Progress.Stage != TreeStage.Level) { return new BinningLayout(state.Progress).Length; }
+        if (state.Progress.Stage != TreeStage.Level)
+        {
+            return new BinningLayout(state.Progress).Length;
+        }
 
-if (KindOf(state, rounds) is { } kind) { return new LevelLayout(state.Progress, kind).Length; }
+        if (KindOf(state, rounds) is { } kind)
+        {
+            return new LevelLayout(state.Progress, kind).Length;
+        }
 
-return ScoreRanking.Pending(state.Progress)?.Length;
-}
+        return ScoreRanking.Pending(state.Progress)?.Length;
+    }
 
     /// <summary>Ends the run when a party is lost: a sum without it would expose its data to a differencing attack.</summary>
     private static NextStep.End EndWithout(TreeProgress progress) =>

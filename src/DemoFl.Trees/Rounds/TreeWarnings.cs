@@ -31,7 +31,7 @@ internal static class TreeWarnings
     /// <param name="isLast">Whether all trees have grown.</param>
     public static CoordinatorEvent.Warning? OfJoint(JointProgress before, JointProgress after, bool isLast)
     {
-        if (after is not { Method: TableMethod.Adaptive, Trees: { } trees })
+        if (!after.Method.Rules().WarnsOfData || after.Trees is not { } trees)
         {
             return null;
         }

@@ -35,7 +35,7 @@ internal static class BinaryOutcome
 
         // Codes such as 1 and 2 are a scale, but do not say which is the event.
         bool isDeclared = notes.IsOrdered && !first.Concat(second).All(char.IsAsciiDigit);
-        if (notes.Event == 0 && followsWords && isCategory && !study.IsRelease3)
+        if (notes.Event == 0 && followsWords && isCategory && study.Rules.ChoosesEventByWords)
         {
             study.Warnings.Add(
                 $"The event is {outcome.Name} = {first}, by its words, although the schema lists it first. "

@@ -25,7 +25,7 @@ internal static class CrossCells
             .DistinctBy(factors => string.Join('\0', factors.Select(factor => factor.Key)))
             .ToArray();
         double[] cells = Array.ConvertAll(crossed, factors => factors.Aggregate(1.0, (n, factor) => n * factor.Levels.Length));
-        if (crossed is [] || study.IsRelease3 || cells.Max() * study.MinRows > study.Rows || cells.Sum() > study.MaxWords)
+        if (crossed is [] || !study.Rules.TestsCrossCells || cells.Max() * study.MinRows > study.Rows || cells.Sum() > study.MaxWords)
         {
             return crossed is [];
         }

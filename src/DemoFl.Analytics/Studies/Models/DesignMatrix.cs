@@ -149,7 +149,7 @@ internal sealed class DesignMatrix
             {
                 if (
                     term is [_]
-                    && !study.IsRelease3
+                    && study.Rules.DetectsSiteConstants
                     && await study.TestAsync((design.SupportOf(study, term).Item1, study.IsSome)) is [[false]]
                 )
                 {
@@ -209,7 +209,7 @@ internal sealed class DesignMatrix
     private static async Task<RowExpression[]> MergeAsync(Study study, ModelFormula formula)
     {
         string?[] references = Array.ConvertAll(formula.Variables, formula.ReferenceOf);
-        if (study.IsRelease3)
+        if (!study.Rules.MergesBeforeReleveling)
         {
             return await RareCategories.MergeAsync(study, [.. formula.Variables.Zip(references, ModelFormula.Releveled)]);
         }
@@ -280,7 +280,7 @@ internal sealed class DesignMatrix
         var cells = Tabulation.Of([.. kinds[true]]);
         return kinds[false].Any()
             ? (cells.Varying(Product([.. kinds[false]])), rows => study.IsEnough(rows))
-            : (cells, rows => study.IsRelease3 ? study.IsEnough(rows) : study.IsEnoughOrNone(rows));
+            : (cells, rows => study.Rules.AllowsEmptyCells ? study.IsEnoughOrNone(rows) : study.IsEnough(rows));
     }
 }
 

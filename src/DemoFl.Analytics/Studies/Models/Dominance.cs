@@ -38,7 +38,7 @@ internal static class Dominance
     )
     {
         double[] sums = await study.AskAsync(RoundOf(others: new double[lengths.Length]));
-        if (sums is not [] || study.IsRelease3 || !study.Analysis.PoolsWeights)
+        if (sums is not [] || !study.Rules.PoolsDominance || !study.Analysis.PoolsWeights)
         {
             return sums;
         }

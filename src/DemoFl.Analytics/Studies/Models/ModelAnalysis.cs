@@ -126,7 +126,7 @@ internal abstract class ModelAnalysis : Analysis
             await IsolationTest.RequireAsync(study, [.. columns, .. Strata.Indicators()], [outcome]);
         }
 
-        if (study.IsStrict && !study.IsRelease3)
+        if (study.IsStrict && study.Rules.TestsIsolatedRows)
         {
             await RequireHiddenRowsAsync(study, design);
         }
@@ -219,7 +219,7 @@ internal abstract class ModelAnalysis : Analysis
             var columns = Array.ConvertAll(indices, i => design.Columns[i]);
             return new(columns, Array.ConvertAll(indices, i => i == 0 && design.HasIntercept ? intercept : 0))
             {
-                Basis = study.IsRelease3 ? null : new ColumnBasis(columns, design.IsInteraction) { Within = Strata?.Name },
+                Basis = study.Rules.UsesColumnBasis ? new ColumnBasis(columns, design.IsInteraction) { Within = Strata?.Name } : null,
             };
         }
     }
@@ -232,12 +232,17 @@ internal abstract class ModelAnalysis : Analysis
         {
             if (!await StepAsync(study, fits, sumsOf))
             {
-if (!Array.TrueForAll(fits, fit => fit.Halve())) { throw Dominance.Refusal; }
+                if (!Array.TrueForAll(fits, fit => fit.Halve()))
+                {
+                    throw Dominance.Refusal;
+                }
 
-withheld++; continue; }
+                withheld++;
+                continue;
+            }
 
-fits = Array.FindAll(fits, fit => fit.Covariance is null);
-if (fits is [])
+            fits = Array.FindAll(fits, fit => fit.Covariance is null);
+            if (fits is [])
             {
                 return;
             }
@@ -265,8 +270,9 @@ if (fits is [])
             }
             else
             {
-int start = end; end += LikelihoodSums.LengthOf(fit.Columns.Length);
-fit.Step(new(fit.Columns.Length, values[start..end]));
+                int start = end;
+                end += LikelihoodSums.LengthOf(fit.Columns.Length);
+                fit.Step(new(fit.Columns.Length, values[start..end]));
             }
         }
 

@@ -39,7 +39,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         long[][] noisy = await study.ScreenAsync(Array.ConvertAll(_groups, group => outcome.EventsOf(IntervalsOf(group, grid.Edges))));
         double[][] edges = [.. noisy.Zip(events, (counts, total) => total is null ? [] : Merged(counts, total.Value, chosen))];
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
-        if (!study.IsRelease3)
+        if (study.Rules.SeparatesExitsAtEdges)
         {
             var atEdges = _groups.Select(g =>
                 outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))
@@ -140,7 +140,8 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         // A group without edges may have too few events to count them.
         int CellOf(double time, bool isEvent)
         {
-            bool isApart = cells == Exits.Cells && !(study.IsStrict && (isEvent || study.IsRelease3)) && IsEdge(edges, time);
+            bool mayCountExactly = !study.IsStrict || (!isEvent && study.Rules.SeparatesExitsAtEdges);
+            bool isApart = cells == Exits.Cells && mayCountExactly && IsEdge(edges, time);
             return (isApart ? 2 : 0) + (isEvent && edges is not [] ? 1 : 0);
         }
     }

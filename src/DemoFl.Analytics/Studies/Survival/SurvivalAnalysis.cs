@@ -57,7 +57,7 @@ internal sealed class SurvivalAnalysis : Analysis
         ];
 
     /// <summary>A count needs one word, and not the six of a real number, so <see cref="TimeGrid"/> has room for more intervals.</summary>
-    public override long MaxValues => (long)Exits.Cells * (Release3Study.MaxIntervals + 1) * Tabulation.Of(_by).Labels.Length;
+    public override long MaxValues => (long)Exits.Cells * (TimeGrid.MaxCoarseIntervals + 1) * Tabulation.Of(_by).Labels.Length;
 
     public override async Task<TaskResult> RunAsync(Study study)
     {
@@ -65,10 +65,10 @@ internal sealed class SurvivalAnalysis : Analysis
         var by = await RareCategories.MergeAsync(study, _by);
         await study.DeclareWeightsAsync();
         long?[] events = await outcome.CountEventsAsync(study, Tabulation.Of(by));
-        var grid = await TimeGrid.OfAsync(study, outcome.Time, _step, _times);
+        var grid = await study.Rules.TimeGridOf(study, outcome.Time, _step, _times);
         var counts = new ExitCounts(study, outcome, by.SingleOrDefault(), grid);
         var curves = study.IsStrict
-            ? await counts.MergedCurvesAsync(events, study.IsRelease3 ? [] : _times)
+            ? await counts.MergedCurvesAsync(events, study.Rules.KeepsChosenTimes ? _times : [])
             : await counts.CurvesAsync(Propensity?.Weight);
         if (curves.Any(curve => curve.Points.Count == 1))
         {

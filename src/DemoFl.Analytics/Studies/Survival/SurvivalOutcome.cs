@@ -40,12 +40,13 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
         [
             EventsOf(cells),
             Tabulation.Of().Varying(Time),
-            .. study.IsRelease3 ? [] : new[] { EventsOf(Tabulation.Of()) },
+            .. study.Rules.PoolsEventMinimum ? new[] { EventsOf(Tabulation.Of()) } : [],
         ];
         bool[][] enough = await study.TestAsync([.. screened.Select(table => (table, (Func<long, bool>)(n => study.IsEnough(n))))]);
-        if (enough[study.IsRelease3 ? 0 : 2].Contains(false))
+        bool[] hasEnoughEvents = study.Rules.PoolsEventMinimum ? enough[2] : enough[0];
+        if (hasEnoughEvents.Contains(false))
         {
-            string scope = study.IsRelease3 && cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
+            string scope = !study.Rules.PoolsEventMinimum && cells.Variables is [var by] ? $" in a group of '{by.Name}'" : "";
             throw new StudyRefusal($"too few events{scope} ({study.Minimum}); widen the filter");
         }
 

@@ -13,6 +13,9 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     /// <summary>The relative error of a grid time, which has 14 digits. A time of 1/12 is on the grid of that step.</summary>
     public const double Error = 1e-13;
 
+    /// <summary>The most intervals at level strict.</summary>
+    public const int MaxCoarseIntervals = 1_000;
+
     /// <summary>
     /// The most intervals of a grid that holds every time: over 30 years in days. They need half as many cells as others.
     /// </summary>
@@ -38,11 +41,6 @@ internal sealed record TimeGrid(double Step, double[] Edges)
     public static async Task<TimeGrid> OfAsync(Study study, RowExpression time, double? step, double[] chosen)
     {
         var moments = (await GroupMoments.OfAsync(study, [time], Tabulation.Of()))[0][0];
-        if (study.IsRelease3)
-        {
-            return Release3Study.GridOf(study, moments, step);
-        }
-
         double? unit = await UnitAsync(study, time, step is { } given ? [given] : Units);
         double round = RoundStep(study, moments, auditedIntervals: 250);
         bool isExact = unit is not null && !study.IsStrict;
@@ -68,8 +66,7 @@ internal sealed record TimeGrid(double Step, double[] Edges)
         NiceBinEdges.Between(0, HorizonOf(time), study.IsStrict ? (int)Math.Clamp(Math.Sqrt(study.Rows) / 3, 5, 50) : auditedIntervals)[1];
 
     /// <summary>The intervals at level strict.</summary>
-    public static int CoarseIntervals(GroupMoments time, double step) =>
-        (int)Math.Clamp(2 * HorizonOf(time) / step, 1, Release3Study.MaxIntervals);
+    public static int CoarseIntervals(GroupMoments time, double step) => (int)Math.Clamp(2 * HorizonOf(time) / step, 1, MaxCoarseIntervals);
 
     /// <summary>Rounding through text makes 12 steps of 365/12 exactly 365.</summary>
     public static double[] Multiples(double step, int count)

@@ -41,7 +41,7 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override async Task<TaskResult> RunAsync(Study study)
     {
-        if (study.IsRelease3)
+        if (!study.Rules.SupportsValidation)
         {
             throw new StudyRefusal("a node of an earlier release does not know the task validate; upgrade it");
         }
