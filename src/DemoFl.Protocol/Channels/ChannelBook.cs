@@ -23,6 +23,7 @@ public static class ChannelBook
 /// <param name="incarnation">Identifies this start of the node's process.</param>
 /// <param name="keyring">The node's keys and trust policy.</param>
 /// <param name="hybridOnly">Whether channels of the classical suite are refused, also with nodes that know no other.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ChannelBook<TKeys>(RunId run, NodeId self, Incarnation incarnation, IKeyring<TKeys> keyring, bool hybridOnly = false)
     : IDisposable
     where TKeys : class, IChannelKeys
