@@ -87,5 +87,7 @@ nav:
   - Develop:
       - develop/architecture.md
       - develop/design.md
+      - develop/rounds.md
+      - develop/consensus.md
       - develop/extending.md
       - develop/testing.md

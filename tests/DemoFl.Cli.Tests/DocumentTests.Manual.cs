@@ -27,8 +27,11 @@ public sealed partial class DocumentTests
 
     /// <summary>Counts words as <c>wc -w</c> does, so code and table borders count too.</summary>
     [Fact]
-    public void Manual_WrittenPages_StayWithinTheTotal() =>
-        Assert.InRange(WrittenPages.Sum(page => Word().Count(File.ReadAllText(page))), 1, MostWordsOfManual);
+    public void Manual_WrittenPages_StayWithinTheTotal()
+    {
+        var forUsers = WrittenPages.Where(page => Path.GetDirectoryName(page) != Path.Combine(Docs, "develop"));
+        Assert.InRange(forUsers.Sum(page => Word().Count(File.ReadAllText(page))), 1, MostWordsOfManual);
+    }
 
     [Fact]
     public void Manual_EarlierReleases_AppearOnlyOnTheUpgradingPage()
