@@ -9,6 +9,12 @@ public sealed class DifferentialTests
     [PythonFact("grpc", "google.protobuf", "torch", "pandas")]
     public Task Training_SeededDraws_EqualThePlainLoop() => PassAsync("training");
 
+    [PythonFact("grpc", "google.protobuf", "torch", "sklearn", "pandas")]
+    public Task Sequences_SeededDraws_EqualEachJobAlone() => PassAsync("sequences");
+
+    [PythonFact("grpc", "google.protobuf", "torch", "pandas")]
+    public Task Slips_SeededDraws_EndRightRefusedOrWarned() => PassAsync("slips");
+
     /// <summary>Seed 12 also shifts or scales a column, and seed 13 adds private trees.</summary>
     [PythonFact("xgboost", "sklearn", "pandas")]
     public Task Tables_SeededDraws_EqualXgboostAndScikitLearn() => PassInHostAsync("table_models.py", "--first", "12", "--draws", "2");

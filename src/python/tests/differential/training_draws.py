@@ -99,6 +99,8 @@ def check(draw):
         return "refused"
     assert not refusals, "the manual excludes these options, but the run accepts them"
     _compare(draw, run, result)
+    loses_nothing = draw["interruption"] == "none" and draw["rule"] == "mean" and draw["encoding"] in ("default", "ring-64")
+    assert not (loses_nothing and result.warnings), f"a correct run warns: {result.warnings}"
     return "equal"
 
 

@@ -43,12 +43,12 @@ def trainer_of(draw, shared, party):
     elif draw["trainer"] == "function":
         trainer = FunctionTrainer(own.update, evaluate=own.evaluation if draw["evaluate"] else None)
     elif draw["trainer"] == "lightning":
-        trainer = importlib.import_module("demofl.lightning").LightningTrainer(model, data, **options)
+        trainer = importlib.import_module("demofl.lightning").LightningTrainer(model, data, restart_schedulers=True, **options)
     else:
         if draw["trainer"] == "loader":  # every other one has its own generator
             own_generator = torch.Generator().manual_seed(secrets.randbits(32))
             data = DataLoader(data, BATCH, shuffle=True, generator=own_generator if party % 2 else None)
-        options.update({"scheduler": functools.partial(ExponentialLR, gamma=DECAY)} if draw["steps"] else {})
+        options.update({"scheduler": _decay_within_a_round} if draw["steps"] else {})
         options.update({"optimizer": torch.optim.Adam} if draw["optimizer"] == "adam" else {})
         trainer = PyTorchTrainer(model, data, loss_of(draw), **options)
     trainer.net = model
@@ -132,6 +132,10 @@ class ValidatingClient(Client):
         self.own.load(arrays)
         figures = self.own.validate()
         return figures["loss"], figures["examples"], {}
+
+
+def _decay_within_a_round(optimizer, plan):
+    return ExponentialLR(optimizer, DECAY)
 
 
 def _local(draw):

@@ -67,7 +67,15 @@ def job_of(draw):
         job.update(max_samples=CAP, clip=clip, **({} if "group" in draw["rule"] else {"clip_min": clip, "clip_max": clip}))
     if "group" in draw["rule"]:
         job["k_min"] = 2
+    job = {key: value for key, value in job.items() if key not in _ignored_keys(draw)}
     return {**job, "heartbeat": "30s", "key_deadline": "10m", "close_deadline": "10m"}  # a busy machine must not lose leaders
+
+
+def _ignored_keys(draw):
+    """The keys that a trainer has its own values for. Setting one would be a slip."""
+    if draw["trainer"] in ("script", "flower", "function"):
+        return ["lr", "batch", "epochs", "momentum", "weight_decay"]
+    return ["epochs"] if draw["steps"] else []
 
 
 class Run:
