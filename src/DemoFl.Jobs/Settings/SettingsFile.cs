@@ -14,8 +14,6 @@ public sealed class SettingsFile(string kind, string command, IEnumerable<string
 {
     private const int MaxFileBytes = 1024 * 1024;
 
-    /// <summary>Prefix of YamlDotNet's error message.</summary>
-
     internal KnownKeys Keys { get; } = new(keys);
 
     /// <summary>All entries whose key is known, in the order of the file.</summary>

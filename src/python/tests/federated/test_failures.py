@@ -40,8 +40,10 @@ def test_accepted_failures_have_one_warning_for_each_party_and_reason(capsys, ca
     def secret(plan):
         raise KeyError("patient 17")
 
+    good = {f"good-{i}": Stepper(i) for i in range(3)}
     failing = {"nan": Answering(np.nan), "metric": Answering(metric=np.nan), "empty": Answering(np.nan, 0), "raises": Stepper(0, secret)}
-    result = demofl.run({**{f"good-{i}": Stepper(i) for i in range(3)}, **failing}, rounds=2, accept_failures=True, progress=False)
+    with pytest.warns(demofl.RunWarning) as issued:
+        result = demofl.run({**good, **failing}, rounds=2, metrics=[], accept_failures=True, progress=False)
 
     # An election may abort a round, so the rounds' numbers vary.
     assert result.model["w"] == pytest.approx([2 * STEP] * 2, abs=1e-5)
@@ -50,7 +52,7 @@ def test_accepted_failures_have_one_warning_for_each_party_and_reason(capsys, ca
     rounds = result.report["dropped"][0]["rounds"]
     assert {row["round"] for row in result.report["rounds"]} <= set(rounds)
     assert re.fullmatch(rf"empty was dropped from rounds {rounds[0]}\b.* {rounds[-1]}: it has no examples\.", result.warnings[0])
-    assert capsys.readouterr() == ("", "".join(f"WARNING: {warning}\n" for warning in result.warnings))
+    assert [str(warning.message) for warning in issued] == result.warnings and capsys.readouterr() == ("", "")
     errors = sorted(record.getMessage() for record in caplog.records if record.levelno == logging.ERROR)
     assert len(errors) == 2 and re.fullmatch(r"The trainer of raises failed \(training in round \d\): KeyError: 'patient 17'", errors[1])
     assert "patient" not in json.dumps(result.report)
@@ -82,13 +84,13 @@ def test_a_trainer_may_print_any_character_where_pipes_have_a_windows_code_page(
         _program.ask("run", "--trainer=party.py")
 
 
-def test_warnings_about_the_tables_reach_the_result_without_progress(capsys):
+def test_warnings_about_the_tables_reach_the_result_without_progress(recwarn):
     x = np.random.default_rng(0).random(900)
     table = pd.DataFrame({"far": 1e9 + x, "fine": 1 + 1e-9 * x, "y": x})
     fields = [{"name": name, "type": "number"} for name in table]
     result = demofl.run(
         [table[i::3] for i in range(3)], schema={"fields": fields, "target": "y"}, model="trees", rounds=1, max_depth=1, progress=False)
 
-    printed = capsys.readouterr().err
+    issued = [str(warning.message) for warning in recwarn]
     for warning in ("float32 cannot hold the thresholds", "too few bins for 'fine'"):
-        assert warning in printed and any(warning in line for line in demofl.Result(result.folder).warnings)
+        assert sum(warning in text for text in issued) == 1 and any(warning in line for line in demofl.Result(result.folder).warnings)
