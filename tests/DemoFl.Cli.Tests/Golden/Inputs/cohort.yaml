@@ -1,0 +1,2 @@
+schema: schema.json
+where: age >= 55

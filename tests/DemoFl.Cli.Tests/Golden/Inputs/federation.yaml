@@ -1,0 +1,4 @@
+name: study
+servers:
+  first: {host: localhost}
+sites: [north]
