@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Net;
-using System.Text.Json.Nodes;
 using DemoFl.Cli.Configuration;
 using DemoFl.Cli.Output;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Ledgers;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Runs;
@@ -235,9 +235,9 @@ internal static class InstitutionCommand
     {
         if (events is not null)
         {
-            events.Write("listening", new JsonObject
+            events.Write(new RunLine.Listening(institution.Address.ToString(), institution.Pages?.ToString())
             {
-                ["address"] = institution.Address.ToString(), ["pages"] = institution.Pages?.ToString(), ["run"] = institution.Run.ToString(),
+                Run = institution.Run.ToString(),
             });
             return;
         }

@@ -157,7 +157,7 @@ internal static class NodeCommand
                 TrustWarning.Write(trust);
                 if (parsed.GetValue(WithText))
                 {
-                    events?.Write("started", []);
+                    events?.Write(new NodeLine.Started());
                 }
 
                 if (named.Length == 0)
@@ -172,7 +172,7 @@ internal static class NodeCommand
         }
         else if (parsed.GetValue(WithText))
         {
-            events.Write("finished", new() { ["reason"] = outcomes[0].Reason, ["text"] = $"The run is over: {outcomes[0].Reason}." });
+            events.Write(new NodeLine.Finished(outcomes[0].Reason) { Text = $"The run is over: {outcomes[0].Reason}." });
         }
 
         return outcomes.All(o => o.Succeeded) ? ExitCode.Success : ExitCode.Failed;
@@ -187,7 +187,7 @@ internal static class NodeCommand
 
     private static void ShowModel(EventLines? events, string name, string path)
     {
-        events?.Write("model", new() { ["node"] = name, ["file"] = path });
+        events?.Write(new NodeLine.Model(name, path));
         if (events is null)
         {
             Console.WriteLine($"{name}: saved the model as {path}");

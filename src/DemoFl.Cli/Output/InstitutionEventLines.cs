@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Institution;
 using DemoFl.Protocol;
 using DemoFl.Relay;
@@ -12,42 +12,20 @@ internal sealed class InstitutionEventLines(EventLines lines) : IInstitutionObse
 
     public void On(InstitutionEvent happened)
     {
-        switch (happened)
+        RunLine line = happened switch
         {
-            case InstitutionEvent.Follows m:
-                lines.Write("follows", new JsonObject { ["coordinator"] = m.Coordinator, ["self"] = m.IsSelf });
-                break;
-            case InstitutionEvent.LeadersAgreed m:
-                lines.Write("leadersAgreed", new JsonObject { ["term"] = m.Term.Value, ["leaders"] = ArrayOf(m.Leaders) });
-                break;
-            case InstitutionEvent.RoundAgreed { Result: { Counts: false, Totals: var totals } } m:
-                var (loss, accuracy) = Judgement.OfParties(totals);
-                lines.Write("evaluationAgreed", new JsonObject
-                {
-                    ["round"] = m.Round.Value, ["parties"] = m.Result.Parties, ["loss"] = Finite(loss), ["accuracy"] = Finite(accuracy),
-                    ["metrics"] = new JsonObject(totals.Metrics.Select(x => KeyValuePair.Create(x.Name, (JsonNode?)Finite(x.Value)))),
-                });
-                break;
-            case InstitutionEvent.RoundAgreed m:
-                lines.Write("roundAgreed", new JsonObject
-                {
-                    ["round"] = m.Round.Value, ["parties"] = m.Result.Parties, ["model"] = m.Result.Model.ToString(), ["loss"] = Finite(m.Loss),
-                    ["accuracy"] = Finite(m.Accuracy),
-                });
-                break;
-            case InstitutionEvent.WaitsToCount:
-                lines.Write("waitsToCount", []);
-                break;
-            case InstitutionEvent.RolledBack m:
-                lines.Write("rolledBack", new() { ["witness"] = m.Witness, ["stored"] = m.Stored, ["acknowledged"] = m.Acknowledged });
-                break;
-            case InstitutionEvent.Counts:
-                lines.Write("counts", []);
-                break;
-            case InstitutionEvent.Reaches m:
-                lines.Write("reaches", new JsonObject { ["institutions"] = ArrayOf(m.Institutions) });
-                break;
-        }
+            InstitutionEvent.Follows m => new RunLine.Follows(m.Coordinator, m.IsSelf),
+            InstitutionEvent.LeadersAgreed m => new RunLine.LeadersAgreed(m.Term.Value, m.Leaders),
+            InstitutionEvent.RoundAgreed { Result.Counts: false } m => EvaluationOf(m.Round, m.Result),
+            InstitutionEvent.RoundAgreed m =>
+                new RunLine.RoundAgreed(m.Round.Value, m.Result.Parties, m.Result.Model.ToString(), Finite(m.Loss), Finite(m.Accuracy)),
+            InstitutionEvent.Reaches m => new RunLine.Reaches { Institutions = m.Institutions },
+            InstitutionEvent.WaitsToCount => new RunLine.WaitsToCount(),
+            InstitutionEvent.RolledBack m => new RunLine.RolledBack(m.Witness, m.Stored, m.Acknowledged),
+            InstitutionEvent.Counts => new RunLine.Counts(),
+            _ => throw new ArgumentOutOfRangeException(nameof(happened)),
+        };
+        lines.Write(line);
     }
 
     public void On(CoordinatorEvent happened) => lines.On(happened);
@@ -56,7 +34,12 @@ internal sealed class InstitutionEventLines(EventLines lines) : IInstitutionObse
 
     public void On(string node, NodeEvent happened) => _node.On(node, happened);
 
-    private static JsonArray ArrayOf(IEnumerable<string> names) => new([.. names.Select(n => (JsonNode)n)]);
+    private static RunLine.EvaluationAgreed EvaluationOf(Round round, RoundResult result)
+    {
+        var (loss, accuracy) = Judgement.OfParties(result.Totals);
+        var metrics = result.Totals.Metrics.ToDictionary(metric => metric.Name, metric => Finite(metric.Value));
+        return new RunLine.EvaluationAgreed(round.Value, result.Parties, Finite(loss), Finite(accuracy), metrics);
+    }
 
     private static double? Finite(double value) => double.IsFinite(value) ? value : null;
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
 
@@ -11,9 +12,9 @@ internal sealed class LineDisplay(TextWriter output, bool json, bool withText = 
     private static readonly TimeSpan WaitingLinesApart = TimeSpan.FromSeconds(2);
     private long _lastWaiting = Stopwatch.GetTimestamp();
 
-    public void Event(string kind, string text, string line)
+    public void Event(RunLine happened, string text, string line)
     {
-        if (!json && kind == "waitingForNodes")
+        if (!json && happened is RunLine.WaitingForNodes)
         {
             if (Stopwatch.GetElapsedTime(_lastWaiting) < WaitingLinesApart)
             {

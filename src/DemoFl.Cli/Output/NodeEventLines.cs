@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DemoFl.Node;
 using DemoFl.Protocol;
 
@@ -9,50 +8,22 @@ internal sealed class NodeEventLines(EventLines lines, bool withText = false) : 
 {
     public void On(string node, NodeEvent happened)
     {
-        // Programs count these events as a job's rounds, and round 0 is none.
-        string kind = happened switch
+        NodeLine line = happened switch
         {
-            NodeEvent.RoundJoined { Round.Value: 0 } => "Calibrating",
-            NodeEvent.RoundEnded { Round.Value: 0, AbortReason: null } => "Calibrated",
-            _ => happened.GetType().Name,
+            // Programs count these events as a job's rounds, and round 0 is none.
+            NodeEvent.RoundJoined { Round.Value: 0 } => new NodeLine.Calibrating(node, Round: 0),
+            NodeEvent.RoundEnded { Round.Value: 0, AbortReason: null } => new NodeLine.Calibrated(node, Round: 0, Aborted: null),
+            NodeEvent.SlotTaken m => new NodeLine.SlotTaken(node, m.Term.Value, m.Slot.Index),
+            NodeEvent.KeysEstablished m => new NodeLine.KeysEstablished(node, m.Term.Value, [.. m.Classical.Select(s => s.Index)]),
+            NodeEvent.RoundJoined m => new NodeLine.RoundJoined(node, m.Round.Value),
+            NodeEvent.Declined m => new NodeLine.Declined(node, m.Round.Value, m.Reason),
+            NodeEvent.LeaderReplaced m => new NodeLine.LeaderReplaced(node, m.Round.Value, m.Term.Value, m.Slot.Index),
+            NodeEvent.Resealed m => new NodeLine.Resealed(node, m.Round.Value, m.Term.Value),
+            NodeEvent.RoundEnded m => new NodeLine.RoundEnded(node, m.Round.Value, m.AbortReason),
+            NodeEvent.Suspended m => new NodeLine.Suspended(node, m.Reason),
+            NodeEvent.Joined m => new NodeLine.Joined(node, m.Server, m.Left, m.Reason),
+            _ => throw new ArgumentOutOfRangeException(nameof(happened)),
         };
-        var line = new JsonObject { ["node"] = node };
-        switch (happened)
-        {
-            case NodeEvent.SlotTaken m:
-                (line["term"], line["slot"]) = (m.Term.Value, m.Slot.Index);
-                break;
-            case NodeEvent.KeysEstablished m:
-                (line["term"], line["classical"]) = (m.Term.Value, new JsonArray([.. m.Classical.Select(s => (JsonNode)s.Index)]));
-                break;
-            case NodeEvent.RoundJoined m:
-                line["round"] = m.Round.Value;
-                break;
-            case NodeEvent.Declined m:
-                (line["round"], line["reason"]) = (m.Round.Value, m.Reason);
-                break;
-            case NodeEvent.LeaderReplaced m:
-                (line["round"], line["term"], line["slot"]) = (m.Round.Value, m.Term.Value, m.Slot.Index);
-                break;
-            case NodeEvent.Resealed m:
-                (line["round"], line["term"]) = (m.Round.Value, m.Term.Value);
-                break;
-            case NodeEvent.RoundEnded m:
-                (line["round"], line["aborted"]) = (m.Round.Value, m.AbortReason);
-                break;
-            case NodeEvent.Suspended m:
-                line["reason"] = m.Reason;
-                break;
-            case NodeEvent.Joined m:
-                (line["server"], line["left"], line["reason"]) = (m.Server, m.Left, m.Reason);
-                break;
-        }
-
-        if (withText)
-        {
-            line["text"] = NodeLines.Of(node, happened);
-        }
-
-        lines.Write(char.ToLowerInvariant(kind[0]) + kind[1..], line);
+        lines.Write(withText ? line with { Text = NodeLines.Of(node, happened) } : line);
     }
 }

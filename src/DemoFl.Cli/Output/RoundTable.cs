@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
 using DemoFl.Protocol;
@@ -34,7 +35,7 @@ internal sealed class RoundTable : IRunDisplay
         }
     });
 
-    public void Event(string kind, string text, string json)
+    public void Event(RunLine happened, string text, string json)
     {
         if (text.Length == 0)
         {
@@ -44,9 +45,9 @@ internal sealed class RoundTable : IRunDisplay
         lock (_gate)
         {
             _status = text;
-            if (kind is "leadersSeated" or "aborted" or "leaderLost" or "resumed" or "tenureOver" or "refused" or "statisticsClipped"
-                or "clipped" or "legacyNodes" or "sgdFallback" or "preparationLimited" or "warning" or "evaluated"
-                or "dropped" or "partyFailed")
+            if (happened is RunLine.LeadersSeated or RunLine.Aborted or RunLine.LeaderLost or RunLine.Resumed or RunLine.TenureOver
+                or RunLine.Refused or RunLine.StatisticsClipped or RunLine.Clipped or RunLine.LegacyNodes or RunLine.SgdFallback
+                or RunLine.PreparationLimited or RunLine.Warning or RunLine.Evaluated or RunLine.Dropped or RunLine.PartyFailed)
             {
                 _pending.Add(text);
             }

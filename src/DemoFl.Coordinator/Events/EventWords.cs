@@ -1,11 +1,9 @@
 using System.Globalization;
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using DemoFl.Coordinator.Reports;
 
 namespace DemoFl.Coordinator.Events;
 
-/// <summary>Human-readable text for coordinator events, live or stored. Shared by the terminal, logs and web pages.</summary>
+/// <summary>Human-readable text for a run's events, live or stored. Shared by the terminal, logs and web pages.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class EventWords
 {
@@ -13,70 +11,79 @@ public static class EventWords
     /// <param name="happened">The event.</param>
     /// <param name="name">Maps a node id to its name; null to print ids.</param>
     public static string Of(CoordinatorEvent happened, Func<string, string>? name = null) =>
-        EventJson.Of(happened) is var (kind, line) ? Of(kind, line, name) : "";
+        RunLine.Of(happened) is { } line ? Of(line, name) : "";
 
     /// <summary>Formats an event from its JSON form.</summary>
-    public static string Of(string kind, JsonObject line, Func<string, string>? name = null)
+    public static string Of(string kind, JsonObject line, Func<string, string>? name = null) => Of(RunLine.Read(kind, line), name);
+
+    /// <summary>Formats an event's record.</summary>
+    internal static string Of(RunLine line, Func<string, string>? name = null)
     {
-        return kind switch
+        return line switch
         {
-            "waitingForNodes" => string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(int)line["present"]!:N0} of {(int)line["needed"]!:N0} nodes are here"
-            ),
-            "waitingForCandidates" => $"{line["processes"]} processes can lead, {line["needed"]} are needed; one process holds one slot",
-            "waitingForParties" when line["seconds"] is not null =>
-                $"the next round waits up to {Seconds(line)} for {Names("missing")} to return",
-            "waitingForParties" => $"the next round waits for {Names("missing")}: it needs every party of a fixed set",
-            "waitingForRecovery" when line["seconds"] is null => $"no round opens until {Names("nodes")} can answer again",
-            "waitingForRecovery" => $"the next round waits at least {Seconds(line)} for {Names("nodes")} to recover"
-                + (line["attemptsLeft"] is { } left ? $"; attempts left: {left}" : ""),
-            "turnedAway" => $"{line["name"]} ({line["node"]}) takes no part: {line["reason"]}",
-            "classicalKeys" =>
-                $"{line["name"]} ({line["node"]}) runs the first release, which lacks ML-KEM: its keys are not post-quantum, "
-                    + "so recorded messages could be decrypted later. Set `hybrid-keys: true` to reject such nodes",
-            "leadersSeated" => $"term {line["term"]}: leaders {Names("leaders")} elected in {Seconds(line)}",
-            "keysReady" => $"term {line["term"]}: {line["nodes"]} nodes agreed keys with them in {Seconds(line)}"
-                + ((int?)line["absent"] is > 0 and var absent ? $", {absent} have not" : ""),
-            "refused" when line["final"] is not null => $"round {line["round"]}: {Name(line["node"])} refuses the query",
-            "refused" when line["repeat"] is null => $"round {line["round"]}: {Name(line["node"])} sits out: {line["reason"]}",
-            "dropped" when (bool?)line["declined"] != true => $"round {line["round"]}: {line["name"]} is dropped: {line["reason"]}",
-            "aborted" => $"round {line["round"]} aborted: {line["reason"]}",
-            "legacyNodes" => $"WARNING: nodes before version 0.3 are connected ({Some(line["names"]!.AsArray())}), so updates are clipped, "
+            RunLine.WaitingForNodes m => string.Create(CultureInfo.InvariantCulture, $"{m.Present:N0} of {m.Needed:N0} nodes are here"),
+            RunLine.WaitingForCandidates m => $"{m.Processes} processes can lead, {m.Needed} are needed; one process holds one slot",
+            RunLine.WaitingForParties { Seconds: { } seconds } m =>
+                $"the next round waits up to {Seconds(seconds)} for {Names(m.Missing)} to return",
+            RunLine.WaitingForParties m => $"the next round waits for {Names(m.Missing)}: it needs every party of a fixed set",
+            RunLine.WaitingForRecovery { Seconds: null } m => $"no round opens until {Names(m.Nodes)} can answer again",
+            RunLine.WaitingForRecovery { Seconds: { } seconds } m =>
+                $"the next round waits at least {Seconds(seconds)} for {Names(m.Nodes)} to recover"
+                    + (m.AttemptsLeft is { } left ? $"; attempts left: {left}" : ""),
+            RunLine.TurnedAway m => $"{m.Name} ({m.Node}) takes no part: {m.Reason}",
+            RunLine.ClassicalKeys m => $"{m.Name} ({m.Node}) runs the first release, which lacks ML-KEM: its keys are not post-quantum, "
+                + "so recorded messages could be decrypted later. Set `hybrid-keys: true` to reject such nodes",
+            RunLine.LeadersSeated m => $"term {m.Term}: leaders {Names(m.Leaders)} elected in {Seconds(m.Seconds)}",
+            RunLine.KeysReady m => $"term {m.Term}: {m.Nodes} nodes agreed keys with them in {Seconds(m.Seconds)}"
+                + (m.Absent > 0 ? $", {m.Absent} have not" : ""),
+            RunLine.Refused { Final: true } m => $"round {m.Round}: {Name(m.Node)} refuses the query",
+            RunLine.Refused { Repeat: false } m => $"round {m.Round}: {Name(m.Node)} sits out: {m.Reason}",
+            RunLine.Dropped { Declined: false } m => $"round {m.Round}: {m.Name} is dropped: {m.Reason}",
+            RunLine.Aborted m => $"round {m.Round} aborted: {m.Reason}",
+            RunLine.LegacyNodes m => $"WARNING: nodes before version 0.3 are connected ({Some(m.Names)}), so updates are clipped, "
                 + "weights are capped at max-samples and parties do not evaluate. Upgrade them for exact averaging.",
-            "preparationLimited" => $"WARNING: {line["reason"]}. See docs/concepts/protection-levels.md.",
-            "warning" => $"WARNING: {line["reason"]}.",
-            "sgdFallback" => $"WARNING: {line["reason"]}. See docs/guides/jobs.md.",
-            "calibrated" => $"round {line["round"]}: {line["parties"]} parties calibrated the fixed-point scales in {Seconds(line)}",
-            "evaluated" => line.Deserialize<EvaluationRow>()!.Describe(),
-            "clipped" => $"WARNING: round {line["round"]} is not exact federated averaging: "
-                + $"{line["clipping"].Deserialize<ClippingRow>()!.Describe()}. See docs/guides/averaging.md.",
-            "statisticsClipped" => string.Create(
+            RunLine.PreparationLimited m => $"WARNING: {m.Reason}. See docs/concepts/protection-levels.md.",
+            RunLine.Warning m => $"WARNING: {m.Reason}.",
+            RunLine.SgdFallback m => $"WARNING: {m.Reason}. See docs/guides/jobs.md.",
+            RunLine.Calibrated m => $"round {m.Round}: {m.Parties} parties calibrated the fixed-point scales in {Seconds(m.Seconds)}",
+            RunLine.Evaluated m => m.Row.Describe(),
+            RunLine.Clipped m => $"WARNING: round {m.Round} is not exact federated averaging: "
+                + $"{m.Clipping.Describe()}. See docs/guides/averaging.md.",
+            RunLine.StatisticsClipped m => string.Create(
                 CultureInfo.InvariantCulture,
-                $"WARNING: round {line["round"]}: {line["values"]} of the parties' {line["stage"]} of columns were clipped at "
-                    + $"{(double)line["clip"]!:0} and are wrong, so those columns are badly scaled. "
+                $"WARNING: round {m.Round}: {m.Values} of the parties' {m.Stage} of columns were clipped at "
+                    + $"{m.Clip:0} and are wrong, so those columns are badly scaled. "
                     + $"Look for columns beyond {StatisticsEncoding.MeansClip:0}, or that are 0 except for one example in a million; "
                     + $"change their unit or leave them out."
             ),
-            "groupsLost" =>
-                $"{Names("parties")} are dropped: a member of their group did not answer, and a group's sum needs every member. "
-                    + $"{line["left"]} groups continue",
-            "leaderLost" => $"leader {Name(line["node"])} of slot {line["slot"]} is lost: {line["reason"]}",
-            "reorganising" => $"round {line["round"]} waits while slot {line["slot"]} is refilled",
-            "replaced" => $"round {line["round"]}: {Name(line["node"])} takes slot {line["slot"]}, "
-                + $"agreed to by every other leader after {Seconds(line)}",
-            "resumed" =>
-                $"round {line["round"]} resumes {Seconds(line)} after the loss: {Resealed((int)line["resealed"]!)}, nobody trained again",
-            "roundTakenUp" => $"round {line["round"]} was closing when the server stopped; it waits for the "
-                + ((int)line["leaders"]! == 1 ? "sum of its leader" : $"sums of its {line["leaders"]} leaders"),
-            "tenureOver" => $"{Name(line["node"])} has led for its tenure; slot {line["slot"]} is handed on",
-            "held" => $"an operator paused the run after {line["committed"]} committed rounds",
+            RunLine.GroupsLost m =>
+                $"{Names(m.Parties)} are dropped: a member of their group did not answer, and a group's sum needs every member. "
+                    + $"{m.Left} groups continue",
+            RunLine.LeaderLost m => $"leader {Name(m.Node)} of slot {m.Slot} is lost: {m.Reason}",
+            RunLine.Reorganising m => $"round {m.Round} waits while slot {m.Slot} is refilled",
+            RunLine.Replaced m => $"round {m.Round}: {Name(m.Node)} takes slot {m.Slot}, "
+                + $"agreed to by every other leader after {Seconds(m.Seconds)}",
+            RunLine.Resumed m =>
+                $"round {m.Round} resumes {Seconds(m.Seconds)} after the loss: {Resealed(m.Resealed)}, nobody trained again",
+            RunLine.RoundTakenUp m => $"round {m.Round} was closing when the server stopped; it waits for the "
+                + (m.Leaders == 1 ? "sum of its leader" : $"sums of its {m.Leaders} leaders"),
+            RunLine.TenureOver m => $"{Name(m.Node)} has led for its tenure; slot {m.Slot} is handed on",
+            RunLine.Held m => $"an operator paused the run after {m.Committed} committed rounds",
+            RunLine.Listening m => $"server on {m.Address}{(m.Pages is { } pages ? $", console on {pages}" : "")}",
+            RunLine.Preparing m => string.Create(CultureInfo.InvariantCulture, $"preparing {m.Nodes:N0} nodes"),
+            RunLine.StandingStill m => $"still waiting after {m.Seconds} s without a change: {m.WaitingFor}",
+            RunLine.LeaderKilled m => $"the process of {m.Node}, a leader, is killed in the middle of the round",
+            RunLine.NodeDied m => $"the process of {m.Node} died; the run continues",
+            RunLine.PartyFailed m => m.Detail,
+            RunLine.Waiting m => $"waiting: {m.Reason}",
+            RunLine.JobResumed => "the job had ended, and is resumed from its last commit",
+            RunLine.Suspended m => $"suspended, so that job {m.For} can run",
             _ => "",
         };
 
-        string Names(string field) => string.Join(", ", line[field]!.AsArray().Select(Name));
+        string Names(IEnumerable<string> nodes) => string.Join(", ", nodes.Select(Name));
 
-        string Name(JsonNode? node) => name?.Invoke($"{node}") ?? $"{node}";
+        string Name(string node) => name?.Invoke(node) ?? node;
     }
 
     /// <summary>
@@ -85,8 +92,8 @@ public static class EventWords
     public static string Resealed(int parties) =>
         parties == 0 ? "no vector was complete yet" : $"{parties} {(parties == 1 ? "party" : "parties")} resealed";
 
-    private static string Seconds(JsonObject line) => string.Create(CultureInfo.InvariantCulture, $"{(double)line["seconds"]!:0.00} s");
+    private static string Seconds(double seconds) => string.Create(CultureInfo.InvariantCulture, $"{seconds:0.00} s");
 
-    private static string Some(JsonArray names) =>
+    private static string Some(IReadOnlyList<string> names) =>
         string.Join(", ", names.Take(5)) + (names.Count > 5 ? $" and {names.Count - 5} more" : "");
 }

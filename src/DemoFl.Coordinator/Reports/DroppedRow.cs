@@ -16,6 +16,8 @@ internal sealed record DroppedRow(
 )
 {
     public const string Refused = "refused";
+    public const string Failed = "failed";
+    public const string NotFinite = "notFinite";
 
     private const int RangesShown = 8;
 
@@ -58,7 +60,7 @@ internal sealed record DroppedRow(
             DeclineCause.Refused or DeclineCause.NoKeys => Refused,
             DeclineCause.NoExamples => "noExamples",
             DeclineCause.TooSlow => "tooSlow",
-            DeclineCause.NotFinite => "notFinite",
-            _ => "failed",
+            DeclineCause.NotFinite => NotFinite,
+            _ => Failed,
         };
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Coordinator.Reports;
 
@@ -12,29 +13,28 @@ public sealed class Reorganisations
     /// <summary>In the order in which they began.</summary>
     public IReadOnlyList<ReorganisationRow> Rows => _rows;
 
-    public void On(string kind, JsonObject line)
+    public void On(string kind, JsonObject line) => On(RunLine.Read(kind, line));
+
+    internal void On(RunLine line)
     {
-        switch (kind)
+        switch (line)
         {
-            case "leaderLost":
-                _lost[line["slot"]!.GetValue<int>()] = (line["node"]!.GetValue<string>(), line["reason"]!.GetValue<string>());
+            case RunLine.LeaderLost m:
+                _lost[m.Slot] = (m.Node, m.Reason);
                 break;
-            case "reorganising":
-                int slot = line["slot"]!.GetValue<int>();
-                (string? node, string? reason) = _lost.TryGetValue(slot, out var lost) ? lost : default;
-                _rows.Add(new ReorganisationRow { Round = RoundOf(line), Term = line["term"]!.GetValue<ulong>(), Slot = slot, Lost = node, Reason = reason });
+            case RunLine.Reorganising m:
+                (string? node, string? reason) = _lost.TryGetValue(m.Slot, out var lost) ? lost : default;
+                _rows.Add(new ReorganisationRow { Round = m.Round, Term = m.Term, Slot = m.Slot, Lost = node, Reason = reason });
                 break;
-            case "replaced" when Of(line) is { } row:
-                _rows[^1] = row with { Holder = line["node"]!.GetValue<string>() };
+            case RunLine.Replaced m when Of(m.Round) is { } row:
+                _rows[^1] = row with { Holder = m.Node };
                 break;
-            case "resumed" when Of(line) is { } row:
-                _rows[^1] = row with { Resealed = line["resealed"]!.GetValue<int>(), Seconds = Math.Round(line["seconds"]!.GetValue<double>(), 4) };
+            case RunLine.Resumed m when Of(m.Round) is { } row:
+                _rows[^1] = row with { Resealed = m.Resealed, Seconds = Math.Round(m.Seconds, 4) };
                 break;
         }
     }
 
     /// <summary>A round is reorganised by itself: the last one begun is the one that goes on.</summary>
-    private ReorganisationRow? Of(JsonObject line) => _rows.Count > 0 && _rows[^1].Round == RoundOf(line) ? _rows[^1] : null;
-
-    private static ulong RoundOf(JsonObject line) => line["round"]!.GetValue<ulong>();
+    private ReorganisationRow? Of(ulong round) => _rows.Count > 0 && _rows[^1].Round == round ? _rows[^1] : null;
 }

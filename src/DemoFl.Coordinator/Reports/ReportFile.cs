@@ -55,7 +55,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             Share(new RunReport { Notices = [$"{notice}."] });
         }
 
-        if (EventJson.Of(happened) is not var (kind, line))
+        if (RunLine.Of(happened) is not { } line)
         {
             return;
         }
@@ -64,7 +64,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
         {
             GoOn();
             var report = Known();
-            _reorganisations.On(kind, line);
+            _reorganisations.On(line);
             _report = happened switch
             {
                 CoordinatorEvent.LeadersSeated m => report with { ElectionSeconds = m.Took.TotalSeconds },

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -18,7 +18,11 @@ internal static class ClusterHost
             var (name, count) = (cluster.Self!.Name, server.Voters);
             return new HostedServer(server, server.Address, server.Pages)
             {
-                Facts = new JsonObject { ["cluster"] = server.ClusterAddress.ToString(), ["name"] = name },
+                Listening = new RunLine.Listening(server.Address.ToString(), server.Pages?.ToString())
+                {
+                    Cluster = server.ClusterAddress.ToString(),
+                    Name = name,
+                },
                 Greeting = addresses => $"{name}, one of {count} servers, listens on {addresses}.{(values is null ? ready.TokenLine : "")}",
                 RunAsync = stop => UntilEndAsync(server, values?.Task, stop),
             };

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Relay;
 using DemoFl.Relay.Backups;
 
@@ -45,9 +45,7 @@ internal static class HostLoop
             return;
         }
 
-        hosted.Facts.Insert(0, "address", hosted.Address.ToString());
-        hosted.Facts.Insert(1, "pages", hosted.Pages?.ToString());
-        events.Write("listening", hosted.Facts);
+        events.Write(hosted.Listening);
     }
 
     private static void Renew(OutdatedRunException outdated, string folder, EventLines? events)
@@ -59,7 +57,7 @@ internal static class HostLoop
         }
         else
         {
-            events.Write("renewed", new JsonObject { ["run"] = run.ToString(), ["reason"] = outdated.Message });
+            events.Write(new RunLine.Renewed(run.ToString(), outdated.Message));
         }
     }
 }

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Hosting;
 
@@ -8,8 +8,8 @@ namespace DemoFl.Hosting;
 /// <param name="Pages">The console's address, or null.</param>
 internal sealed record HostedServer(IAsyncDisposable Server, Uri Address, Uri? Pages)
 {
-    /// <summary>Further fields of the <c>listening</c> event.</summary>
-    public required JsonObject Facts { get; init; }
+    /// <summary>The event that announces the server.</summary>
+    public required RunLine Listening { get; init; }
 
     /// <summary>The same for people, given the addresses as text.</summary>
     public required Func<string, string> Greeting { get; init; }

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Hosting;
@@ -13,7 +13,7 @@ internal static class JobHost
             var server = await JobServer.StartAsync(settings, new JobDesk(), ConsoleLog.At(ready.Level));
             return new HostedServer(server, server.Address, server.Pages)
             {
-                Facts = new JsonObject { ["tokenFile"] = ready.TokenFile },
+                Listening = new RunLine.ServiceListening(server.Address.ToString(), server.Pages?.ToString(), ready.TokenFile),
                 Greeting = addresses => $"Listening on {addresses}, for nodes and jobs.{ready.TokenLine}",
                 RunAsync = async stop =>
                 {

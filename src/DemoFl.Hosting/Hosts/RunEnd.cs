@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Jobs;
 
 namespace DemoFl.Hosting;
@@ -27,20 +27,10 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
         {
             if (answer is not null)
             {
-                events.Write(Task.Name, answer.ToJson(Task.Name));
+                events.Write(new RunLine.Opaque(Task.Name, answer.ToJson(Task.Name)));
             }
 
-            events.Write(
-                "finished",
-                new JsonObject
-                {
-                    ["succeeded"] = Succeeded,
-                    ["reason"] = Reason,
-                    ["checkpoint"] = file,
-                    ["best"] = Best?.Path,
-                    ["bestRound"] = Best?.Round.Value,
-                }
-            );
+            events.Write(new RunLine.Finished(Succeeded, Reason, file, Best?.Path, Best?.Round.Value));
         }
 
         return Succeeded ? ExitCode.Success

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Learning;
@@ -32,7 +32,7 @@ internal static class RunHost
 
             return new HostedServer(server, server.Address, server.Pages)
             {
-                Facts = new JsonObject { ["run"] = server.Run.ToString() },
+                Listening = new RunLine.Listening(server.Address.ToString(), server.Pages?.ToString()) { Run = server.Run.ToString() },
                 Greeting = addresses => $"Listening on {addresses}, run {server.Run}.",
                 RunAsync = async stop =>
                 {

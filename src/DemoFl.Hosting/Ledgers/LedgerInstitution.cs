@@ -1,6 +1,6 @@
 using System.Net;
 using System.Runtime.InteropServices;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Institution;
@@ -97,17 +97,9 @@ internal sealed record LedgerInstitution
 
         await LedgerFailure.ExplainAsync(member.Completion);
         var (model, stopped) = (recorder.Export(member.State), Stop?.ReasonAt(member.State));
+        var finished = new LedgerLine.Finished(true, stopped ?? "all rounds are done", member.State.Height, model, $"{member.State.Last}");
         output.WriteLine(
-            json
-                ? new JsonObject
-                {
-                    ["event"] = "finished",
-                    ["succeeded"] = true,
-                    ["reason"] = stopped ?? "all rounds are done",
-                    ["blocks"] = member.State.Height,
-                    ["checkpoint"] = model,
-                    ["sha256"] = member.State.Last.ToString(),
-                }.ToJsonString()
+            json ? finished.ToJson()
             : stopped is not null ? $"Stopped at block {member.State.Height}: {stopped}. Model: {model}"
             : $"All {member.State.Height} blocks are committed. Model: {model}"
         );
@@ -115,14 +107,7 @@ internal sealed record LedgerInstitution
 
         void Announce(Uri address, Uri? pages, string sentence) =>
             output.WriteLine(
-                json
-                    ? new JsonObject
-                    {
-                        ["event"] = "listening",
-                        ["address"] = address.ToString(),
-                        ["pages"] = pages?.ToString(),
-                    }.ToJsonString()
-                    : $"Listening on {address}. {sentence}"
+                json ? new RunLine.Listening(address.ToString(), pages?.ToString()).ToJson() : $"Listening on {address}. {sentence}"
             );
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
 using DemoFl.Learning;
 using DemoFl.Ledger;
 using DemoFl.Protocol;
@@ -25,27 +24,18 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
             case LedgerEvent.Refused m:
                 Refused++;
                 Say(
-                    new JsonObject
-                    {
-                        ["event"] = "refusedBlock",
-                        ["block"] = m.Height,
-                        ["writer"] = m.Writer,
-                        ["reason"] = m.Objection,
-                    },
+                    new LedgerLine.RefusedBlock(m.Height, m.Writer, m.Objection),
                     $"  block {m.Height}: the block from {m.Writer} is rejected: {m.Objection}"
                 );
                 break;
             case LedgerEvent.Caught m:
                 Say(
-                    new JsonObject { ["event"] = "caughtLying", ["holder"] = m.Who },
+                    new LedgerLine.CaughtLying(m.Who),
                     $"  {m.Who} signed conflicting messages for one block (equivocation); do not trust it"
                 );
                 break;
             case LedgerEvent.Overturned m:
-                Say(
-                    new JsonObject { ["event"] = "overturned", ["blocks"] = m.Blocks },
-                    $"  the last {m.Blocks} blocks are orphaned: another fork has more proof of work"
-                );
+                Say(new LedgerLine.Overturned(m.Blocks), $"  the last {m.Blocks} blocks are orphaned: another fork has more proof of work");
                 break;
         }
     }
@@ -59,17 +49,7 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
         double? error = ErrorOf(state);
         string[] omitted = [.. state.Omitted.Select(party => state.Terms.Holders[party].Name)];
         Say(
-            new JsonObject
-            {
-                ["event"] = "block",
-                ["block"] = state.Height,
-                ["writer"] = writer,
-                ["leftOut"] = JsonOutput.ArrayOf(state.LeftOut),
-                ["omitted"] = JsonOutput.ArrayOf(omitted),
-                ["error"] = error,
-                ["epsilonSpent"] = state.Spent,
-                ["sha256"] = state.Last.ToString(),
-            },
+            new LedgerLine.AddedBlock(state.Height, writer, [.. state.LeftOut], omitted, error, state.Spent, state.Last.ToString()),
             string.Create(CultureInfo.InvariantCulture, $"block {state.Height, 4}  by {writer}")
                 + (error is null ? "" : $"  error {NumberText.Percent(error.Value)}")
                 + (state.Spent is null ? "" : $"  epsilon spent {NumberText.Trimmed(state.Spent.Value)}")
@@ -78,5 +58,5 @@ internal sealed class LedgerLines(TextWriter output, bool json, Dataset heldOut)
         );
     }
 
-    private void Say(JsonObject facts, string text) => output.WriteLine(json ? facts.ToJsonString() : text);
+    private void Say(LedgerLine line, string text) => output.WriteLine(json ? line.ToJson() : text);
 }

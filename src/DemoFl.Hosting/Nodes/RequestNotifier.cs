@@ -1,5 +1,6 @@
 using System.Diagnostics;
-using System.Text.Json.Nodes;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Threading.Channels;
 using DemoFl.Privacy;
 
@@ -19,7 +20,7 @@ internal sealed class RequestNotifier : IDisposable
     /// <summary>A node that exits because of a refusal waits this long for the program to announce it.</summary>
     private static readonly TimeSpan LimitAtExit = TimeSpan.FromSeconds(5);
 
-    private readonly Channel<JsonObject> _queue = Channel.CreateBounded<JsonObject>(MaxQueued);
+    private readonly Channel<RequestNotice> _queue = Channel.CreateBounded<RequestNotice>(MaxQueued);
     private readonly CancellationTokenSource _exit = new();
     private readonly string _state;
     private readonly Action<string> _say;
@@ -47,17 +48,7 @@ internal sealed class RequestNotifier : IDisposable
 
     /// <summary>Queues the program for a request that the node has already shown.</summary>
     public void Call(string id, string kind, string title, string author, string? table) =>
-        _queue.Writer.TryWrite(
-            new JsonObject
-            {
-                ["id"] = id,
-                ["kind"] = kind,
-                ["title"] = title,
-                ["author"] = author,
-                ["table"] = table,
-                ["stateFolder"] = _state,
-            }
-        );
+        _queue.Writer.TryWrite(new RequestNotice(id, kind, title, author, table, _state));
 
     public void Dispose()
     {
@@ -69,11 +60,11 @@ internal sealed class RequestNotifier : IDisposable
         }
     }
 
-    private static async Task FeedAsync(StreamWriter input, JsonObject notice)
+    private static async Task FeedAsync(StreamWriter input, RequestNotice notice)
     {
         await using (input)
         {
-            await input.WriteLineAsync(notice.ToJsonString());
+            await input.WriteLineAsync(JsonSerializer.Serialize(notice, RequestNoticeJson.Default.RequestNotice));
         }
     }
 
@@ -83,18 +74,14 @@ internal sealed class RequestNotifier : IDisposable
         {
             if (!_exit.IsCancellationRequested && await FailureOfAsync(program, notice, clock) is { } failure)
             {
-                _say($"WARNING: --on-request {program} {failure}. The request {notice["id"]} still waits.");
+                _say($"WARNING: --on-request {program} {failure}. The request {notice.Id} still waits.");
             }
         }
     }
 
-    private async Task<string?> FailureOfAsync(string program, JsonObject notice, TimeProvider clock)
+    private async Task<string?> FailureOfAsync(string program, RequestNotice notice, TimeProvider clock)
     {
-        var start = new ProcessStartInfo(program, [$"{notice["id"]}", $"{notice["kind"]}"])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-        };
+        var start = new ProcessStartInfo(program, [notice.Id, notice.Kind]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         using var timeout = new CancellationTokenSource(Limit, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _exit.Token);
         try
@@ -119,3 +106,10 @@ internal sealed class RequestNotifier : IDisposable
         }
     }
 }
+
+/// <summary>The JSON that an owner's program reads from standard input.</summary>
+internal sealed record RequestNotice(string Id, string Kind, string Title, string Author, string? Table, string StateFolder);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(RequestNotice))]
+internal sealed partial class RequestNoticeJson : JsonSerializerContext;

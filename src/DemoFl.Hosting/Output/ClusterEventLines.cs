@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 using DemoFl.Relay.Cluster;
@@ -10,41 +10,19 @@ internal sealed class ClusterEventLines(EventLines lines) : IClusterObserver
 {
     public void On(ClusterEvent happened)
     {
-        switch (happened)
+        RunLine line = happened switch
         {
-            case ClusterEvent.Follows m:
-                lines.Write("follows", new JsonObject { ["coordinator"] = m.Coordinator, ["self"] = m.IsSelf });
-                break;
-            case ClusterEvent.RoundAgreed m:
-                lines.Write("roundAgreed", new JsonObject { ["round"] = m.Round.Value, ["parties"] = m.Parties });
-                break;
-            case ClusterEvent.Reaches m:
-                lines.Write("reaches", new JsonObject { ["servers"] = new JsonArray([.. m.Servers.Select(n => (JsonNode)n)]) });
-                break;
-            case ClusterEvent.Members m:
-                lines.Write("members", new JsonObject { ["servers"] = new JsonArray([.. m.Servers.Select(n => (JsonNode)n)]) });
-                break;
-            case ClusterEvent.Removed:
-                lines.Write("removed", []);
-                break;
-            case ClusterEvent.WaitsToCount:
-                lines.Write("waitsToCount", []);
-                break;
-            case ClusterEvent.RolledBack m:
-                lines.Write(
-                    "rolledBack",
-                    new()
-                    {
-                        ["witness"] = m.Witness,
-                        ["stored"] = m.Stored,
-                        ["acknowledged"] = m.Acknowledged,
-                    }
-                );
-                break;
-            case ClusterEvent.Counts:
-                lines.Write("counts", []);
-                break;
-        }
+            ClusterEvent.Follows m => new RunLine.Follows(m.Coordinator, m.IsSelf),
+            ClusterEvent.RoundAgreed m => new RunLine.ClusterRoundAgreed(m.Round.Value, m.Parties),
+            ClusterEvent.Reaches m => new RunLine.Reaches { Servers = m.Servers },
+            ClusterEvent.Members m => new RunLine.Members(m.Servers),
+            ClusterEvent.Removed => new RunLine.Removed(),
+            ClusterEvent.WaitsToCount => new RunLine.WaitsToCount(),
+            ClusterEvent.RolledBack m => new RunLine.RolledBack(m.Witness, m.Stored, m.Acknowledged),
+            ClusterEvent.Counts => new RunLine.Counts(),
+            _ => throw new ArgumentOutOfRangeException(nameof(happened)),
+        };
+        lines.Write(line);
     }
 
     public void On(CoordinatorEvent happened) => lines.On(happened);

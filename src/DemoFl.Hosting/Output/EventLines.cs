@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Protocol;
@@ -15,33 +13,33 @@ internal sealed class EventLines(TextWriter output) : IRunObserver
 
     public void On(CoordinatorEvent happened)
     {
-        if (EventJson.Of(happened) is var (kind, line))
+        if (RunLine.Of(happened) is { } line)
         {
-            Write(kind, line);
+            Write(line);
         }
     }
 
-    public void On(RoundReport report) => Write("round", JsonSerializer.SerializeToNode(ReportedRound.Of(report))!.AsObject());
+    public void On(RoundReport report) => Write(new RunLine.RoundCommitted(ReportedRound.Of(report)));
 
     /// <summary>What happens to the server's TLS certificate.</summary>
     public void On(CertificateNews news)
     {
-        var (kind, line) = news switch
+        RunLine line = news switch
         {
-            CertificateNews.Renewed m => ("certificateRenewed", new JsonObject { ["notAfter"] = m.NotAfter.UtcDateTime }),
-            CertificateNews.Unusable m => ("certificateUnusable", new JsonObject { ["reason"] = m.Reason }),
-            CertificateNews.Expiring m => ("certificateExpires", new JsonObject { ["notAfter"] = m.NotAfter.UtcDateTime }),
+            CertificateNews.Renewed m => new RunLine.CertificateRenewed(m.NotAfter.UtcDateTime),
+            CertificateNews.Unusable m => new RunLine.CertificateUnusable(m.Reason),
+            CertificateNews.Expiring m => new RunLine.CertificateExpires(m.NotAfter.UtcDateTime),
             _ => throw new ArgumentOutOfRangeException(nameof(news)),
         };
-        Write(kind, line);
+        Write(line);
     }
 
-    public void Write(string kind, JsonObject line)
+    public void Write(EventLine line)
     {
-        line.Insert(0, "event", kind);
+        string json = line.ToJson();
         lock (_gate)
         {
-            output.WriteLine(line.ToJsonString());
+            output.WriteLine(json);
             output.Flush();
         }
     }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Jobs;
 using DemoFl.Relay.Jobs;
@@ -81,7 +82,7 @@ internal sealed class JobClient(
         );
 
     /// <summary>Passes each of a job's events on once, parsed and as sent, and returns the finished job.</summary>
-    public Task<JobEntry> FollowAsync(uint number, Action<JsonObject, string> show)
+    public Task<JobEntry> FollowAsync(uint number, Action<RunLine, string> show)
     {
         var seen = new SeenEvents();
         return RepeatAsync(
@@ -90,7 +91,7 @@ internal sealed class JobClient(
                 await ShowAsync(jobs, options, number);
                 _hasContact = true;
                 seen.Rewind();
-                string? end = null;
+                (RunLine Event, string Line)? end = null;
                 using var call = jobs.Follow(new JobNumber { Number = number, KeepAlive = true }, options);
                 while (await call.ResponseStream.MoveNext(cancellation))
                 {
@@ -98,25 +99,20 @@ internal sealed class JobClient(
 
                     // The end counts only once it is committed, which the end of the stream tells.
                     string line = call.ResponseStream.Current.Json;
-                    if (line.StartsWith("""{"event":"finished",""", StringComparison.Ordinal))
+                    var happened = line.Length > 0 ? RunLine.Parse(line) : null;
+                    if (happened is RunLine.Finished)
                     {
-                        end = line;
+                        end = (happened, line);
                     }
-                    else if (line.Length > 0 && seen.Take(line) is { } happened)
+                    else if (happened is not null && seen.Add(happened, line))
                     {
                         show(happened, line);
                     }
                 }
 
                 var job = await ShowAsync(jobs, options, number);
-                var last = end is null ? null : seen.Take(end);
-                last ??= new JsonObject
-                {
-                    ["event"] = "finished",
-                    ["succeeded"] = job.State == JobState.Succeeded,
-                    ["reason"] = job.Reason,
-                };
-                show(last, last.ToJsonString());
+                var unlogged = new RunLine.JobFinished(job.State == JobState.Succeeded, job.Reason);
+                show(end?.Event ?? unlogged, end?.Line ?? unlogged.ToJson());
                 return job;
             }
         );

@@ -1,5 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Hosting;
 
@@ -15,34 +14,17 @@ internal sealed class SeenEvents
     /// <summary>Begins a new reading of a log from its start.</summary>
     public void Rewind() => _read.Clear();
 
-    /// <summary>Parses the next line; null if it was shown before, or is not an event.</summary>
-    public JsonObject? Take(string line)
+    /// <summary>Takes the next event, parsed and as sent; false if it was shown before.</summary>
+    public bool Add(RunLine happened, string line)
     {
-        if (Parse(line) is not { } happened || happened["event"] is not { } kind)
-        {
-            return null;
-        }
-
-        string key = $"{kind}" == "round" ? $"{happened["round"]}" : line;
+        string key = happened is RunLine.RoundCommitted committed ? $"{committed.Row.Round}" : line;
         int occurrence = _read[key] = _read.GetValueOrDefault(key) + 1;
         if (occurrence <= _shown.GetValueOrDefault(key))
         {
-            return null;
+            return false;
         }
 
         _shown[key] = occurrence;
-        return happened;
-    }
-
-    private static JsonObject? Parse(string line)
-    {
-        try
-        {
-            return JsonNode.Parse(line) as JsonObject;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        return true;
     }
 }

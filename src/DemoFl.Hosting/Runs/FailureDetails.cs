@@ -1,4 +1,5 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Node;
 using Microsoft.Extensions.Logging;
 
@@ -9,8 +10,8 @@ namespace DemoFl.Hosting.Runs;
 /// rest, are not shown there. Neither are the nodes' warnings about their tables, nor the server's log, to which a call that fails at the
 /// server refers. Thread-safe.
 /// </summary>
-/// <param name="say">Receives an event's kind and fields.</param>
-internal sealed class FailureDetails(Action<string, JsonObject> say)
+/// <param name="say">Receives the events.</param>
+internal sealed class FailureDetails(Action<RunLine> say)
 {
     private const int PartiesShown = 5,
         WarningsShown = 20;
@@ -57,13 +58,13 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
             && Interlocked.Increment(ref _serverFailures) == 1
         )
         {
-            say("warning", new JsonObject { ["reason"] = $"the server's log says: {detail.TrimEnd('.')}" });
+            say(new RunLine.Warning($"the server's log says: {detail.TrimEnd('.')}"));
         }
     }
 
     /// <summary>Takes the server's event <c>dropped</c>. A refusal needs no details, because the server has its whole text.</summary>
-    public void OnDropped(JsonObject line) =>
-        Note($"{line["name"]}", detail: null, hasFailed: $"{line["cause"]}" is "failed" or "notFinite");
+    public void OnDropped(RunLine.Dropped dropped) =>
+        Note(dropped.Name, detail: null, hasFailed: dropped.Cause is DroppedRow.Failed or DroppedRow.NotFinite);
 
     private void Warn(string warning)
     {
@@ -72,7 +73,7 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
             if (_warnings.Count < WarningsShown && !_warnings.Contains(warning))
             {
                 _warnings.Add(warning);
-                say("warning", new JsonObject { ["reason"] = warning.TrimEnd('.') });
+                say(new RunLine.Warning(warning.TrimEnd('.')));
             }
         }
     }
@@ -94,7 +95,7 @@ internal sealed class FailureDetails(Action<string, JsonObject> say)
 
             if (_shown.Count < PartiesShown && _failed.Contains(name) && _details.TryGetValue(name, out detail) && _shown.Add(name))
             {
-                say("partyFailed", new JsonObject { ["name"] = name, ["detail"] = detail });
+                say(new RunLine.PartyFailed(name, detail));
             }
         }
     }

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Protocol;
 
 namespace DemoFl.Hosting.Runs;
@@ -27,29 +27,28 @@ internal sealed class LeaderKill(int afterRounds)
     /// <summary>Nodes that trained in it more than once.</summary>
     public int TrainedAgain => CountsOfTheRound().Count(n => n > 1);
 
-    /// <param name="kind">Of the server's event.</param>
     /// <param name="line">The event.</param>
     /// <param name="processOf">The process that hosts a node, by its id: its name, and how it is killed.</param>
-    public void OnServer(string kind, JsonObject line, Func<string, (string Name, Action Kill)?> processOf)
+    public void OnServer(RunLine line, Func<string, (string Name, Action Kill)?> processOf)
     {
         lock (_gate)
         {
-            switch (kind)
+            switch (line)
             {
-                case "leadersSeated":
-                    _leader = line["leaders"]![0]!.GetValue<string>();
+                case RunLine.LeadersSeated m:
+                    _leader = m.Leaders[0];
                     break;
-                case "stageReached" when line["stage"]!.GetValue<string>() == nameof(RoundStage.Committing):
+                case RunLine.StageReached { Stage: nameof(RoundStage.Committing) }:
                     // A round is judged and reported while the next one is under way already.
                     _committed++;
                     break;
-                case "calibrated" or "evaluated":
-                case "aborted" when line.ContainsKey("overflow"):
+                case RunLine.Calibrated or RunLine.Evaluated or RunLine.Aborted { Overflow: true }:
                     // These reach that stage, too, and train no model.
                     _committed--;
                     break;
-                case "roundStarted" when Round is null && _committed == afterRounds && _leader is not null && processOf(_leader) is { } process:
-                    (Round, Node, _parties) = (line["round"]!.GetValue<ulong>(), process.Name, line["parties"]!.GetValue<int>());
+                case RunLine.RoundStarted m
+                    when Round is null && _committed == afterRounds && _leader is not null && processOf(_leader) is { } process:
+                    (Round, Node, _parties) = (m.Round, process.Name, m.Parties);
                     SignalWhenUnderWay();
                     _ = KillAsync(process.Kill);
                     break;
@@ -57,16 +56,16 @@ internal sealed class LeaderKill(int afterRounds)
         }
     }
 
-    public void OnNode(JsonObject line)
+    public void OnNode(NodeLine? line)
     {
-        if (line["event"]!.GetValue<string>() != "roundJoined")
+        if (line is not NodeLine.RoundJoined joined)
         {
             return;
         }
 
         lock (_gate)
         {
-            var key = (line["node"]!.GetValue<string>(), line["round"]!.GetValue<ulong>());
+            var key = (joined.Node, joined.Round);
             _trainings[key] = _trainings.GetValueOrDefault(key) + 1;
             SignalWhenUnderWay();
         }

@@ -1,5 +1,4 @@
-using System.Text.Json;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Processes;
 using DemoFl.Jobs;
@@ -43,7 +42,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
 
         if (job.Parties >= Many)
         {
-            Say("preparing", new JsonObject { ["nodes"] = job.Parties });
+            Say(new RunLine.Preparing(job.Parties));
         }
 
         await using var trainers = new LocalTrainers(options, Console.Error);
@@ -157,7 +156,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 return node!;
             }
 
-            Say("nodeDied", new JsonObject { ["node"] = node!.Name, ["exitCode"] = exitCode });
+            Say(new RunLine.NodeDied(node!.Name, exitCode));
         }
 
         return await new TaskCompletionSource<ChildProcess>().Task;
@@ -196,24 +195,20 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     }
 
     /// <summary>The server's output and the ends of nodes come from several threads, and a display is called one call at a time.</summary>
-    private void Show(string kind, string text, string line)
+    private void Show(RunLine happened, string line)
     {
         lock (_showing)
         {
-            display.Event(kind, text, line);
+            display.Event(happened, EventWords.Of(happened, _names.Show), line);
         }
     }
 
     /// <summary>Says something that this process has seen, and not the server.</summary>
-    private void Say(string kind, JsonObject line)
-    {
-        line.Insert(0, "event", kind);
-        Show(kind, EventText.Of(kind, line), line.ToJsonString());
-    }
+    private void Say(RunLine happened) => Show(happened, happened.ToJson());
 
     private string LastComplaint() => _nodes.Where(n => n.Errors.Length > 0).Select(n => $"{n.Name}: {n.Errors.Split(Environment.NewLine)[^1]}").LastOrDefault("");
 
-    private void OnNodeLine(string line) => options.Kill?.OnNode(JsonNode.Parse(line)!.AsObject());
+    private void OnNodeLine(string line) => options.Kill?.OnNode(NodeLine.Parse(line));
 
     /// <summary>The process that hosts a node of this run, and how it is killed for a demonstration.</summary>
     private (string Name, Action Kill)? ProcessOf(string id) =>
@@ -222,40 +217,38 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     private void Kill(ChildProcess process)
     {
         process.Kill();
-        Say("leaderKilled", new JsonObject { ["node"] = process.Name });
+        Say(new RunLine.LeaderKilled(process.Name));
     }
 
     private void OnServerLine(string line)
     {
-        var json = JsonNode.Parse(line)!.AsObject();
-        string kind = json["event"]!.GetValue<string>();
-        _standstill.On(kind, json);
-        options.Kill?.OnServer(kind, json, ProcessOf);
-        switch (kind)
+        var happened = RunLine.Parse(line) ?? throw new InvalidOperationException("The server process printed a line that is no event.");
+        _standstill.On(happened);
+        options.Kill?.OnServer(happened, ProcessOf);
+        switch (happened)
         {
-            case "listening":
-                _address.TrySetResult(json["address"]!.GetValue<string>());
+            case RunLine.Listening m:
+                _address.TrySetResult(m.Address);
                 break;
-            case "refused":
-                _lastRefusal = json["final"] is null ? $"{_names.Show(json["node"]!.GetValue<string>())}: {json["reason"]}" : null;
+            case RunLine.Refused m:
+                _lastRefusal = m.Final ? null : $"{_names.Show(m.Node)}: {m.Reason}";
                 break;
-            case "dropped":
-                _lastRefusal = json["declined"]!.GetValue<bool>() ? _lastRefusal : $"{json["name"]}: {json["reason"]}";
-                Failures.OnDropped(json);
+            case RunLine.Dropped m:
+                _lastRefusal = m.Declined ? _lastRefusal : $"{m.Name}: {m.Reason}";
+                Failures.OnDropped(m);
                 break;
-            case "finished":
-                (_reason, _checkpoint) = (json["reason"]!.GetValue<string>(), json["checkpoint"]?.GetValue<string>());
+            case RunLine.Finished m:
+                (_reason, _checkpoint) = (m.Reason, m.Checkpoint);
                 break;
-            case "round":
-                var row = json.Deserialize<ReportedRound>()!;
+            case RunLine.RoundCommitted m:
                 lock (_showing)
                 {
-                    display.Round(row, line);
+                    display.Round(m.Row, line);
                 }
 
                 return;
         }
 
-        Show(kind, EventText.Of(kind, json, _names), line);
+        Show(happened, line);
     }
 }

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Hosting.Runs;
 
@@ -24,23 +24,28 @@ internal sealed class StallWatchdog(int parties, TimeProvider clock)
     public TimeSpan Patience { get; } = TimeSpan.FromMinutes(2) + (parties * TimeSpan.FromMilliseconds(100));
 
     /// <summary>Records a server event. Nodes that leave and rejoin do not count as progress.</summary>
-    public void On(string kind, JsonObject line)
+    public void On(RunLine line)
     {
+        int? count = line switch
+        {
+            RunLine.WaitingForNodes m => m.Present,
+            RunLine.WaitingForCandidates m => m.Processes,
+            _ => null,
+        };
         lock (_gate)
         {
-            if (kind is not ("waitingForNodes" or "waitingForCandidates"))
+            if (count is not { } present)
             {
-                (_waitingFor, _most, _lastChange) = (kind == "listening" ? Nobody : null, 0, clock.GetTimestamp());
+                (_waitingFor, _most, _lastChange) = (line is RunLine.Listening ? Nobody : null, 0, clock.GetTimestamp());
                 return;
             }
 
-            int present = (int)(line["present"] ?? line["processes"])!;
             if (_waitingFor is null || present > _most)
             {
                 (_lastChange, _most) = (clock.GetTimestamp(), present);
             }
 
-            _waitingFor = EventText.Of(kind, line);
+            _waitingFor = EventWords.Of(line);
         }
     }
 
@@ -55,11 +60,11 @@ internal sealed class StallWatchdog(int parties, TimeProvider clock)
     }
 
     /// <summary>Reports a stall periodically until it times out.</summary>
-    /// <param name="say">Receives an event's kind and fields.</param>
+    /// <param name="say">Receives the events.</param>
     /// <param name="complaint">Returns the last error of a node process, or an empty string.</param>
     /// <param name="cancellation">Cancelled when the run ends.</param>
     /// <returns>The error that aborts the run after <see cref="Patience"/> without progress.</returns>
-    public async Task<CliException> WatchAsync(Action<string, JsonObject> say, Func<string> complaint, CancellationToken cancellation)
+    public async Task<CliException> WatchAsync(Action<RunLine> say, Func<string> complaint, CancellationToken cancellation)
     {
         using var pace = new PeriodicTimer(Pace, clock);
         while (true)
@@ -72,7 +77,7 @@ internal sealed class StallWatchdog(int parties, TimeProvider clock)
                     return End(waitingFor, unchanged, complaint());
                 }
 
-                say("standingStill", new JsonObject { ["waitingFor"] = waitingFor, ["seconds"] = (int)unchanged.TotalSeconds });
+                say(new RunLine.StandingStill(waitingFor, (int)unchanged.TotalSeconds));
             }
         }
     }

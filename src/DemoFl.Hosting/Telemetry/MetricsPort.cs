@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using System.Text.Json.Nodes;
 using DemoFl.Hosting.Runs;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Telemetry;
@@ -56,7 +55,7 @@ internal sealed class MetricsPort : IAsyncDisposable
         await port._web.StartAsync();
         if (events is not null)
         {
-            events.Write("metrics", new JsonObject { ["address"] = port.Address.ToString() });
+            events.Write(new NodeLine.Metrics(port.Address.ToString()));
         }
         else
         {

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Identity;
 using Microsoft.Extensions.Logging;
 
@@ -138,7 +138,7 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
         }
 
         bool same = _all.Select(i => i.Model).Distinct().Count() == 1;
-        string model = _all[0].Finished.Task.Result["checkpoint"]!.GetValue<string>();
+        string model = _all[0].Finished.Task.Result.Checkpoint!;
         Console.WriteLine(
             $"""
 
@@ -151,31 +151,31 @@ internal sealed class AllianceDemo(string folder, IReadOnlyList<string> settings
               {ProgramName.Current} institution --help
             """
         );
-        return same && _all.TrueForAll(i => i.Finished.Task.Result["succeeded"]!.GetValue<bool>()) ? ExitCode.Success : ExitCode.Failed;
+        return same && _all.TrueForAll(i => i.Finished.Task.Result.Succeeded) ? ExitCode.Success : ExitCode.Failed;
     }
 
-    private void OnEvent(WatchedProcess institution, string kind, JsonObject line)
+    private void OnEvent(WatchedProcess institution, EventLine line)
     {
-        switch (kind)
+        switch (line)
         {
-            case "listening":
-                _ways.LeadTo(institution.Name, new Uri(line["address"]!.GetValue<string>()).Port);
+            case RunLine.Listening m:
+                _ways.LeadTo(institution.Name, new Uri(m.Address).Port);
                 break;
-            case "follows"
+            case RunLine.Follows
                 when institution.Coordinator != _coordinator
                     && _all.Count(i => i.Coordinator == institution.Coordinator) > Names.Length / 2:
                 _coordinator = institution.Coordinator;
                 _scene.Say($"{_coordinator} coordinates.");
                 break;
-            case "roundStarted" when institution.Name == _coordinator:
+            case RunLine.RoundStarted when institution.Name == _coordinator:
                 _isOpen = true;
                 break;
-            case "roundAgreed" when institution.Round > _round:
+            case RunLine.RoundAgreed m when institution.Round > _round:
                 (_round, _isOpen) = (institution.Round, false);
                 _scene.Say(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"  round {_round, 2}  {line["parties"]} parties  accuracy {(double?)line["accuracy"]:0.00 %}"
+                        $"  round {_round, 2}  {m.Parties} parties  accuracy {m.Accuracy:0.00 %}"
                     )
                 );
                 break;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
 using DemoFl.Protocol;
@@ -131,7 +131,7 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
     private int Conclude()
     {
         Console.WriteLine();
-        string[] models = [.. _servers.Select(s => s.Finished.Task.Result["checkpoint"]!.GetValue<string>())];
+        string[] models = [.. _servers.Select(s => s.Finished.Task.Result.Checkpoint!)];
         string[] hashes = [.. models.Select(m => Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(m))))];
         for (int i = 0; i < servers; i++)
         {
@@ -153,18 +153,18 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
               {ProgramName.Current} keys peers --help
             """
         );
-        return same && _servers.TrueForAll(s => s.Finished.Task.Result["succeeded"]!.GetValue<bool>()) ? ExitCode.Success : ExitCode.Failed;
+        return same && _servers.TrueForAll(s => s.Finished.Task.Result.Succeeded) ? ExitCode.Success : ExitCode.Failed;
     }
 
-    private void OnServer(WatchedProcess server, string kind, JsonObject line)
+    private void OnServer(WatchedProcess server, EventLine line)
     {
-        switch (kind)
+        switch (line)
         {
-            case "listening":
+            case RunLine.Listening m:
                 _listening.Add(server.Name);
-                _proxies.LeadTo(server.Name, new Uri(line["cluster"]!.GetValue<string>()), new Uri(line["address"]!.GetValue<string>()));
+                _proxies.LeadTo(server.Name, new Uri(m.Cluster!), new Uri(m.Address));
                 break;
-            case "follows"
+            case RunLine.Follows
                 when server.Coordinator != _coordinator && _servers.Count(s => s.Coordinator == server.Coordinator) > servers / 2:
                 _coordinator = server.Coordinator;
                 _scene.Say(
@@ -173,28 +173,28 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
                         : $"{_coordinator} coordinates."
                 );
                 break;
-            case "leadersSeated":
-                string leader = line["leaders"]![0]!.GetValue<string>();
+            case RunLine.LeadersSeated m:
+                string leader = m.Leaders[0];
                 _leader = _names.Of(leader) ?? leader;
                 break;
-            case "roundStarted":
-                (_open, _selected) = (line["round"]!.GetValue<ulong>(), line["parties"]!.GetValue<int>());
+            case RunLine.RoundStarted m:
+                (_open, _selected) = (m.Round, m.Parties);
                 break;
-            case "round":
-                _accuracy = line["accuracy"]?.GetValue<double>();
+            case RunLine.RoundCommitted m:
+                _accuracy = m.Row.Accuracy;
                 break;
-            case "roundAgreed" when server.Round > _round:
+            case RunLine.RoundAgreed m when server.Round > _round:
                 (_round, _committed) = (server.Round, _committed + 1);
-                _scene.Say($"  round {_round, 2}  {line["parties"]} parties");
+                _scene.Say($"  round {_round, 2}  {m.Parties} parties");
                 break;
         }
     }
 
-    private void OnNode(WatchedProcess process, string kind, JsonObject line)
+    private void OnNode(WatchedProcess process, EventLine line)
     {
-        if (kind == "roundJoined")
+        if (line is NodeLine.RoundJoined joined)
         {
-            _training[line["node"]!.GetValue<string>()] = line["round"]!.GetValue<ulong>();
+            _training[joined.Node] = joined.Round;
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Lab.Demos;
 
@@ -24,13 +24,13 @@ internal sealed class Scene : IAsyncDisposable
     /// <param name="name">Display name.</param>
     /// <param name="arguments">Arguments to <c>demofl</c>.</param>
     /// <param name="onEvent">Handles the process's events. Calls are serialised across all processes.</param>
-    public WatchedProcess Add(string name, IEnumerable<string> arguments, Action<WatchedProcess, string, JsonObject> onEvent)
+    public WatchedProcess Add(string name, IEnumerable<string> arguments, Action<WatchedProcess, EventLine> onEvent)
     {
-        var process = new WatchedProcess(name, arguments, (speaker, kind, line) =>
+        var process = new WatchedProcess(name, arguments, (speaker, line) =>
         {
             lock (_gate)
             {
-                onEvent(speaker, kind, line);
+                onEvent(speaker, line);
                 _changed.TrySetResult();
                 _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             }

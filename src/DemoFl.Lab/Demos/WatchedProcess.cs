@@ -1,10 +1,10 @@
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Processes;
 
 namespace DemoFl.Lab.Demos;
 
 /// <summary>A process of a demonstration, over all its lives, and what it has said: an institution, one of several servers, or some nodes. Thread-safe.</summary>
-internal sealed class WatchedProcess(string name, IEnumerable<string> arguments, Action<WatchedProcess, string, JsonObject> onEvent) : IAsyncDisposable
+internal sealed class WatchedProcess(string name, IEnumerable<string> arguments, Action<WatchedProcess, EventLine> onEvent) : IAsyncDisposable
 {
     private ChildProcess? _process;
 
@@ -20,7 +20,7 @@ internal sealed class WatchedProcess(string name, IEnumerable<string> arguments,
     public string Coordinator { get; private set; } = "";
 
     /// <summary>Completes when the run is over for it, with the reason. Nodes end without a word.</summary>
-    public TaskCompletionSource<JsonObject> Finished { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource<RunLine.Finished> Finished { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Whether it has ended as it should have, or is about to.</summary>
     public bool IsOver => Finished.Task.IsCompleted || Ended == ExitCode.Success;
@@ -53,21 +53,26 @@ internal sealed class WatchedProcess(string name, IEnumerable<string> arguments,
 
     private void OnLine(string line)
     {
-        var json = JsonNode.Parse(line)!.AsObject();
-        string kind = json["event"]!.GetValue<string>();
-        switch (kind)
+        EventLine? happened = RunLine.Parse(line);
+        switch (happened)
         {
-            case "follows":
-                Coordinator = json["coordinator"]!.GetValue<string>();
+            case RunLine.Follows m:
+                Coordinator = m.Coordinator;
                 break;
-            case "roundAgreed":
-                (Round, Model) = (json["round"]!.GetValue<ulong>(), json["model"]?.GetValue<string>() ?? "");
+            case RunLine.RoundAgreed m:
+                (Round, Model) = (m.Round, m.Model ?? "");
                 break;
-            case "finished":
-                Finished.TrySetResult(json);
+            case RunLine.Finished m:
+                Finished.TrySetResult(m);
+                break;
+            case RunLine.Opaque:
+                happened = NodeLine.Parse(line);
                 break;
         }
 
-        onEvent(this, kind, json);
+        if (happened is not null)
+        {
+            onEvent(this, happened);
+        }
     }
 }

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 
@@ -9,9 +9,6 @@ namespace DemoFl.Relay.Jobs;
 /// <summary>Appends to a job's event log, which has one JSON object with a checksum per line. Thread-safe.</summary>
 internal sealed class JobEventLog : IDisposable
 {
-    private const string RoundPrefix = """{"event":"round",""";
-    private const string EndPrefix = """{"event":"finished",""";
-
     private readonly string _folder;
 
     public JobEventLog(string folder)
@@ -63,19 +60,15 @@ internal sealed class JobEventLog : IDisposable
         }
     }
 
-    public void Write(string kind, JsonObject fields)
-    {
-        fields.Insert(0, "event", kind);
-        Writer.WriteLine(fields.ToJsonString());
-    }
+    public void Write(RunLine line) => Writer.WriteLine(line.ToJson());
 
     /// <summary>Marks the place at which a job continues, if the log ends with its earlier end.</summary>
     public void AddResumption()
     {
         var (last, _) = Read(Path.Combine(_folder, JobFolder.Events), 0).LastOrDefault();
-        if (last?.StartsWith(EndPrefix, StringComparison.Ordinal) == true)
+        if (last is not null && RunLine.Parse(last) is RunLine.Finished)
         {
-            Write("jobResumed", []);
+            Write(new RunLine.JobResumed());
         }
     }
 
@@ -84,12 +77,11 @@ internal sealed class JobEventLog : IDisposable
     {
         try
         {
-            var (last, _) = Read(Path.Combine(_folder, JobFolder.Events), 0)
-                .LastOrDefault(l => l.Line.StartsWith(RoundPrefix, StringComparison.Ordinal));
-            ulong logged = last is null ? 0 : JsonSerializer.Deserialize<ReportedRound>(last)!.Round;
+            var events = Read(Path.Combine(_folder, JobFolder.Events), 0).Select(read => RunLine.Parse(read.Line));
+            ulong logged = events.OfType<RunLine.RoundCommitted>().LastOrDefault()?.Row.Round ?? 0;
             foreach (var round in RunReport.Read(Path.Combine(_folder, RunReport.FileName))?.Rounds.Where(r => r.Round > logged) ?? [])
             {
-                Write("round", JsonSerializer.SerializeToNode(round)!.AsObject());
+                Write(new RunLine.RoundCommitted(round));
             }
         }
         catch (Exception e) when (e is JsonException or InvalidDataException)
@@ -101,7 +93,7 @@ internal sealed class JobEventLog : IDisposable
     public void Dispose() => Writer.Dispose();
 
     private static string WarningAt(long offset) =>
-        $$"""{"event":"warning","reason":"{{JobFolder.Events}} is damaged at byte {{offset}}, so events may be missing here"}""";
+        new RunLine.Warning($"{JobFolder.Events} is damaged at byte {offset}, so events may be missing here").ToJson();
 
     private static bool IsJson(string line)
     {

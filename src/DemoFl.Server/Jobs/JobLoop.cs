@@ -1,5 +1,5 @@
-using System.Text.Json.Nodes;
 using DemoFl.Coordinator;
+using DemoFl.Coordinator.Events;
 using DemoFl.Relay.Hosting;
 using DemoFl.V1;
 
@@ -236,7 +236,7 @@ internal sealed class JobLoop(
                 _schedule.Yield(entry, state, sites);
                 if (run.Loop.LastWord?.RunSuspended is not null)
                 {
-                    events.Write("suspended", new JsonObject { ["for"] = other.Number });
+                    events.Write(new RunLine.Suspended(other.Number));
                 }
 
                 // A job that has not got further keeps its reason.
@@ -271,7 +271,7 @@ internal sealed class JobLoop(
 
             if (waiting.Length > 0)
             {
-                events?.Write("waiting", new JsonObject { ["reason"] = waiting });
+                events?.Write(new RunLine.Waiting(waiting));
             }
 
             return new JobEntry(job) { Waiting = waiting };

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using DemoFl.Cli.Output;
 using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Ledgers;
@@ -55,15 +56,53 @@ public sealed class GoldenEventTests : IDisposable
     [InlineData("host")]
     [InlineData("other-releases")]
     public void StoredLine_Read_HasTheTextOfItsFile(string name) =>
-        Verify(name, GoldenFile.EventsIn(name), line => _output.WriteLine(line), line => WriteText(TextOf(line)));
+        Verify(name, GoldenFile.EventsIn(name), line => _output.WriteLine(line), line => WriteText(EventWords.Of(RunLine.Parse(line)!)));
+
+    [Theory]
+    [InlineData("coordinator")]
+    [InlineData("round")]
+    [InlineData("institution")]
+    [InlineData("certificate")]
+    [InlineData("host")]
+    public void RunLine_Parsed_IsARecordThatWritesTheSameLine(string name) => Assert.All(GoldenFile.EventsIn(name), line =>
+        {
+            var parsed = RunLine.Parse(line)!;
+            Assert.IsNotType<RunLine.Opaque>(parsed);
+            Assert.Equal(line, parsed.ToJson());
+        });
+
+    [Fact]
+    public void NodeLine_Parsed_WritesTheSameLine() =>
+        Assert.All(GoldenFile.EventsIn("node"), line => Assert.Equal(line, NodeLine.Parse(line)!.ToJson()));
+
+    [Theory]
+    [InlineData("""{"event":"aLaterEvent","a":[1]}""")]
+    [InlineData("""{"event":"aborted","round":"seven"}""")]
+    [InlineData("""{"event":"roundCommitted"}""")]
+    public void RunLine_Unreadable_IsPassedOn(string line) =>
+        Assert.Equal(line, Assert.IsType<RunLine.Opaque>(RunLine.Parse(line)).ToJson());
+
+    /// <summary>A record that its serialiser does not list would fail only when its event happens.</summary>
+    [Fact]
+    public void Records_All_HaveGeneratedJson()
+    {
+        JsonSerializerContext[] generated = [RunLineJson.Default, NodeLineJson.Default, LedgerLineJson.Default, ToolLineJson.Default];
+        Assert.Empty(
+            from type in generated.SelectMany(context => context.GetType().Assembly.GetTypes())
+            where type.IsSealed && type.IsSubclassOf(typeof(EventLine))
+            where type.GetMethod(nameof(EventLine.ToFields))!.DeclaringType == typeof(EventLine)
+            where generated.All(context => context.GetTypeInfo(type) is null)
+            select type
+        );
+    }
+
+    [Fact]
+    public void PublicJson_EveryEvent_GivesTheEventsText() =>
+        Assert.All(SampleEvents.OfCoordinator, happened =>
+            Assert.Equal(EventWords.Of(happened), EventJson.Of(happened) is var (kind, line) ? EventWords.Of(kind, line) : "")
+        );
 
     public void Dispose() => _output.Dispose();
-
-    private static string TextOf(string line)
-    {
-        var fields = JsonNode.Parse(line)!.AsObject();
-        return EventText.Of(fields.Text("event"), fields);
-    }
 
     private void WriteText(string text) => _output.WriteLine(text is "" ? "(no text)" : text);
 

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Events;
 using DemoFl.Protocol;
 using DemoFl.Relay;
 
@@ -97,7 +98,7 @@ public sealed class EventLinesTests : IDisposable
         new EventLines(_output).On(happened);
         Assert.Equal(json + "\n", _output.ToString());
         var line = JsonNode.Parse(json)!.AsObject();
-        Assert.Equal(text, EventText.Of(line["event"]!.GetValue<string>(), line));
+        Assert.Equal(text, EventWords.Of(line["event"]!.GetValue<string>(), line));
     }
 
     [Fact]
@@ -143,7 +144,7 @@ public sealed class EventLinesTests : IDisposable
         {
             for (int i = 0; i < Each; i++)
             {
-                lines.Write("tick", new JsonObject { ["writer"] = w, ["i"] = i });
+                lines.Write(new RunLine.Opaque("tick", new JsonObject { ["writer"] = w, ["i"] = i }));
             }
         })));
         string[] written = _output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);

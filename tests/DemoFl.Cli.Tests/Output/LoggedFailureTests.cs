@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -16,7 +17,7 @@ public sealed class LoggedFailureTests
     public void LocalRun_CallsThatFailAtTheServer_ShowsTheFirstCause()
     {
         List<string> said = [];
-        var details = new FailureDetails((kind, line) => said.Add(EventText.Of(kind, line)));
+        var details = new FailureDetails(line => said.Add(EventWords.Of(line)));
 
         details.OnServerLog(LineOf(new IOException("The disk is full.")));
         details.OnServerLog(LineOf(new IOException("It still is.")));

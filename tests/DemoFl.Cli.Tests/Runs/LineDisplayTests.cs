@@ -1,4 +1,5 @@
 using DemoFl.Cli.Output;
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 
 namespace DemoFl.Cli.Tests.Runs;
@@ -11,8 +12,8 @@ public sealed class LineDisplayTests : IDisposable
     public void Json_EventsAndRounds_PassAsTheyAre()
     {
         var display = new LineDisplay(_output, json: true);
-        display.Event("roundStarted", "", "{\"event\":\"roundStarted\"}");
-        display.Event("waitingForNodes", "1 of 3 nodes are here", "{\"event\":\"waitingForNodes\"}");
+        display.Event(new RunLine.RoundStarted(1, 3), "", "{\"event\":\"roundStarted\"}");
+        display.Event(new RunLine.WaitingForNodes(1, 3), "1 of 3 nodes are here", "{\"event\":\"waitingForNodes\"}");
         display.Round(new ReportedRound { Round = 1 }, "{\"event\":\"round\"}");
         Assert.Equal("{\"event\":\"roundStarted\"}\n{\"event\":\"waitingForNodes\"}\n{\"event\":\"round\"}\n", _output.ToString());
     }
@@ -21,9 +22,9 @@ public sealed class LineDisplayTests : IDisposable
     public void Text_EventForProgramsOnly_PrintsNothing()
     {
         var display = new LineDisplay(_output, json: false);
-        display.Event("roundStarted", "", "{}");
+        display.Event(new RunLine.RoundStarted(1, 3), "", "{}");
         Assert.Empty(_output.ToString());
-        display.Event("aborted", "round 1 aborted: late", "{}");
+        display.Event(new RunLine.Aborted(1, "late"), "round 1 aborted: late", "{}");
         Assert.Equal("  round 1 aborted: late\n", _output.ToString());
     }
 
@@ -33,7 +34,7 @@ public sealed class LineDisplayTests : IDisposable
         var display = new LineDisplay(_output, json: false);
         for (int i = 1; i <= 100; i++)
         {
-            display.Event("waitingForNodes", $"{i} of 100 nodes are here", "{}");
+            display.Event(new RunLine.WaitingForNodes(i, 100), $"{i} of 100 nodes are here", "{}");
         }
 
         Assert.True(_output.ToString().Split('\n').Length < 50, _output.ToString());

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Hosting.Runs;
 using DemoFl.Jobs;
@@ -80,11 +81,10 @@ public sealed class RecoveryTests
 
     private void Committed(ulong round) => Server($$"""{"event":"stageReached","round":{{round}},"stage":"Committing","parties":4}""");
 
-    private void Trains(string node, ulong round) => _kill.OnNode(JsonNode.Parse($$"""{"event":"roundJoined","node":"{{node}}","round":{{round}}}""")!.AsObject());
+    private void Trains(string node, ulong round) => _kill.OnNode(new NodeLine.RoundJoined(node, round));
 
     private void Server(string line)
     {
-        var json = JsonNode.Parse(line)!.AsObject();
-        _kill.OnServer(json.Text("event"), json, id => id == "aaaa" ? ("node-001", _killed.SetResult) : null);
+        _kill.OnServer(RunLine.Parse(line)!, id => id == "aaaa" ? ("node-001", _killed.SetResult) : null);
     }
 }

@@ -1,4 +1,5 @@
 using DemoFl.Cli.Tests.Errors;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Runs;
 
 namespace DemoFl.Cli.Tests.Runs;
@@ -20,7 +21,7 @@ public sealed class StallWatchdogTests
             Arrive(present);
         }
 
-        _standstill.On("electionStarted", []);
+        _standstill.On(new RunLine.ElectionStarted(1));
         _clock.Advance(_standstill.Patience);
         Assert.Null(_standstill.Look());
     }
@@ -43,7 +44,7 @@ public sealed class StallWatchdogTests
     public async Task WatchAsync_NothingChanges_EndsWithWhatWasWaitedFor()
     {
         Arrive(612);
-        var watch = _standstill.WatchAsync((_, _) => { }, () => "", CancellationToken.None);
+        var watch = _standstill.WatchAsync(_ => { }, () => "", CancellationToken.None);
         _clock.Advance(_standstill.Patience);
         var end = await watch;
         ErrorTable.AssertSays(
@@ -53,7 +54,7 @@ public sealed class StallWatchdogTests
         );
     }
 
-    private void Arrive(int present) => _standstill.On("waitingForNodes", new JsonObject { ["present"] = present, ["needed"] = 1000 });
+    private void Arrive(int present) => _standstill.On(new RunLine.WaitingForNodes(present, 1000));
 
     /// <summary>A manual clock whose single timer fires at every advance.</summary>
     private sealed class HandClock : TimeProvider

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Events;
 using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Relay.Tests.Jobs;
@@ -92,7 +93,7 @@ public sealed class JobStoreTests : FolderTests
         string path = Folder.Write("events.jsonl", "{}\n{\"event\":\"rou");
         Assert.Equal([("{}", 3L)], JobEventLog.Read(path, 0));
         using var log = new JobEventLog(Folder.Path);
-        log.Write("next", []);
+        log.Write(new RunLine.Opaque("next", []));
         string[] lines = [.. JobEventLog.Read(path, 3).Select(read => read.Line)];
         Assert.Contains("events.jsonl is damaged", lines[0], StringComparison.Ordinal);
         Assert.Equal(["""{"event":"next"}"""], lines[1..]);

@@ -1,8 +1,7 @@
 using System.CommandLine;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Cli.Output;
-using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Events;
 using DemoFl.Jobs;
 using DemoFl.V1;
 
@@ -43,15 +42,14 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
         var warnings = new JsonArray();
         job = await client.FollowAsync(job.Number, (happened, _) =>
         {
-            string kind = $"{happened["event"]}";
-            if (kind is "waiting" or "warning")
+            if (happened is RunLine.Waiting or RunLine.Warning)
             {
-                Error.WriteLine($"  {TextTable.Printable(EventText.Of(kind, happened))}");
+                Error.WriteLine($"  {TextTable.Printable(EventWords.Of(happened))}");
             }
 
-            if (kind == "warning")
+            if (happened is RunLine.Warning warning)
             {
-                warnings.Add((JsonNode)$"{happened["reason"]}.");
+                warnings.Add((JsonNode)$"{warning.Reason}.");
             }
         });
         await (json ? WriteJsonAsync(job, $", \"warnings\": {warnings.ToJsonString()}") : WriteResultAsync(job));
@@ -67,18 +65,17 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
     public async Task<JobEntry> LogAsync(uint number, bool withText = false)
     {
         var display = new LineDisplay(Output, json, withText);
-        var checkpoint = default(JsonNode);
+        string? checkpoint = null;
         var job = await client.FollowAsync(number, (happened, line) =>
         {
-            string kind = $"{happened["event"]}";
-            checkpoint = happened["checkpoint"];
-            if (kind == "round")
+            checkpoint = (happened as RunLine.Finished)?.Checkpoint;
+            if (happened is RunLine.RoundCommitted committed)
             {
-                display.Round(happened.Deserialize<ReportedRound>()!, line);
+                display.Round(committed.Row, line);
             }
             else
             {
-                display.Event(kind, TextTable.Printable(EventText.Of(kind, happened)), line);
+                display.Event(happened, TextTable.Printable(EventWords.Of(happened)), line);
             }
         });
         if (!json)

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
+using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Storage;
 
@@ -40,7 +40,7 @@ internal static class KeysInstall
         {
             var (from, whose, to) = (parsed.GetRequiredValue(source).FullName, KeyFiles.RequireName(parsed.GetRequiredValue(name)), parsed.GetRequiredValue(target).FullName);
             string[] copied = Copy(from, whose, to, _ => true);
-            Facts.Write(parsed, Json, new JsonObject { ["event"] = "copied", ["files"] = JsonOutput.ArrayOf(copied) }, output =>
+            Facts.Write(parsed, Json, new ToolLine.Copied(copied), output =>
             {
                 if (parsed.GetValue(watch)) output.WriteLine($"Copied {string.Join(", ", copied)}; watching for newer ones.");
             });
@@ -64,7 +64,7 @@ internal static class KeysInstall
             {
                 if (Copy(source, name, target, file => Differs(Path.Combine(source, file), Path.Combine(target, file))) is { Length: > 0 } renewed)
                 {
-                    var facts = new JsonObject { ["event"] = "renewed", ["files"] = JsonOutput.ArrayOf(renewed) };
+                    var facts = new ToolLine.Renewed(renewed);
                     Facts.Write(parsed, Json, facts, output => output.WriteLine($"Renewed {string.Join(", ", renewed)}."));
                 }
             }

@@ -48,26 +48,26 @@ internal static class KeysNode
                     throw new CliException("--public is for certifying a key. Give --ca DIR, the folder of the signing CA."),
                 _ => throw new CliException("Give --name for an identity of this machine, or --public for a key from elsewhere."),
             };
-            Facts.Write(parsed, json, facts, output =>
+            Facts.Write(parsed, json, facts.ToJson(), output =>
             {
-                output.WriteLine($"{facts["shortId"]}");
-                foreach (var (kind, says) in Explanations)
+                output.WriteLine(facts.ShortId);
+                foreach (var (path, says) in Explanations(facts))
                 {
-                    if (facts[kind] is { } path) output.WriteLine($"{path}: {says}");
+                    if (path is not null) output.WriteLine($"{path}: {says}");
                 }
             });
         });
         return command;
     }
 
-    private static (string Kind, string Says)[] Explanations =>
+    private static (string? Path, string Says)[] Explanations(KeyFacts facts) =>
     [
-        ("key", "private; it stays with the node."),
-        ("public", "the line for the roster (`demofl keys roster`)."),
-        ("certificate", "beside the node's key, it proves membership under --federation-key."),
+        (facts.Key, "private; it stays with the node."),
+        (facts.Public, "the line for the roster (`demofl keys roster`)."),
+        (facts.Certificate, "beside the node's key, it proves membership under --federation-key."),
     ];
 
-    private static JsonObject Make(Files files, string name)
+    private static KeyFacts Make(Files files, string name)
     {
         KeyFiles.RequireAbsent(KeepKey, files.Key(name), files.Public(name));
         using var key = IdentityKey.Create();
@@ -77,7 +77,7 @@ internal static class KeysNode
         return FactsOf(entry, files.Key(name), files.Public(name), null);
     }
 
-    private static JsonObject MakeAndCertify(Files files, string name, AuthorityFolder authority, int? days)
+    private static KeyFacts MakeAndCertify(Files files, string name, AuthorityFolder authority, int? days)
     {
         // Everything that may refuse comes before the first file is written.
         using var issuer = authority.Load();
@@ -93,7 +93,7 @@ internal static class KeysNode
         return FactsOf(entry, files.Key(name), files.Public(name), files.Certificate(name));
     }
 
-    private static JsonObject CertifyPublic(Files files, string path, AuthorityFolder authority, int? days)
+    private static KeyFacts CertifyPublic(Files files, string path, AuthorityFolder authority, int? days)
     {
         var entry = KeyFiles.LoadPublic(path);
         using var issuer = authority.Load();
@@ -103,14 +103,16 @@ internal static class KeysNode
         return FactsOf(entry, null, null, files.Certificate(entry.Name));
     }
 
-    private static JsonObject FactsOf(RosterEntry entry, string? key, string? published, string? certificate)
+    private static KeyFacts FactsOf(RosterEntry entry, string? key, string? published, string? certificate)
     {
         var id = IdentityPublicKey.IdOf(entry.PublicKey.Span);
-        return new JsonObject
-        {
-            ["id"] = Convert.ToHexStringLower(id), ["shortId"] = ShortId.Of(entry.Name, id),
-            ["key"] = key, ["public"] = published, ["certificate"] = certificate,
-        };
+        return new KeyFacts(Convert.ToHexStringLower(id), ShortId.Of(entry.Name, id), key, published, certificate);
+    }
+
+    private sealed record KeyFacts(string Id, string ShortId, string? Key, string? Public, string? Certificate)
+    {
+        public JsonObject ToJson() =>
+            new() { ["id"] = Id, ["shortId"] = ShortId, ["key"] = Key, ["public"] = Public, ["certificate"] = Certificate };
     }
 
     private readonly record struct Files(string Folder)

@@ -35,12 +35,12 @@ internal static class KeysServer
         command.SetRefusingAction((parsed, _) =>
         {
             var path = Path.Combine(parsed.GetRequiredValue(folder), KeyFiles.RequireName(parsed.GetRequiredValue(name)));
-            var facts = Make(
+            var (shortId, facts) = Make(
                 path, parsed.GetRequiredValue(name), RequireHosts(parsed.GetRequiredValue(hosts)),
                 new AuthorityFolder(parsed.GetRequiredValue(authority)!), parsed.GetValue(days));
             Facts.Write(parsed, json, facts, output =>
             {
-                output.WriteLine($"{facts["shortId"]}");
+                output.WriteLine(shortId);
                 output.WriteLine($"{path}-tls.crt, {path}-tls.key: for `demofl server --tls-cert ... --tls-key ...`.");
                 output.WriteLine($"{path}.key: private, for `demofl server --key ...`.");
                 output.WriteLine($"{path}.pub: the server's line for the roster (`demofl keys roster`).");
@@ -49,7 +49,7 @@ internal static class KeysServer
         return command;
     }
 
-    private static JsonObject Make(string path, string name, string[] hosts, AuthorityFolder authority, int? days)
+    private static (string ShortId, JsonObject Facts) Make(string path, string name, string[] hosts, AuthorityFolder authority, int? days)
     {
         var (keyPath, publicPath, tlsKeyPath, tlsPath) = (path + ".key", path + ".pub", path + "-tls.key", path + "-tls.crt");
         KeyFiles.RequireAbsent("To renew the certificate, move this key away first; the server's identity is kept.", tlsKeyPath);
@@ -62,13 +62,15 @@ internal static class KeysServer
         if (!File.Exists(publicPath)) KeyFiles.SavePublic(publicPath, new RosterEntry(name, key.PublicKey, IsServer: true));
         PemFiles.SavePrivateKey(tlsKeyPath, certificate);
         PemFiles.SaveCertificate(tlsPath, certificate);
-        return new JsonObject
+        string shortId = ShortId.Of(name, key.Id.Span);
+        var facts = new JsonObject
         {
-            ["id"] = Convert.ToHexStringLower(key.Id.Span), ["shortId"] = ShortId.Of(name, key.Id.Span), ["key"] = keyPath,
+            ["id"] = Convert.ToHexStringLower(key.Id.Span), ["shortId"] = shortId, ["key"] = keyPath,
             ["public"] = publicPath,
             ["tlsCertificate"] = tlsPath, ["tlsKey"] = tlsKeyPath, ["hosts"] = JsonOutput.ArrayOf(hosts),
             ["notAfter"] = CertificateFacts.Time(certificate.NotAfter),
         };
+        return (shortId, facts);
     }
 
     private static string[] RequireHosts(string[] hosts)

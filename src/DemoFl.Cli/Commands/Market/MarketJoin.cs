@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json.Nodes;
+using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
@@ -180,15 +180,7 @@ internal static class MarketJoin
     {
         if (asJson)
         {
-            new EventLines(Console.Out).Write(
-                "listening",
-                new JsonObject
-                {
-                    ["address"] = pages.Address.ToString(),
-                    ["code"] = pages.Code,
-                    ["account"] = member.Account.Address,
-                }
-            );
+            new EventLines(Console.Out).Write(new ToolLine.MemberListening(pages.Address.ToString(), pages.Code, member.Account.Address));
             return;
         }
 

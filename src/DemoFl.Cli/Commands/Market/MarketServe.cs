@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Net;
 using System.Numerics;
-using System.Text.Json.Nodes;
+using DemoFl.Cli.Output;
 using DemoFl.Hosting.Runs;
 using DemoFl.Hosting.Telemetry;
 using DemoFl.Market;
@@ -148,13 +148,7 @@ internal static class MarketServe
         if (parsed.GetValue(Json))
         {
             new EventLines(Console.Out).Write(
-                "listening",
-                new JsonObject
-                {
-                    ["address"] = server.Address.ToString(),
-                    ["contract"] = server.Facts.Contract.Address,
-                    ["escrow"] = server.Facts.Escrow?.Address,
-                }
+                new ToolLine.MarketListening(server.Address.ToString(), server.Facts.Contract.Address, server.Facts.Escrow?.Address)
             );
         }
         else

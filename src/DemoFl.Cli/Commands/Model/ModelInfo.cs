@@ -28,22 +28,28 @@ internal static class ModelInfo
             }
 
             var checkpoint = Checkpoint.Load(parsed.GetRequiredValue(file));
-            var facts = FactsOf(checkpoint);
-            Facts.Write(parsed, json, facts, output => Write(output, checkpoint, facts));
+            var facts = Measure(checkpoint);
+            Facts.Write(parsed, json, FactsOf(checkpoint, facts), output => Write(output, checkpoint, facts));
         });
         return command;
     }
 
-    private static JsonObject FactsOf(Checkpoint checkpoint)
+    private static FileFacts Measure(Checkpoint checkpoint)
     {
         using var content = File.OpenRead(checkpoint.Path);
+        int notFinite = checkpoint.Values.Count(value => !float.IsFinite(value));
+        return new FileFacts(content.Length, Convert.ToHexStringLower(SHA256.HashData(content)), notFinite);
+    }
+
+    private static JsonObject FactsOf(Checkpoint checkpoint, FileFacts facts)
+    {
         return new JsonObject
         {
             ["file"] = checkpoint.Path,
-            ["bytes"] = content.Length,
-            ["sha256"] = Convert.ToHexStringLower(SHA256.HashData(content)),
+            ["bytes"] = facts.Bytes,
+            ["sha256"] = facts.Sha256,
             ["parameters"] = checkpoint.Layout.Length,
-            ["notFinite"] = checkpoint.Values.Count(value => !float.IsFinite(value)),
+            ["notFinite"] = facts.NotFinite,
             ["tensors"] = new JsonArray([.. checkpoint.Layout.Tensors.Select(tensor => (JsonNode)new JsonObject
             {
                 ["name"] = tensor.Name, ["shape"] = JsonOutput.ArrayOf(tensor.Dimensions), ["parameters"] = tensor.Length,
@@ -53,7 +59,7 @@ internal static class ModelInfo
         };
     }
 
-    private static void Write(TextWriter output, Checkpoint checkpoint, JsonObject facts)
+    private static void Write(TextWriter output, Checkpoint checkpoint, FileFacts facts)
     {
         var tensors = new TextTable("tensor", "shape", "parameters");
         foreach (var tensor in checkpoint.Layout.Tensors)
@@ -61,11 +67,13 @@ internal static class ModelInfo
         tensors.Write(output);
         output.WriteLine();
         output.WriteLine($"parameters  {checkpoint.Layout.Length:N0} in {checkpoint.Layout.Tensors.Count} float32 tensors");
-        output.WriteLine($"bytes       {facts["bytes"]!.GetValue<long>():N0}");
-        if (facts["notFinite"]!.GetValue<int>() is > 0 and var bad)
+        output.WriteLine($"bytes       {facts.Bytes:N0}");
+        if (facts.NotFinite is > 0 and var bad)
             output.WriteLine($"not finite  {bad:N0} parameters are NaN or infinite: the model is unusable");
-        output.WriteLine($"SHA-256     {facts["sha256"]}");
+        output.WriteLine($"SHA-256     {facts.Sha256}");
         foreach (var (key, value) in checkpoint.Metadata.OrderBy(entry => entry.Key, StringComparer.Ordinal))
             output.WriteLine($"metadata    {TextTable.Printable(key)} = {TextTable.Printable(value)}");
     }
+
+    private sealed record FileFacts(long Bytes, string Sha256, int NotFinite);
 }

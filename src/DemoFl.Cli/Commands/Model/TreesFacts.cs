@@ -16,13 +16,14 @@ internal static class TreesFacts
         var model = TreesFile.Read(path);
         var features = FeatureImportance.Of(model);
         double all = Math.Max(double.Epsilon, features.Sum(f => f.Gain));
+        int leaves = model.Trees.Sum(tree => tree.Count(node => node.Split is null));
         var facts = new JsonObject
         {
             ["file"] = path,
             ["model"] = TreeRun.Subject,
             ["target"] = model.Task.Target.Name,
             ["trees"] = model.Trees.Length,
-            ["leaves"] = model.Trees.Sum(tree => tree.Count(node => node.Split is null)),
+            ["leaves"] = leaves,
             ["features"] = new JsonArray([
                 .. features.Select(f =>
                     (JsonNode)
@@ -38,7 +39,7 @@ internal static class TreesFacts
         Facts.Write(parsed, json, facts, output =>
         {
             output.WriteLine(
-                $"{model.Trees.Length} trees with {facts["leaves"]} leaves, which predict '{TextTable.Printable(model.Task.Target.Name)}'. Feature importance (gain):"
+                $"{model.Trees.Length} trees with {leaves} leaves, which predict '{TextTable.Printable(model.Task.Target.Name)}'. Feature importance (gain):"
             );
             output.WriteLine();
             var table = new TextTable("column", "gain", "splits");
@@ -67,15 +68,14 @@ internal static class TreesFacts
 
         var model = TreesFile.Read(source);
         TreeModels.Write(path, model);
+        long bytes = new FileInfo(path).Length;
         var facts = new JsonObject
         {
             ["file"] = path,
             ["format"] = XgboostFile.IsBinary(path) ? "ubj" : "json",
-            ["bytes"] = new FileInfo(path).Length,
+            ["bytes"] = bytes,
             ["trees"] = model.Trees.Length,
         };
-        Facts.Write(parsed, json, facts, output =>
-            output.WriteLine($"{path}: {model.Trees.Length} trees for XGBoost, {facts["bytes"]:N0} bytes.")
-        );
+        Facts.Write(parsed, json, facts, output => output.WriteLine($"{path}: {model.Trees.Length} trees for XGBoost, {bytes} bytes."));
     }
 }

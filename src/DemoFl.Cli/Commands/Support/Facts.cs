@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 
 namespace DemoFl.Cli.Commands;
 
@@ -14,4 +15,7 @@ internal static class Facts
         if (parsed.GetValue(jsonOption)) output.WriteLine(facts.ToJsonString());
         else text(output);
     }
+
+    public static void Write(ParseResult parsed, Option<bool> jsonOption, EventLine line, Action<TextWriter> text) =>
+        Write(parsed, jsonOption, line.ToObject(), text);
 }

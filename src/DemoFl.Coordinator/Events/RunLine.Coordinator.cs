@@ -1,0 +1,147 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using DemoFl.Coordinator.Reports;
+
+namespace DemoFl.Coordinator.Events;
+
+// The coordinator's events, which CoordinatorEvent documents. Nodes appear as their short ids.
+internal abstract partial record RunLine
+{
+    /// <summary>Null for an event that is not printed.</summary>
+    public static RunLine? Of(CoordinatorEvent happened) =>
+        happened switch
+        {
+            CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed),
+            CoordinatorEvent.WaitingForCandidates m => new WaitingForCandidates(m.Processes, m.Needed),
+            CoordinatorEvent.WaitingForParties m => new WaitingForParties(Ids(m.Missing), m.AtMost?.TotalSeconds),
+            CoordinatorEvent.WaitingForRecovery m => new WaitingForRecovery(
+                Ids(m.Faults.Select(fault => fault.Node)),
+                m.Pause?.TotalSeconds,
+                m.AttemptsLeft
+            ),
+            CoordinatorEvent.ElectionStarted m => new ElectionStarted(m.Term.Value),
+            CoordinatorEvent.LeadersSeated m => new LeadersSeated(
+                m.Leaders.Term.Value,
+                m.Took.TotalSeconds,
+                Ids(m.Leaders.Seats.Select(seat => seat.Holder))
+            ),
+            CoordinatorEvent.KeysReady m => new KeysReady(m.Term.Value, m.Nodes, m.Absent, m.Took.TotalSeconds),
+            CoordinatorEvent.RoundStarted m => new RoundStarted(m.Spec.Round.Value, m.Spec.Participants.Length),
+            CoordinatorEvent.StageReached m => new StageReached(m.Round.Value, m.Stage.ToString(), m.Parties),
+            CoordinatorEvent.Evaluated m => new Evaluated(EvaluationRow.Of(m)),
+            CoordinatorEvent.Dropped { IsRepeat: false } m when DroppedRow.Of(m) is var row => new Dropped(
+                m.Round.Value,
+                $"{m.Node}",
+                m.Name,
+                row.Cause,
+                row.Reason,
+                Declined: m.Cause == OutCause.Declined
+            ),
+            CoordinatorEvent.Refused { IsRepeat: true } m => new Refused(m.Round.Value, $"{m.Node}", m.Reason) { Repeat = true },
+            CoordinatorEvent.Refused m => new Refused(m.Round.Value, $"{m.Node}", m.Reason) { Final = m.IsFinal },
+            CoordinatorEvent.Aborted m => new Aborted(m.Round.Value, m.Reason) { Overflow = m.IsOverflow },
+            CoordinatorEvent.TurnedAway m => new TurnedAway($"{m.Node}", m.Name, m.Reason),
+            CoordinatorEvent.ClassicalKeys m => new ClassicalKeys($"{m.Node}", m.Name),
+            CoordinatorEvent.LegacyNodes m => new LegacyNodes([.. m.Names]),
+            CoordinatorEvent.PreparationLimited m => new PreparationLimited(m.Reason),
+            CoordinatorEvent.Warning m => new Warning(m.Reason),
+            CoordinatorEvent.SgdFallback m => new SgdFallback(m.Reason),
+            CoordinatorEvent.Calibrated m => new Calibrated(m.Round.Value, m.Parties, m.Took.TotalSeconds),
+            CoordinatorEvent.Clipped m => new Clipped(m.Round.Value, ClippingRow.Of(m.Clipping)),
+            CoordinatorEvent.StatisticsClipped m => new StatisticsClipped(m.Round.Value, EventJson.StageOf(m.Stage), m.Values, m.Clip),
+            CoordinatorEvent.GroupsLost m => new GroupsLost(Ids(m.Parties), m.Left),
+            CoordinatorEvent.LeaderLost m => new LeaderLost(m.Term.Value, m.Slot.Index, $"{m.Node}", m.Reason),
+            CoordinatorEvent.Reorganising m => new Reorganising(m.Round.Value, m.Term.Value, m.Slot.Index),
+            CoordinatorEvent.Replaced m => new Replaced(m.Round.Value, m.Term.Value, m.Slot.Index, $"{m.Holder}", m.Took.TotalSeconds),
+            CoordinatorEvent.Resumed m => new Resumed(m.Round.Value, m.Term.Value, m.Resealed, m.Took.TotalSeconds),
+            CoordinatorEvent.RoundTakenUp m => new RoundTakenUp(m.Round.Value, m.Leaders),
+            CoordinatorEvent.TenureOver m => new TenureOver(m.Term.Value, m.Slot.Index, $"{m.Holder}"),
+            CoordinatorEvent.Held m => new Held(m.CommittedRounds),
+            _ => null,
+        };
+
+    private static string[] Ids(IEnumerable<NodeId> nodes) => [.. nodes.Select(node => node.ToString())];
+
+    public sealed record WaitingForNodes(int Present, int Needed) : RunLine;
+
+    public sealed record WaitingForCandidates(int Processes, int Needed) : RunLine;
+
+    public sealed record WaitingForParties(IReadOnlyList<string> Missing, double? Seconds) : RunLine;
+
+    public sealed record WaitingForRecovery(IReadOnlyList<string> Nodes, double? Seconds, int? AttemptsLeft) : RunLine;
+
+    public sealed record ElectionStarted(ulong Term) : RunLine;
+
+    public sealed record LeadersSeated(ulong Term, double Seconds, IReadOnlyList<string> Leaders) : RunLine;
+
+    public sealed record KeysReady(ulong Term, int Nodes, int Absent, double Seconds) : RunLine;
+
+    public sealed record RoundStarted(ulong Round, int Parties) : RunLine;
+
+    public sealed record StageReached(ulong Round, string Stage, int Parties) : RunLine;
+
+    public sealed record RoundCommitted(ReportedRound Row) : RunLine
+    {
+        internal override string Kind => RoundKind;
+
+        public override JsonObject ToFields() => FieldsOf(Row);
+    }
+
+    public sealed record Evaluated(EvaluationRow Row) : RunLine
+    {
+        internal override string Kind => EvaluatedKind;
+
+        public override JsonObject ToFields() => FieldsOf(Row);
+    }
+
+    public sealed record Dropped(ulong Round, string Node, string Name, string Cause, string Reason, bool Declined) : RunLine;
+
+    public sealed record Refused(ulong Round, string Node, string Reason) : RunLine
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Repeat { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Final { get; init; }
+    }
+
+    public sealed record Aborted(ulong Round, string Reason) : RunLine
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool Overflow { get; init; }
+    }
+
+    public sealed record TurnedAway(string Node, string Name, string Reason) : RunLine;
+
+    public sealed record ClassicalKeys(string Node, string Name) : RunLine;
+
+    public sealed record LegacyNodes(IReadOnlyList<string> Names) : RunLine;
+
+    public sealed record PreparationLimited(string Reason) : RunLine;
+
+    public sealed record Warning(string Reason) : RunLine;
+
+    public sealed record SgdFallback(string Reason) : RunLine;
+
+    public sealed record Calibrated(ulong Round, int Parties, double Seconds) : RunLine;
+
+    public sealed record Clipped(ulong Round, ClippingRow Clipping) : RunLine;
+
+    public sealed record StatisticsClipped(ulong Round, string? Stage, ulong Values, double Clip) : RunLine;
+
+    public sealed record GroupsLost(IReadOnlyList<string> Parties, int Left) : RunLine;
+
+    public sealed record LeaderLost(ulong Term, int Slot, string Node, string Reason) : RunLine;
+
+    public sealed record Reorganising(ulong Round, ulong Term, int Slot) : RunLine;
+
+    public sealed record Replaced(ulong Round, ulong Term, int Slot, string Node, double Seconds) : RunLine;
+
+    public sealed record Resumed(ulong Round, ulong Term, int Resealed, double Seconds) : RunLine;
+
+    public sealed record RoundTakenUp(ulong Round, int Leaders) : RunLine;
+
+    public sealed record TenureOver(ulong Term, int Slot, string Node) : RunLine;
+
+    public sealed record Held(int Committed) : RunLine;
+}
