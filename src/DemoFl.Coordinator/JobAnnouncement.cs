@@ -50,14 +50,14 @@ internal static class JobAnnouncement
             { Rule: not null } or { Rules.Groups: > 0 } => "rule",
             { Rules.Options: not { IsExact: false } } => null,
             { Rules.Encoding.IsRotated: true } => "compress",
-            _ => job.Settings.GetValueOrDefault("ring") == "16" ? "ring" : "averaging",
+            _ => job.Settings.GetValueOrDefault(JobKeyNames.Ring) == "16" ? "ring" : "averaging",
         };
         string?[] keys =
         [
             inexact,
             job.Rules.Fraction < 1 ? "fraction" : null,
             job.Strategy is not null ? "strategy" : null,
-            job.Settings.GetValueOrDefault("server-optimizer", "none") != "none" ? "server-optimizer" : null,
+            job.Settings.GetValueOrDefault(JobKeyNames.ServerOptimizer, "none") != "none" ? "server-optimizer" : null,
         ];
         return keys.OfType<string>();
     }

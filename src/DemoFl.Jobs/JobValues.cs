@@ -89,10 +89,10 @@ public sealed partial class JobValues
     public Layout Layout => Get(AggregationKeys.Mode);
 
     /// <summary>Whether the job runs on a serverless ledger; <see cref="Layout"/> is then plain.</summary>
-    public bool IsLedger => Texts.GetValueOrDefault("layout") == LedgerLayout.Name;
+    public bool IsLedger => Texts.GetValueOrDefault(AggregationKeys.Mode.Key) == LedgerLayout.Name;
 
     /// <summary>Whether leaders compute on secret-shared sums that are never revealed; <see cref="Layout"/> is then rotating.</summary>
-    public bool IsCoopetitive => Texts.GetValueOrDefault("layout") == TreeKeys.Coopetitive;
+    public bool IsCoopetitive => Texts.GetValueOrDefault(AggregationKeys.Mode.Key) == TreeKeys.Coopetitive;
 
     /// <summary>The properties of the aggregation mode in <see cref="Layout"/>.</summary>
     public Delivery Delivery => Delivery.Of(Layout);

@@ -8,7 +8,7 @@ namespace DemoFl.Cli.Commands;
 internal static class AllowedTasks
 {
     public static Option<string[]> Option() =>
-        new("--allow")
+        new(Flags.Allow)
         {
             HelpName = "TASK",
             Description =

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Jobs;
 using DemoFl.Relay.Audit;
 using DemoFl.Relay.Backups;
 
@@ -95,7 +96,7 @@ internal static class BackupCommand
         try
         {
             return RunReport.Read(Path.Combine(folder, RunReport.FileName)) is { Succeeded: false } report
-                && report.Job.GetValueOrDefault("epsilon", "0") != "0";
+                && report.Job.GetValueOrDefault(PrivateJob.Key, "0") != "0";
         }
         catch (InvalidDataException)
         {

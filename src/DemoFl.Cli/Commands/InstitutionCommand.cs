@@ -24,16 +24,16 @@ internal static class InstitutionCommand
 {
     private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
     private static readonly Option<string[]> Set = SharedOptions.Set();
-    private static readonly Option<FileInfo> Peers = new("--peers") { Description = "Peers file listing all institutions, the same for each of them (see `demofl keys peers`).", Required = true };
+    private static readonly Option<FileInfo> Peers = new(Flags.Peers) { Description = "Peers file listing all institutions, the same for each of them (see `demofl keys peers`).", Required = true };
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<string> Name = new("--name") { Description = "This institution's name in the peers file.", Required = true };
-    private static readonly Option<DirectoryInfo> Keys = new("--keys") { Description = "Folder containing this institution's NAME.key.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
-    private static readonly Option<string> Listen = new("--listen") { HelpName = "ADDRESS", Description = "Address to listen on.", DefaultValueFactory = _ => "0.0.0.0" };
-    private static readonly Option<int?> Port = new("--port") { Description = "Port to listen on; 0 picks a free one. Default: the port in the peers file." };
-    private static readonly Option<int?> HttpPort = new("--http-port") { Description = "Port of the HTTP pages (/, /status.json, /healthz, /readyz, /metrics). Default: disabled." };
-    private static readonly Option<DirectoryInfo?> Folder = new("--folder") { Description = "Folder for the consensus log and models. An existing run is resumed. Default: runs/NAME." };
-    private static readonly Option<int> MinLeaders = new("--min-leaders") { Description = "Minimum number of leaders this institution accepts.", DefaultValueFactory = _ => 2 };
-    private static readonly Option<int> MinKMin = new("--min-k") { Description = "Lowest k-min (minimum parties per sum) this institution accepts.", DefaultValueFactory = _ => 3 };
+    private static readonly Option<string> Name = new(Flags.Name) { Description = "This institution's name in the peers file.", Required = true };
+    private static readonly Option<DirectoryInfo> Keys = new(Flags.Keys) { Description = "Folder containing this institution's NAME.key.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
+    private static readonly Option<string> Listen = new(Flags.Listen) { HelpName = "ADDRESS", Description = "Address to listen on.", DefaultValueFactory = _ => "0.0.0.0" };
+    private static readonly Option<int?> Port = new(Flags.Port) { Description = "Port to listen on; 0 picks a free one. Default: the port in the peers file." };
+    private static readonly Option<int?> HttpPort = new(Flags.HttpPort) { Description = "Port of the HTTP pages (/, /status.json, /healthz, /readyz, /metrics). Default: disabled." };
+    private static readonly Option<DirectoryInfo?> Folder = new(Flags.Folder) { Description = "Folder for the consensus log and models. An existing run is resumed. Default: runs/NAME." };
+    private static readonly Option<int> MinLeaders = new(Flags.MinLeaders) { Description = "Minimum number of leaders this institution accepts.", DefaultValueFactory = _ => 2 };
+    private static readonly Option<int> MinKMin = new(Flags.MinK) { Description = "Lowest k-min (minimum parties per sum) this institution accepts.", DefaultValueFactory = _ => 3 };
     private static readonly Option<bool> BeginWithMajority = SharedOptions.BeginWithMajority();
     private static readonly Option<string> Stay = new("--stay") { HelpName = "TIME", Description = "How long to stay online after the run for peers that have not finished.", DefaultValueFactory = _ => "30s" };
     private static readonly Option<KeptCheckpoints> KeepCheckpoints = SharedOptions.KeepCheckpoints();
@@ -43,7 +43,7 @@ internal static class InstitutionCommand
     private static readonly Option<IPEndPoint?> Metrics = MetricsOption.Create();
     private static readonly Option<bool> AllowLedger = new("--allow-ledger") { Description = "Allow ledger jobs, in which all institutions see each other's gradients, protected only by noise." };
     private static readonly Option<string[]> Allow = AllowedTasks.Option();
-    private static readonly Option<int> MinRows = new("--min-rows")
+    private static readonly Option<int> MinRows = new(Flags.MinRows)
     {
         Description = "Minimum number of rows, over all parties, behind any exact statistic.",
         DefaultValueFactory = _ => SmallestCount.Usual,
@@ -185,7 +185,7 @@ internal static class InstitutionCommand
             ?? throw new CliException("A ledger learns from --data alone, and --trainer holds the data. Leave --trainer out.");
         var data = hasData ? source.LoadForLedger(job) : LedgerJob.WithoutExamples(job);
         var terms = LedgerJob.TermsOf(job, data.Train, Institution.Ledgers.LedgerMemberSettings.HoldersOf(peers));
-        var criterion = LedgerJob.StopOf(job, () => job.Given.ContainsKey("data") ? LedgerJob.Load(job).Test : null);
+        var criterion = LedgerJob.StopOf(job, () => job.IsGiven(CommonKeys.Data.Key) ? LedgerJob.Load(job).Test : null);
         using var key = IdentityKey.Load(Path.Combine(parsed.GetValue(Keys)!.FullName, $"{name}.key"));
         RunPlace.MakePrivate(folder);
         using var stop = new StopSignal(parsed.GetValue(ExitWithInput));
@@ -213,7 +213,7 @@ internal static class InstitutionCommand
         {
             ["layout"] = "rotating", ["parties"] = $"{members}", ["processes"] = $"{members}",
         });
-        string? objection = !values.Delivery.ToLeaders ? $"layout is {values.Texts["layout"]}, and without a server it is rotating. Leave it out."
+        string? objection = !values.Delivery.ToLeaders ? $"layout is {values.Texts[AggregationKeys.Mode.Key]}, and without a server it is rotating. Leave it out."
             : values.TextOf(QueueKeys.Sites) is not null ? "sites is set, and without a server the peers file names the parties. Leave it out."
             : values.Parties != members ? $"parties is {values.Parties}, and the peers file has {members} institutions. Leave it out."
             : values is { Election: ElectionMode.Appointed, Sofl: false } ? "election is appointed, and without a server leaders are elected by votes. Leave it out."

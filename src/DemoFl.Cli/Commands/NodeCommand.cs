@@ -18,25 +18,25 @@ internal static class NodeCommand
 {
     private static readonly Option<Uri[]> Servers = ServersOption();
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
-    private static readonly Option<string> Name = new("--name") { Description = "The node's name.", DefaultValueFactory = _ => "node" };
-    private static readonly Option<int> Count = new("--count")
+    private static readonly Option<string> Name = new(Flags.Name) { Description = "The node's name.", DefaultValueFactory = _ => "node" };
+    private static readonly Option<int> Count = new(Flags.Count)
     {
         Description = "Number of parties in this process, named NAME-1, NAME-2 and so on. Only the first stands for leader.", DefaultValueFactory = _ => 1,
     };
 
-    private static readonly Option<DirectoryInfo> Keys = new("--keys") { Description = "Folder of NAME.key files, which are created at first start.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
-    private static readonly Option<FileInfo?> TlsAuthority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate. Default: the system trust store." };
+    private static readonly Option<DirectoryInfo> Keys = new(Flags.Keys) { Description = "Folder of NAME.key files, which are created at first start.", DefaultValueFactory = _ => new DirectoryInfo("keys") };
+    private static readonly Option<FileInfo?> TlsAuthority = new(Flags.TlsCa) { Description = "CA certificate (PEM) for verifying the server's TLS certificate. Default: the system trust store." };
     private static readonly Option<string> Token = new("--token") { Description = "Join token (see `demofl keys token`).", DefaultValueFactory = _ => "" };
-    private static readonly Option<bool> AllowPlain = new("--allow-plain") { Description = "Allow runs without secure aggregation, in which the server sees this node's updates." };
+    private static readonly Option<bool> AllowPlain = new(Flags.AllowPlain) { Description = "Allow runs without secure aggregation, in which the server sees this node's updates." };
     private static readonly Option<string[]> Allow = AllowedTasks.Option();
-    private static readonly Option<int> MinLeaders = new("--min-leaders") { Description = "Minimum number of leaders this node accepts.", DefaultValueFactory = _ => 2 };
-    private static readonly Option<int> MinKMin = new("--min-k") { Description = "Lowest k-min (minimum parties per sum) this node accepts.", DefaultValueFactory = _ => 3 };
-    private static readonly Option<int> MinRows = new("--min-rows")
+    private static readonly Option<int> MinLeaders = new(Flags.MinLeaders) { Description = "Minimum number of leaders this node accepts.", DefaultValueFactory = _ => 2 };
+    private static readonly Option<int> MinKMin = new(Flags.MinK) { Description = "Lowest k-min (minimum parties per sum) this node accepts.", DefaultValueFactory = _ => 3 };
+    private static readonly Option<int> MinRows = new(Flags.MinRows)
     {
         Description = "Minimum number of rows, over all parties, behind any exact statistic.", DefaultValueFactory = _ => SmallestCount.Usual,
     };
 
-    private static readonly Option<bool> NoBook = new("--no-book")
+    private static readonly Option<bool> NoBook = new(Flags.NoBook)
     {
         Description = "Keep no disclosure log of answers and participants next to the dataset. Use only if one person owns all parties' data.",
     };
@@ -54,11 +54,11 @@ internal static class NodeCommand
     private static readonly Option<bool> WithText = SharedOptions.WithText();
     private static readonly Option<bool> ExitWithInput = SharedOptions.ExitWithInput();
     private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
-    private static readonly Option<Learning.DitherSource> Dither = new("--dither")
+    private static readonly Option<Learning.DitherSource> Dither = new(Flags.Dither)
     {
         Description = "Source of the dither in exact averaging. For use by a parent process.", Hidden = true,
     };
-    private static readonly Option<string[]> Beside = new(LocalIdentities.Beside)
+    private static readonly Option<string[]> Beside = new(Flags.Beside)
     {
         Description = "A further party, as NAME=trainer:ADDRESS. For use by a parent process.", Hidden = true,
         DefaultValueFactory = _ => [],

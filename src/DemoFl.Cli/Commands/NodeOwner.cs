@@ -8,18 +8,18 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>--policy</c>, <c>--state</c>, <c>--on-request</c> and <c>--no-log</c>.</summary>
 internal static class NodeOwner
 {
-    private static readonly Option<FileInfo?> PolicyFile = new("--policy")
+    private static readonly Option<FileInfo?> PolicyFile = new(Flags.Policy)
     {
         Description =
             "Policy file (YAML) that restricts the jobs this node accepts. Reloaded between jobs. See `demofl node policy check`.",
     };
 
-    private static readonly Option<bool> NoLog = new("--no-log")
+    private static readonly Option<bool> NoLog = new(Flags.NoLog)
     {
         Description = "Do not log this node's outgoing data (see `demofl node log`).",
     };
 
-    private static readonly Option<DirectoryInfo?> State = new("--state")
+    private static readonly Option<DirectoryInfo?> State = new(Flags.State)
     {
         Description = "Folder for the node log, approvals, models, and the disclosure logs of read-only data. Default: that of --keys.",
     };
@@ -40,7 +40,7 @@ internal static class NodeOwner
     }
 
     /// <summary>The option of commands that read a node's state folder.</summary>
-    public static Option<DirectoryInfo> StateOption() => new("--keys", "--state")
+    public static Option<DirectoryInfo> StateOption() => new(Flags.Keys, Flags.State)
     {
         Description = "The node's state folder: its --state, or else its --keys.", DefaultValueFactory = _ => new DirectoryInfo("keys"),
     };

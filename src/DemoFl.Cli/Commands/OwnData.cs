@@ -7,16 +7,16 @@ namespace DemoFl.Cli.Commands;
 /// <summary>What the parties of this process train on: data that it holds, or a trainer of the owner's that holds its own.</summary>
 internal sealed class OwnData
 {
-    private readonly Option<string> _data = new PathOption<string>("--data", ValuePaths.Data)
+    private readonly Option<string> _data = new PathOption<string>(Flags.Data, ValuePaths.Data)
     {
         Description = "Training data: a table's path, generated[:...], mnist:DIR or cifar10:DIR.", DefaultValueFactory = _ => "generated",
     };
-    private readonly Option<string> _partition = new("--partition") { HelpName = "SCHEME", Description = "Scheme for partitioning the data among parties: iid, shards:2, dirichlet:0.5, dirichlet-equal:0.5.", DefaultValueFactory = _ => "iid" };
-    private readonly Option<int> _parts = new("--parts") { Description = "Number of partitions; 1 uses all the data.", DefaultValueFactory = _ => 1 };
-    private readonly Option<int> _index = new("--index") { Description = "Zero-based index of this node's partition. With --count, further parties take the following ones.", DefaultValueFactory = _ => 0 };
-    private readonly Option<ulong> _partitionSeed = new("--partition-seed") { Description = "Random seed for partitioning.", DefaultValueFactory = _ => 1 };
-    private readonly Option<int> _threads = new("--threads") { Description = "Cores for training, shared by this process's parties. Default: all.", DefaultValueFactory = _ => Environment.ProcessorCount };
-    private readonly Option<string?> _trainer = new PathOption<string?>("--trainer", ValuePaths.Trainer)
+    private readonly Option<string> _partition = new(Flags.Partition) { HelpName = "SCHEME", Description = "Scheme for partitioning the data among parties: iid, shards:2, dirichlet:0.5, dirichlet-equal:0.5.", DefaultValueFactory = _ => "iid" };
+    private readonly Option<int> _parts = new(Flags.Parts) { Description = "Number of partitions; 1 uses all the data.", DefaultValueFactory = _ => 1 };
+    private readonly Option<int> _index = new(Flags.Index) { Description = "Zero-based index of this node's partition. With --count, further parties take the following ones.", DefaultValueFactory = _ => 0 };
+    private readonly Option<ulong> _partitionSeed = new(Flags.PartitionSeed) { Description = "Random seed for partitioning.", DefaultValueFactory = _ => 1 };
+    private readonly Option<int> _threads = new(Flags.Threads) { Description = "Cores for training, shared by this process's parties. Default: all.", DefaultValueFactory = _ => Environment.ProcessorCount };
+    private readonly Option<string?> _trainer = new PathOption<string?>(Flags.Trainer, ValuePaths.Trainer)
     {
         HelpName = "ADDRESS",
         Description = "Address of an external trainer, such as a PyTorch process: http://127.0.0.1:PORT or unix:PATH. The trainer loads its own data.",

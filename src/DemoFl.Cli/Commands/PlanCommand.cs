@@ -85,10 +85,11 @@ internal static class PlanCommand
             output.WriteLine(IRunPlan.Line("advice", $"compress: {best.Compress}"));
             if (isLate)
             {
+                string deadline = values.Texts[DeadlineKeys.Upload.Key];
                 output.WriteLine(
                     IRunPlan.Line(
                         "warning",
-                        $"upload-deadline is {values.Texts["upload-deadline"]}, and transfers alone take {best.Seconds:0} s of it: raise it."
+                        $"upload-deadline is {deadline}, and transfers alone take {best.Seconds:0} s of it: raise it."
                     )
                 );
             }

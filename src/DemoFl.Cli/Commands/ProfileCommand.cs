@@ -52,10 +52,10 @@ internal static class ProfileCommand
     private static void Set(ParseResult parsed)
     {
         string name = parsed.GetRequiredValue(Name);
-        string servers = OptionLine.Of("server", parsed.GetValue<Uri[]>("--server")!.Select(server => server.OriginalString));
+        string servers = OptionLine.Of("server", parsed.GetValue<Uri[]>(Flags.Server)!.Select(server => server.OriginalString));
         var others =
             from option in parsed.CommandResult.Command.Options
-            where option.Name != "--server" && option != Json
+            where option.Name != Flags.Server && option != Json
             from token in parsed.GetResult(option)?.Tokens ?? []
             let value = option.ValueType == typeof(FileInfo) ? Path.GetFullPath(token.Value) : token.Value
             select OptionLine.Of(option.Name[2..], value);

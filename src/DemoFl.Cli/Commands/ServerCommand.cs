@@ -11,12 +11,12 @@ internal static class ServerCommand
     private static readonly Argument<FileInfo?> JobPath = SharedOptions.JobFile();
     private static readonly Option<string[]> Set = SharedOptions.Set();
     private static readonly Option<bool> Service = new("--service") { Description = "Run as a service: accept jobs from `demofl job` and run them in order, until stopped." };
-    private static readonly Option<FileInfo?> Cluster = new("--cluster")
+    private static readonly Option<FileInfo?> Cluster = new(Flags.Cluster)
     {
         Description = "Join a high-availability cluster: a signed roster, or the peers file of all servers (see `demofl keys peers`). "
             + "--key identifies this server. A higher version of the file changes the servers without a restart.",
     };
-    private static readonly Option<int?> ClusterPort = new("--cluster-port") { Description = "With --cluster: port for the other servers; 0 picks a free one. Default: the port in the peers file." };
+    private static readonly Option<int?> ClusterPort = new(Flags.ClusterPort) { Description = "With --cluster: port for the other servers; 0 picks a free one. Default: the port in the peers file." };
     private static readonly Option<bool> BeginWithMajority = SharedOptions.BeginWithMajority();
     private static readonly Option<int?> KeepJobs = new("--keep-jobs")
     {
@@ -24,15 +24,15 @@ internal static class ServerCommand
     };
     private static readonly Option<bool> Repeatable = SharedOptions.Repeatable();
 
-    private static readonly Option<bool> WaitForAll = new("--wait-for-all")
+    private static readonly Option<bool> WaitForAll = new(Flags.WaitForAll)
     {
         Description = "Wait for all parties on resume too. For use by a parent process that starts them.", Hidden = true,
     };
-    private static readonly Option<bool> LocalRun = new("--local-run")
+    private static readonly Option<bool> LocalRun = new(Flags.LocalRun)
     {
         Description = "Do not wait for a faulty party to recover. For use by a parent process that starts the parties.", Hidden = true,
     };
-    private static readonly Option<string?> GivenKeys = new("--given-keys")
+    private static readonly Option<string?> GivenKeys = new(Flags.GivenKeys)
     {
         Description = "The job keys that the user has set. For use by a parent process that passes every key.", Hidden = true,
     };

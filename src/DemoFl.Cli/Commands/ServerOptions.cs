@@ -12,14 +12,18 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Address, trust and storage options of the commands that run a server. Each command needs its own instance.</summary>
 internal sealed class ServerOptions
 {
-    private readonly Option<string> _listen = new("--listen")
+    private readonly Option<string> _listen = new(Flags.Listen)
     {
         HelpName = "ADDRESS",
         Description = "Address to listen on.",
         DefaultValueFactory = _ => "127.0.0.1",
     };
-    private readonly Option<int> _port = new("--port") { Description = "gRPC port; 0 picks a free one.", DefaultValueFactory = _ => 7070 };
-    private readonly Option<int?> _httpPort = new("--http-port")
+    private readonly Option<int> _port = new(Flags.Port)
+    {
+        Description = "gRPC port; 0 picks a free one.",
+        DefaultValueFactory = _ => 7070,
+    };
+    private readonly Option<int?> _httpPort = new(Flags.HttpPort)
     {
         Description = "Port of the web console and the other HTTP pages (/, /status.json, /healthz, /readyz, /metrics). Default: disabled.",
     };
@@ -27,13 +31,13 @@ internal sealed class ServerOptions
     {
         Description = "Serve the HTTP port over TLS, with the certificate of --tls-cert.",
     };
-    private readonly Option<DirectoryInfo> _folder = new("--folder")
+    private readonly Option<DirectoryInfo> _folder = new(Flags.Folder)
     {
         Description = "Run folder: journal and checkpoints.",
         DefaultValueFactory = _ => new DirectoryInfo("runs/server"),
     };
 
-    private readonly Option<bool> _resume = new("--resume") { Description = "Resume the run in the folder." };
+    private readonly Option<bool> _resume = new(Flags.Resume) { Description = "Resume the run in the folder." };
     private readonly Option<bool> _startOrResume = new("--start-or-resume")
     {
         Description = "Resume the run in the folder, or start one if there is none. For services that restart automatically.",
@@ -47,7 +51,7 @@ internal sealed class ServerOptions
         Description = "Require mutual TLS: admit only clients with a certificate from this CA (see `demofl keys node --ca`).",
     };
 
-    private readonly Option<FileInfo?> _key = new("--key")
+    private readonly Option<FileInfo?> _key = new(Flags.Key)
     {
         Description = "The server's signing key; created at first start. Default: server.key in the run folder.",
     };
@@ -145,7 +149,7 @@ internal sealed class ServerOptions
         // Check the ports up front, by option name: Kestrel's bind error does not say which port failed.
         PortCheck.Require(
             settings.Address,
-            [("--port", settings.Port), .. settings.HttpPort is { } pages ? [("--http-port", pages)] : Array.Empty<(string, int)>()]
+            [(Flags.Port, settings.Port), .. settings.HttpPort is { } pages ? [(Flags.HttpPort, pages)] : Array.Empty<(string, int)>()]
         );
         using var export = new OtlpExport("demofl-server", settings.Name);
         return await run(new ReadyServer(settings, token, events, parsed.GetValue(_level), parsed.GetValue(_exitWithInput)));

@@ -26,7 +26,7 @@ internal static class SharedOptions
         return argument;
     }
 
-    public static Option<string[]> Set() => new("--set")
+    public static Option<string[]> Set() => new(Flags.Set)
     {
         HelpName = "KEY=VALUE",
         Description = "Set a job key, e.g. --set rounds=20 (repeatable). `demofl run --list-settings` lists them.",
@@ -36,7 +36,7 @@ internal static class SharedOptions
     /// <summary>One server, or all that hold a run together; this machine's default port where none is required.</summary>
     public static Option<Uri[]> Servers(bool required)
     {
-        var option = new Option<Uri[]>("--server")
+        var option = new Option<Uri[]>(Flags.Server)
         {
             Description = "Server URL: https://, or http:// on this machine. For a cluster, list all servers: URL,URL,URL (repeatable).", Required = required,
             CustomParser = result => [.. result.Tokens.SelectMany(t => t.Value.Split(',').Select(text => AddressIn(text, t.Value, result))).OfType<Uri>().Distinct()],
@@ -50,7 +50,7 @@ internal static class SharedOptions
     }
 
     /// <summary>The way to servers elsewhere.</summary>
-    public static Option<ServerProxy> Proxy() => new("--proxy")
+    public static Option<ServerProxy> Proxy() => new(Flags.Proxy)
     {
         Description = "Proxy for outgoing connections: an http:// or socks5:// URL, or none. Default: from the environment.", HelpName = "URL|none", DefaultValueFactory = _ => ServerProxy.FromEnvironment,
         CustomParser = result =>
@@ -68,7 +68,7 @@ internal static class SharedOptions
     };
 
     /// <summary>Null is all of them.</summary>
-    public static Option<KeptCheckpoints> KeepCheckpoints() => new("--keep-checkpoints")
+    public static Option<KeptCheckpoints> KeepCheckpoints() => new(Flags.KeepCheckpoints)
     {
         Description = "Number of older checkpoints to keep besides the newest, or all.", HelpName = "N|all",
         DefaultValueFactory = _ => new KeptCheckpoints(ServerSettings.DefaultOlderCheckpoints),
@@ -90,9 +90,9 @@ internal static class SharedOptions
         Description = "Bootstrap with a majority instead of waiting for all peers. For the first start only: used later, it can lose committed state.",
     };
 
-    public static Option<bool> Json() => new("--json") { Description = "Print events as JSON, one object per line." };
+    public static Option<bool> Json() => new(Flags.Json) { Description = "Print events as JSON, one object per line." };
 
-    public static Option<LogLevel> Log() => new("--log")
+    public static Option<LogLevel> Log() => new(Flags.Log)
     {
         HelpName = "LEVEL",
         Description = "Minimum level of log messages on standard error.", DefaultValueFactory = _ => LogLevel.Warning,
@@ -103,12 +103,12 @@ internal static class SharedOptions
         Description = "With --json: add each event's line for people, as the field text. For use by a parent process.", Hidden = true,
     };
 
-    public static Option<bool> ExitWithInput() => new("--exit-with-input")
+    public static Option<bool> ExitWithInput() => new(Flags.ExitWithInput)
     {
         Description = "Stop when standard input closes. For use by a parent process.", Hidden = true,
     };
 
-    public static Option<bool> Repeatable() => new(Hosting.Runs.RepeatableRun.Option)
+    public static Option<bool> Repeatable() => new(Flags.Repeatable)
     {
         Description = "Draw random numbers by the index of the training round. For use by a parent process.", Hidden = true,
     };

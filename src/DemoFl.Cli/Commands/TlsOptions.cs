@@ -7,8 +7,8 @@ namespace DemoFl.Cli.Commands;
 /// <summary>The certificate that this end of a TLS connection shows, and its key.</summary>
 internal sealed class TlsOptions(string description)
 {
-    private readonly Option<FileInfo?> _certificate = new("--tls-cert") { Description = description };
-    private readonly Option<FileInfo?> _key = new("--tls-key") { Description = "Private key (PEM) for --tls-cert. Default: read from the certificate file." };
+    private readonly Option<FileInfo?> _certificate = new(Flags.TlsCert) { Description = description };
+    private readonly Option<FileInfo?> _key = new(Flags.TlsKey) { Description = "Private key (PEM) for --tls-cert. Default: read from the certificate file." };
 
     public IEnumerable<Option> Options => [_certificate, _key];
 

@@ -6,12 +6,12 @@ namespace DemoFl.Cli.Commands;
 /// <summary>Who belongs: a roster, a federation key, or, for trying things out, first use.</summary>
 internal sealed class TrustOptions
 {
-    private readonly Option<FileInfo?> _roster = new("--roster")
+    private readonly Option<FileInfo?> _roster = new(Flags.Roster)
     {
         Description = "Roster file of allowed keys, plain or signed (see `demofl roster`). Reloaded when it changes.",
     };
 
-    private readonly Option<FileInfo?> _authority = new("--federation-key")
+    private readonly Option<FileInfo?> _authority = new(Flags.FederationKey)
     {
         Description = "Certificate of the CA that certifies nodes (see `demofl keys ca`); the server must not hold its key. Reloaded when it changes.",
     };

@@ -50,7 +50,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
             Parse("status", $"--profile={name}");
             return Profiles.PathOf(name);
         });
-        if (isRead && await CheckRoutesAsync(Value<Uri[]>("--server")!, PathOf("--tls-ca"), PathOf("--tls-cert"), PathOf("--tls-key")))
+        if (isRead && await CheckRoutesAsync(Value<Uri[]>(Flags.Server)!, PathOf(Flags.TlsCa), PathOf(Flags.TlsCert), PathOf(Flags.TlsKey)))
         {
             await CheckAsync("token", "ask the organiser whether the federation file lists you, with your newest request.", async () =>
             {
@@ -87,16 +87,16 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
     private async Task CheckPartyAsync(bool isNode)
     {
-        var keys = Value<DirectoryInfo>("--keys")!;
-        string own = Path.Combine(keys.FullName, Value<string>("--name")!);
-        var roster = CheckMembership($"{own}.key", (Value<DirectoryInfo>("--state") ?? keys).FullName, Value<string>("--name"));
+        var keys = Value<DirectoryInfo>(Flags.Keys)!;
+        string own = Path.Combine(keys.FullName, Value<string>(Flags.Name)!);
+        var roster = CheckMembership($"{own}.key", (Value<DirectoryInfo>(Flags.State) ?? keys).FullName, Value<string>(Flags.Name));
         DataSettings? data = null;
         DataOwner? owner = null;
         Check("policy", "correct the policy; `demofl node policy check FILE` explains it.", () =>
         {
             data = isNode ? NodeCommand.DataOf(_parsed) : InstitutionCommand.DataOf(_parsed);
             owner = NodeOwner.Read(_parsed, keys, data);
-            return PathOf("--policy") ?? "none, so only the options restrict jobs";
+            return PathOf(Flags.Policy) ?? "none, so only the options restrict jobs";
         });
         using var opened = owner;
         foreach (var (name, spec) in owner is null ? [] : data!.Specs.ToArray())
@@ -120,29 +120,29 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
 
         if (isNode)
         {
-            Uri[] servers = [.. (Value<Uri[]>("--server") ?? []).Union(roster?.Content.Servers.Select(s => s.Url) ?? [])];
+            Uri[] servers = [.. (Value<Uri[]>(Flags.Server) ?? []).Union(roster?.Content.Servers.Select(s => s.Url) ?? [])];
             if (servers is [])
             {
                 _findings.Add(Finding.Fail("server", "none is named.", "set the key server, or use a signed roster with addresses."));
             }
 
-            await CheckRoutesAsync(servers, PathOf("--tls-ca"), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
+            await CheckRoutesAsync(servers, PathOf(Flags.TlsCa), File.Exists($"{own}.crt") ? $"{own}.crt" : null, $"{own}.key", roster);
         }
     }
 
     private async Task CheckServerAsync(string folder)
     {
-        string run = Value<DirectoryInfo>("--folder")!.FullName,
-            keyPath = PathOf("--key") ?? Path.Combine(run, "server.key");
+        string run = Value<DirectoryInfo>(Flags.Folder)!.FullName,
+            keyPath = PathOf(Flags.Key) ?? Path.Combine(run, "server.key");
         var roster = CheckMembership(keyPath, run, name: null);
 
         // A server has no option for its own CA, but a kit puts it beside the configuration.
         string? authority = Path.Combine(folder, "ca.crt") is var beside && File.Exists(beside) ? beside : null;
-        if (PathOf("--tls-cert") is { } certificate)
+        if (PathOf(Flags.TlsCert) is { } certificate)
         {
             Check("tls", NewKit, () =>
             {
-                using var own = PemFiles.LoadOwnCertificate(certificate, PathOf("--tls-key") ?? certificate);
+                using var own = PemFiles.LoadOwnCertificate(certificate, PathOf(Flags.TlsKey) ?? certificate);
                 return Expiry(own.Certificate);
             });
         }
@@ -163,9 +163,9 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     private SignedRoster? CheckMembership(string keyPath, string state, string? name)
     {
         SignedRoster? signed = null;
-        if ((PathOf("--roster") ?? PathOf("--peers")) is not { } path)
+        if ((PathOf(Flags.Roster) ?? PathOf(Flags.Peers)) is not { } path)
         {
-            if (PathOf("--federation-key") is null)
+            if (PathOf(Flags.FederationKey) is null)
             {
                 _findings.Add(Finding.Warn("roster", "none, so keys are trusted on first use.", "set the key roster, or install a kit."));
             }
@@ -176,11 +176,11 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         Check("roster", $"restore the file, or {NewKit}", () =>
         {
             signed = SignedRoster.LoadIfSigned(path) is { } pinned ? Newest(pinned, state) : null;
-            var members = signed?.Content.Members ?? (PathOf("--peers") is null ? Roster.Load(path) : PeersFile.Read(path).Roster);
+            var members = signed?.Content.Members ?? (PathOf(Flags.Peers) is null ? Roster.Load(path) : PeersFile.Read(path).Roster);
             using var key = IdentityKey.Load(keyPath);
             string source = signed?.ToString() ?? path;
             var entry = members.Find(key.PublicKey.Span);
-            if (entry is null && PathOf("--federation-key") is not null && signed?.Revokes(key.PublicKey.Span) == false)
+            if (entry is null && PathOf(Flags.FederationKey) is not null && signed?.Revokes(key.PublicKey.Span) == false)
             {
                 return Finding.Ok("roster", $"{source} does not revoke this key");
             }
@@ -217,7 +217,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
         {
             var authorities = authority is null ? null : PemFiles.LoadCertificates(authority);
             using var own = certificate is null ? null : PemFiles.LoadOwnCertificate(certificate, key ?? certificate);
-            var proxy = Value<ServerProxy>("--proxy") ?? ServerProxy.FromEnvironment;
+            var proxy = Value<ServerProxy>(Flags.Proxy) ?? ServerProxy.FromEnvironment;
             var connections = Array.ConvertAll(servers, s => new ServerConnection(s, null)
             {
                 Authorities = authorities,

@@ -6,7 +6,7 @@ namespace DemoFl.Cli.Configuration;
 internal sealed class ConfigOption : FileOfOptions
 {
     public ConfigOption()
-        : base("--config")
+        : base(Flags.Config)
     {
         HelpName = "FILE";
         Description = "YAML file of these options, named without their dashes. Its paths are relative to the file, and flags override it.";

@@ -26,10 +26,10 @@ internal sealed class ProfileOption : FileOfOptions
     {
         var options = flags.CommandResult.Command.Options;
         bool IsGiven(Option option) => flags.GetResult(option) is { Implicit: false };
-        bool hasServer = IsGiven(options.Single(option => option.Name == "--server"));
+        bool hasServer = IsGiven(options.Single(option => option.Name == Flags.Server));
 
         // Without a profile, such credentials are for the server on this machine.
-        bool hasCredentials = options.Any(option => option.Name is "--token-file" or "--tls-cert" && IsGiven(option));
+        bool hasCredentials = options.Any(option => option.Name is Flags.TokenFile or Flags.TlsCert && IsGiven(option));
         string? name = Given(flags) ?? (hasServer || hasCredentials || Serving.Any(IsGiven) ? null : Profiles.Selected);
         if (name is null or Profiles.None)
         {

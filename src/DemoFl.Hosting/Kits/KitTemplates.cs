@@ -75,7 +75,7 @@ internal static class KitTemplates
     {
         using var shipped = new StreamReader(typeof(KitTemplates).Assembly.GetManifestResourceStream($"{command}.service")!);
         string common = shipped.ReadToEnd().ReplaceLineEndings("\n");
-        string[] line = [.. ChildProcess.Program, command, "--config", Path.Combine(folder, $"{command}.yaml")];
+        string[] line = [.. ChildProcess.Program, command, Flags.Config, Path.Combine(folder, $"{command}.yaml")];
 
         // The folder may be in a home folder, which ProtectHome=yes would hide.
         common = common[common.IndexOf(CommonPart, StringComparison.Ordinal)..]

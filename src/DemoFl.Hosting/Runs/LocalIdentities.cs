@@ -11,9 +11,6 @@ namespace DemoFl.Hosting.Runs;
 /// <param name="servers">Their names.</param>
 internal sealed class LocalIdentities(JobValues job, string folder, params IReadOnlyList<string> servers)
 {
-    /// <summary>The hidden option of <c>node</c> for <see cref="Nodes.NodeHost.Beside"/>.</summary>
-    public const string Beside = "--beside";
-
     /// <inheritdoc cref="RunOptions.Parties"/>
     public IReadOnlyList<LocalParty> Parties { get; set; } = [];
 
@@ -77,25 +74,25 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         return
         [
             "node",
-            "--server",
+            Flags.Server,
             address,
-            "--name",
+            Flags.Name,
             NameOf(process),
             .. DataArguments(process),
-            "--keys",
+            Flags.Keys,
             KeyFolder,
-            "--roster",
+            Flags.Roster,
             RosterFile,
-            "--no-log",
-            "--json",
-            "--exit-with-input",
-            "--log",
+            Flags.NoLog,
+            Flags.Json,
+            Flags.ExitWithInput,
+            Flags.Log,
             level.ToString(),
             // Who starts the run has all tables.
-            .. job.Task.ConsentFor(job) is { } task ? ["--allow", task, "--min-rows", job.Texts["min-rows"]] : Array.Empty<string>(),
-            .. IsAudited ? ["--policy", PolicyFile] : Array.Empty<string>(),
-            "--no-book",
-            "--dither=seeded",
+            .. job.Task.ConsentFor(job) is { } task ? [Flags.Allow, task, Flags.MinRows, job.Texts[TreeKeys.MinRows.Key]] : Array.Empty<string>(),
+            .. IsAudited ? [Flags.Policy, PolicyFile] : Array.Empty<string>(),
+            Flags.NoBook,
+            $"{Flags.Dither}={Learning.DitherSource.Seeded}",
         ];
     }
 
@@ -120,12 +117,12 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         if (Parties.ElementAtOrDefault(first) is { } party)
         {
             return party.Trainer is { } address
-                ? ["--trainer", address, .. Parties.Skip(first + 1).Take(count - 1).Select(other => $"{Beside}={other.Name}={other.Data}")]
-                : ["--data", party.Data, "--threads", $"{threads}"];
+                ? [Flags.Trainer, address, .. Parties.Skip(first + 1).Take(count - 1).Select(other => $"{Flags.Beside}={other.Name}={other.Data}")]
+                : [Flags.Data, party.Data, Flags.Threads, $"{threads}"];
         }
 
-        string[] part = ["--parts", $"{job.Parties}", "--index", $"{first}", "--partition-seed", $"{job.Seed}"];
-        return ["--count", $"{count}", "--data", job.Data, "--partition", job.Partition, .. part, "--threads", $"{threads}"];
+        string[] part = [Flags.Parts, $"{job.Parties}", Flags.Index, $"{first}", Flags.PartitionSeed, $"{job.Seed}"];
+        return [Flags.Count, $"{count}", Flags.Data, job.Data, Flags.Partition, job.Partition, .. part, Flags.Threads, $"{threads}"];
     }
 
     private IEnumerable<string> NamesOf(int process)

@@ -43,7 +43,7 @@ internal static class LocalParties
 
         bool isOneForAll = (data, trainers) is ([], [_]);
         var given = JobFile.Peek(path, set);
-        if (!isOneForAll && parties.Length < DefaultCount && !given.ContainsKey("k-min"))
+        if (!isOneForAll && parties.Length < DefaultCount && !given.ContainsKey(AggregationKeys.KMin.Key))
         {
             throw new CliException(
                 "Secure aggregation needs three parties: of two, each can subtract its own update from the sum. "
@@ -54,13 +54,13 @@ internal static class LocalParties
         var defaults = Defaults(parties, given, folder);
         if (!isOneForAll || !given.ContainsKey(QueueKeys.Sites))
         {
-            defaults["parties"] = $"{(isOneForAll ? DefaultCount : parties.Length)}";
+            defaults[CommonKeys.Parties.Key] = $"{(isOneForAll ? DefaultCount : parties.Length)}";
         }
 
         set = [.. set, .. defaults.Where(d => !given.ContainsKey(d.Key)).Select(d => $"{d.Key}={d.Value}")];
         var job = LocalJob.Read(path, set, parties);
         parties = isOneForAll ? [.. Enumerable.Repeat(parties[0].Data, job.Parties).Select(LocalParty.Parse)] : parties;
-        int processes = ProcessesOf(job, parties, given.ContainsKey("processes"));
+        int processes = ProcessesOf(job, parties, given.ContainsKey(CommonKeys.Processes.Key));
         return Objection(job, parties, given) is { } objection
             ? throw new CliException(objection)
             : (LocalJob.Read(path, [.. set, $"processes={processes}"], parties), parties);
@@ -86,27 +86,32 @@ internal static class LocalParties
         bool takesAnyData =
             TaskRegistry.Find(given.GetValueOrDefault(TaskRegistry.Key, TaskRegistry.Default.Name)) is { NeedsTables: false };
         bool hasTrainer = takesAnyData && parties.Any(party => party.Trainer is not null);
-        bool isExternal = hasTrainer && given.GetValueOrDefault("model", TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
+        bool isExternal =
+            hasTrainer && given.GetValueOrDefault(ModelKeys.Model.Key, TrainingPlan.ExternalModel) == TrainingPlan.ExternalModel;
         if (hasTrainer && given.GetValueOrDefault(DeadlineKeys.Cap.Key, "0s") == "0s")
         {
             // Trainers that share a machine are slow without having failed.
-            defaults["upload-deadline"] = "24h";
+            defaults[DeadlineKeys.Upload.Key] = "24h";
         }
 
-        if (isExternal || !given.ContainsKey("data"))
+        if (isExternal || !given.ContainsKey(CommonKeys.Data.Key))
         {
-            defaults["evaluate"] = "false";
+            defaults[EvaluationKeys.Evaluate.Key] = "false";
         }
 
         if (isExternal)
         {
-            defaults["model"] = TrainingPlan.ExternalModel;
-            defaults["start"] = parties[0].IsScript || File.Exists(StartIn(folder)) ? StartIn(folder) : StartModel.Random;
+            defaults[ModelKeys.Model.Key] = TrainingPlan.ExternalModel;
+            defaults[ModelKeys.Start.Key] = parties[0].IsScript || File.Exists(StartIn(folder)) ? StartIn(folder) : StartModel.Random;
         }
-        else if (takesAnyData && !given.ContainsKey("schema") && Array.Find(parties, party => party.Trainer is null) is { } first)
+        else if (
+            takesAnyData
+            && !given.ContainsKey(TableKeys.Schema.Key)
+            && Array.Find(parties, party => party.Trainer is null) is { } first
+        )
         {
             // Without a schema, the server takes the model's input shape from a dataset.
-            defaults["data"] = first.Data;
+            defaults[CommonKeys.Data.Key] = first.Data;
         }
 
         return defaults;
@@ -134,7 +139,7 @@ internal static class LocalParties
             return "layout is ledger, whose local run splits one dataset. Set data, or start each party with `demofl institution`.";
         }
 
-        if (given.GetValueOrDefault("partition", "iid") != "iid")
+        if (given.GetValueOrDefault(ModelKeys.Partition.Key, "iid") != "iid")
         {
             return "partition is set, but each party has its own data. Leave partition out.";
         }

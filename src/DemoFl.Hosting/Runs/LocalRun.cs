@@ -48,7 +48,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         await using var trainers = new LocalTrainers(options, Console.Error);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
-        _repeatable = RepeatableRun.Decide(job, options) ? [RepeatableRun.Option] : [];
+        _repeatable = RepeatableRun.Decide(job, options) ? [Flags.Repeatable] : [];
         _names = _identities.Prepare();
         using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);
         int exitCode;
@@ -169,13 +169,15 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
     {
         IEnumerable<string> arguments =
         [
-            "server", "--port", "0", "--folder", options.Folder, "--key", _identities.KeyFileOf(ServerName), "--roster", _identities.RosterFile, "--json",
-            "--exit-with-input", "--log", options.Log.ToString(), "--keep-checkpoints", $"{new KeptCheckpoints(options.OlderCheckpoints)}", .. job.Texts.SelectMany(t => new[] { "--set", $"{t.Key}={t.Value}" }),
-            "--given-keys", string.Join(',', job.Given.Keys),
-            "--local-run", .. _repeatable, .. FixedDeadlines.Apply(options.Folder, job) ? ["--set", $"{DeadlineKeys.Cap.Key}=0s"] : (string[])[],
+            "server", Flags.Port, "0", Flags.Folder, options.Folder, Flags.Key, _identities.KeyFileOf(ServerName),
+            Flags.Roster, _identities.RosterFile, Flags.Json, Flags.ExitWithInput, Flags.Log, options.Log.ToString(),
+            Flags.KeepCheckpoints, $"{new KeptCheckpoints(options.OlderCheckpoints)}",
+            .. job.Texts.SelectMany(t => new[] { Flags.Set, $"{t.Key}={t.Value}" }),
+            Flags.GivenKeys, string.Join(',', job.Given.Keys), Flags.LocalRun, .. _repeatable,
+            .. FixedDeadlines.Apply(options.Folder, job) ? [Flags.Set, $"{DeadlineKeys.Cap.Key}=0s"] : (string[])[],
         ];
-        arguments = options.Resume ? arguments.Concat(["--resume", "--wait-for-all"]) : arguments;
-        return options.HttpPort is { } port ? arguments.Concat(["--http-port", $"{port}"]) : arguments;
+        arguments = options.Resume ? arguments.Concat([Flags.Resume, Flags.WaitForAll]) : arguments;
+        return options.HttpPort is { } port ? arguments.Concat([Flags.HttpPort, $"{port}"]) : arguments;
     }
 
     private void StartNodes(string address)
@@ -187,10 +189,10 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 continue;
             }
 
-            var arguments = _identities.NodeArguments(process, address, options.Log).Concat(["--min-leaders", $"{options.MinLeaders}", "--min-k", $"{options.MinKMin}", .. _repeatable]);
+            var arguments = _identities.NodeArguments(process, address, options.Log).Concat([Flags.MinLeaders, $"{options.MinLeaders}", Flags.MinK, $"{options.MinKMin}", .. _repeatable]);
             string name = _identities.NameOf(process), owner = options.Parties.Count > 0 ? $"{name}: " : "";
             _nodes.Add(ChildProcess.Start(
-                name, options.AllowPlain ? arguments.Append("--allow-plain") : arguments, OnNodeLine, line => Failures.OnLog(line, owner)));
+                name, options.AllowPlain ? arguments.Append(Flags.AllowPlain) : arguments, OnNodeLine, line => Failures.OnLog(line, owner)));
         }
     }
 

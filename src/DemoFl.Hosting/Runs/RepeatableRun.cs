@@ -9,9 +9,6 @@ namespace DemoFl.Hosting.Runs;
 /// </summary>
 internal static class RepeatableRun
 {
-    /// <summary>The hidden option of <c>server</c> and <c>node</c>. It is no job key, because only a node's owner may choose it.</summary>
-    public const string Option = "--repeatable";
-
     public static bool Decide(JobValues job, RunOptions options)
     {
         string marker = Path.Combine(options.Folder, "repeatable");
@@ -19,7 +16,7 @@ internal static class RepeatableRun
         {
             Directory.CreateDirectory(options.Folder);
             File.Delete(marker);
-            if (job.IsGiven("seed") && job.Level() != Privacy.ProtectionLevel.Dp)
+            if (job.IsGiven(ModelKeys.Seed.Key) && job.Level() != Privacy.ProtectionLevel.Dp)
             {
                 DurableFile.WriteShared(marker, file => file.Write("This run's seed fixes its shuffles and samples of parties.\n"u8));
             }

@@ -9,7 +9,7 @@ internal static class Release2Submission
         var settings = values.Given.ToDictionary();
         if (values.Task is TrainingTask or TreesTask && settings.Remove(TaskRegistry.Key))
         {
-            settings["model"] = values.Model;
+            settings[ModelKeys.Model.Key] = values.Model;
         }
 
         return settings;
@@ -17,5 +17,6 @@ internal static class Release2Submission
 
     /// <summary>The task of stored settings, which may name only a model.</summary>
     public static JobTask TaskOf(IReadOnlyDictionary<string, string> settings) =>
-        TaskRegistry.Find(settings.GetValueOrDefault(TaskRegistry.Key) ?? settings.GetValueOrDefault("model")) ?? TaskRegistry.Default;
+        TaskRegistry.Find(settings.GetValueOrDefault(TaskRegistry.Key) ?? settings.GetValueOrDefault(ModelKeys.Model.Key))
+        ?? TaskRegistry.Default;
 }

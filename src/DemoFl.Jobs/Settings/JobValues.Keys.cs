@@ -46,7 +46,9 @@ public sealed partial class JobValues
     public IEnumerable<string> ChangesSince(IReadOnlyDictionary<string, string> begun) =>
         JobSettings
             .All.Where(s =>
-                (s.Shapes || (IsPrivate && s.Key == "rounds")) && begun.TryGetValue(s.Key, out string? old) && old != Texts[s.Key]
+                (s.Shapes || (IsPrivate && s.Key == ModelKeys.Rounds.Key))
+                && begun.TryGetValue(s.Key, out string? old)
+                && old != Texts[s.Key]
             )
             .Select(s => s.Key)
             .Except(Task.KeysInState);

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Learning;
 
 namespace DemoFl.Jobs;
@@ -5,7 +6,7 @@ namespace DemoFl.Jobs;
 /// <summary>Every task. Job files, hosts, nodes and the reference learn of a task from this list alone.</summary>
 internal static class TaskRegistry
 {
-    public const string Key = "task";
+    public const string Key = JobKeyNames.Task;
 
     public static readonly IReadOnlyList<JobTask> All =
     [

@@ -75,23 +75,23 @@ internal sealed class ClusterDemo(string folder, int servers, JobValues job, Log
             IEnumerable<string> arguments =
             [
                 "server",
-                "--cluster",
+                Flags.Cluster,
                 list,
-                "--cluster-port",
+                Flags.ClusterPort,
                 "0",
-                "--port",
+                Flags.Port,
                 "0",
-                "--folder",
+                Flags.Folder,
                 Path.Combine(folder, name),
-                "--key",
+                Flags.Key,
                 _identities.KeyFileOf(name),
-                "--roster",
+                Flags.Roster,
                 _identities.RosterFile,
-                "--json",
-                "--exit-with-input",
-                "--log",
+                Flags.Json,
+                Flags.ExitWithInput,
+                Flags.Log,
                 $"{level}",
-                .. job.Texts.SelectMany(t => new[] { "--set", $"{t.Key}={t.Value}" }),
+                .. job.Texts.SelectMany(t => new[] { Flags.Set, $"{t.Key}={t.Value}" }),
             ];
             _servers.Add(_scene.Add(name, arguments, OnServer));
         }

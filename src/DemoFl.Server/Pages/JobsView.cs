@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Coordinator;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
@@ -73,7 +74,7 @@ internal sealed class JobsView
         return new JobRow(
             job.Number,
             job.Name,
-            job.Settings.GetValueOrDefault("model"),
+            job.Settings.GetValueOrDefault(JobKeyNames.Model),
             WordOf(job.State),
             committed,
             wanted,
@@ -82,7 +83,7 @@ internal sealed class JobsView
             job.Reason.Length == 0 ? null : job.Reason
         )
         {
-            Task = job.Settings.GetValueOrDefault("task"),
+            Task = job.Settings.GetValueOrDefault(JobKeyNames.Task),
             Query = !job.HasModel,
             Progress = StatusFigures.FromWire(job.State == JobState.Running ? _progress?.Invoke(job.Number) : job.Progress),
         };
@@ -94,7 +95,7 @@ internal sealed class JobsView
         : (job.State == JobState.Waiting ? 0 : null, Wanted(job));
 
     private static int? Wanted(JobEntry job) =>
-        int.TryParse(job.Settings.GetValueOrDefault("rounds"), NumberStyles.None, CultureInfo.InvariantCulture, out int wanted)
+        int.TryParse(job.Settings.GetValueOrDefault(JobKeyNames.Rounds), NumberStyles.None, CultureInfo.InvariantCulture, out int wanted)
             ? wanted
             : null;
 

@@ -73,7 +73,7 @@ internal static class PrivacyPlan
         {
             ["epsilon"] = values.Epsilon,
             ["delta"] = values.Delta,
-            ["unit"] = values.Texts["unit"],
+            ["unit"] = values.Texts[PrivateJob.Unit.Key],
             ["rounds"] = terms.Rounds,
             ["roundEpsilon"] = PrivacyLoss.Of(round).EpsilonAt(values.Delta),
             ["renyiEpsilon"] = RenyiLoss.EpsilonAt(values.Delta, all),
@@ -115,7 +115,7 @@ internal static class PrivacyPlan
         {
             ["epsilon"] = values.Epsilon,
             ["delta"] = values.Delta,
-            ["unit"] = values.Texts["unit"],
+            ["unit"] = values.Texts[PrivateJob.Unit.Key],
             ["rounds"] = terms.Rounds,
             ["sampleRate"] = terms.SampleRate,
             ["noise"] = noise,
@@ -123,7 +123,10 @@ internal static class PrivacyPlan
         };
         Facts.Write(parsed, Json, facts, output =>
         {
-            Line("budget", $"epsilon {values.Epsilon}, delta {values.Delta}, for each {values.Texts["unit"]} and the whole job");
+            Line(
+                "budget",
+                $"epsilon {values.Epsilon}, delta {values.Delta}, for each {values.Texts[PrivateJob.Unit.Key]} and the whole job"
+            );
             Line("rounds", $"{terms.Rounds:N0}, each on {NumberText.Trimmed(100 * terms.SampleRate, 3)} % of the rows");
             Line("noise", $"standard deviation {NumberText.Trimmed(noise, 3)} times the sensitivity, from each of {leaders} leaders");
             if (terms.Plan is not null)

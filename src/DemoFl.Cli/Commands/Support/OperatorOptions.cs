@@ -25,9 +25,9 @@ internal sealed class OperatorOptions
     private readonly ProfileOption _profile = new();
     private readonly Option<Uri[]> _servers = SharedOptions.Servers(required: false);
     private readonly Option<ServerProxy> _proxy = SharedOptions.Proxy();
-    private readonly Option<FileInfo?> _authority = new("--tls-ca") { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
+    private readonly Option<FileInfo?> _authority = new(Flags.TlsCa) { Description = "CA certificate (PEM) for verifying the server's TLS certificate." };
     private readonly TlsOptions _tls = new("Client certificate (PEM), for a server that requires mutual TLS.");
-    private readonly Option<FileInfo?> _token = new("--token-file")
+    private readonly Option<FileInfo?> _token = new(Flags.TokenFile)
     {
         Description = $"File with your access token or the admin token. Default for a local server: {OwnToken}.",
     };

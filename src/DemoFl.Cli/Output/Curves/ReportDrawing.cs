@@ -3,6 +3,7 @@ using System.Net;
 using System.Text;
 using System.Xml;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Jobs;
 
 namespace DemoFl.Cli.Output.Curves;
 
@@ -33,7 +34,7 @@ internal static class ReportDrawing
     {
         Curve[] curves = [.. Curve.Of(report)];
         int height = Top + (Each * curves.Length);
-        string title = Short(report.Job.GetValueOrDefault("model") ?? "A run");
+        string title = Short(report.Job.GetValueOrDefault(ModelKeys.Model.Key) ?? "A run");
         string rounds = report.Rounds[^1].Progress?.ToString()
             ?? $"{report.Rounds.Count} {(report.Rounds.Count == 1 ? "round" : "rounds")}";
         string about =

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 
 namespace DemoFl.Jobs;
@@ -28,11 +27,14 @@ internal static class QueryKey
             Separator = separator,
         };
 
-    public static JobSetting Integer(string key, int preset, int low, int high, string meaning) =>
+    public static JobSetting<int> Integer(string key, int preset, int low, int high, string meaning) =>
         JobSetting.Integer(key, preset, low, high, meaning) with
         {
             IsInIdentity = false,
         };
+
+    /// <summary>False by default.</summary>
+    public static JobSetting<bool> Flag(string key, string meaning) => JobSetting.Flag(key, false, meaning) with { IsInIdentity = false };
 
     /// <summary>The first choice is the default.</summary>
     public static JobSetting<string> Choice(string key, string meaning, params string[] choices) =>
@@ -45,7 +47,8 @@ internal static class QueryKey
     public static string? TextOf(this JobValues values, string key) =>
         values.Texts.GetValueOrDefault(key) is { } text and not None ? text : null;
 
-    public static int IntegerOf(this JobValues values, string key) => int.Parse(values.Texts[key], CultureInfo.InvariantCulture);
+    /// <inheritdoc cref="TextOf(JobValues, string)"/>
+    public static string? TextOf(this JobValues values, JobSetting<string> setting) => values.TextOf(setting.Key);
 
     private static JsonObject FormOf(char? separator) =>
         new()

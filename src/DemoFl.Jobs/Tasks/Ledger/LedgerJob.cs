@@ -60,7 +60,7 @@ public static class LedgerJob
         string[] computing = keys.ComputingNodes;
         if (computing.Except(holders.Select(h => h.Name)).Any())
         {
-            string given = job.Texts["computing-nodes"];
+            string given = job.Texts[LedgerKeys.Computing.Key];
             throw new SettingsException($"computing-nodes is {given}, but must name institutions. Use names from the peers file.");
         }
 

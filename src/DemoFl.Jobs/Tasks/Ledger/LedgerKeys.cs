@@ -52,7 +52,7 @@ internal sealed partial class LedgerKeys(JobValues job)
         1e6,
         "ledger: the regulariser; this multiple of the weights is added to the aggregate of the parties' gradient sums"
     );
-    private static readonly JobSetting<string> Computing = new(
+    public static readonly JobSetting<string> Computing = new(
         NodesKey,
         "0",
         "COUNT, NAME[,NAME...]",
@@ -203,7 +203,7 @@ internal sealed partial class LedgerKeys(JobValues job)
                 + "cover. Set schema to use public bounds.";
         }
 
-        if (job.Given.ContainsKey("batch") && !job.Given.ContainsKey(BatchKey))
+        if (job.IsGiven(LocalTrainingKeys.Batch.Key) && !job.IsGiven(BatchKey))
         {
             yield return "batch does not apply to a ledger. Set mini-batch instead.";
         }

@@ -11,14 +11,28 @@ namespace DemoFl.Jobs;
 /// <summary>The histogram of one numeric column. It needs no schema.</summary>
 internal sealed class HistogramTask : QueryTask
 {
+    private static readonly JobSetting<string> Column = QueryKey.Text(
+        "column",
+        "COLUMN",
+        "the numeric column, named alike in every dataset"
+    );
+    private static readonly JobSetting<int> Bins = QueryKey.Integer(
+        "bins",
+        20,
+        1,
+        Histogram.MaxBins,
+        "number of bins: exact with range, otherwise approximate"
+    );
+    private static readonly JobSetting<string> Range = QueryKey.Text(
+        "range",
+        "FROM,TO",
+        "the first and last bin edge; with none, an extra round finds them",
+        ','
+    );
+
     public override string Name => "histogram";
 
-    public override IReadOnlyList<JobSetting> Settings { get; } =
-    [
-        QueryKey.Text("column", "COLUMN", "the numeric column, named alike in every dataset"),
-        QueryKey.Integer("bins", 20, 1, Histogram.MaxBins, "number of bins: exact with range, otherwise approximate"),
-        QueryKey.Text("range", "FROM,TO", "the first and last bin edge; with none, an extra round finds them", ','),
-    ];
+    public override IReadOnlyList<JobSetting> Settings { get; } = [Column, Bins, Range];
 
     public override IReadOnlyList<string> SharedKeys => ["min-rows", PrivateJob.Key, "delta"];
 
@@ -39,7 +53,7 @@ internal sealed class HistogramTask : QueryTask
 
     public override string? Objection(JobValues values)
     {
-        if (values.TextOf("range") is { } text && RangeOf(values) is null)
+        if (values.TextOf(Range) is { } text && RangeOf(values) is null)
         {
             return $"range is {text}. Give two numbers, the smaller first: 0,120.";
         }
@@ -49,7 +63,7 @@ internal sealed class HistogramTask : QueryTask
             return "level dp needs public bin edges. Set range, or give --from and --to.";
         }
 
-        if (values.Level() == ProtectionLevel.Strict && values.FirstChanged("min-rows") is not null)
+        if (values.Level() == ProtectionLevel.Strict && values.FirstChanged(TreeKeys.MinRows.Key) is not null)
         {
             return "min-rows is set, but a histogram merges small bins only at level audited. Set that level, or leave min-rows out.";
         }
@@ -59,8 +73,8 @@ internal sealed class HistogramTask : QueryTask
 
     public override Job Create(JobValues values)
     {
-        var (column, range) = (values.Texts["column"], RangeOf(values));
-        var (bins, rounds, title) = (values.IntegerOf("bins"), range is null ? 2 : 1, $"histogram of {column}");
+        var (column, range) = (values.Get(Column), RangeOf(values));
+        var (bins, rounds, title) = (values.Get(Bins), range is null ? 2 : 1, $"histogram of {column}");
         if (values.IsPrivate)
         {
             var schema = new TableSchema([new SchemaField(column, FieldType.Number) { Minimum = range?.From, Maximum = range?.To }]);
@@ -73,7 +87,7 @@ internal sealed class HistogramTask : QueryTask
             return JobFactory.Make(values, new Histogram(), begin, Histogram.LongestAnswer, rounds, title);
         }
 
-        begin = (HistogramState.In(begin.Content) with { MinRows = values.IntegerOf("min-rows") }).ToState();
+        begin = (HistogramState.In(begin.Content) with { MinRows = values.Get(TreeKeys.MinRows) }).ToState();
         return JobFactory.Make(values, new Histogram { IsAudited = true }, begin, Histogram.LongestAnswer, 1 + rounds, title, Attempts);
     }
 
@@ -100,7 +114,7 @@ internal sealed class HistogramTask : QueryTask
     }
 
     private static (double From, double To)? RangeOf(JobValues values) =>
-        values.TextOf("range")?.Split(',') is [var first, var last]
+        values.TextOf(Range)?.Split(',') is [var first, var last]
         && double.TryParse(first, NumberStyles.Float, CultureInfo.InvariantCulture, out double from)
         && double.TryParse(last, NumberStyles.Float, CultureInfo.InvariantCulture, out double to)
         && double.IsFinite(from)

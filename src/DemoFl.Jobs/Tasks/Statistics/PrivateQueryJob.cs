@@ -19,7 +19,7 @@ internal static class PrivateQueryJob
             return $"epsilon is set, and layout {values.Delivery.Name} has no leaders to add noise. Set layout to masked or rotating.";
         }
 
-        if (values.FirstChanged("min-rows", "noised") is { } odd)
+        if (values.FirstChanged(TreeKeys.MinRows.Key, StatisticsTask.Noised.Key) is { } odd)
         {
             return $"{odd} is set, but does not apply at level dp, where every count is noisy. Leave it out.";
         }

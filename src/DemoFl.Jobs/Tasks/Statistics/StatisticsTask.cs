@@ -11,13 +11,20 @@ internal sealed class StatisticsTask : QueryTask
 {
     private const string Title = "statistics of tables";
 
+    private static readonly JobSetting<string> Cross = QueryKey.Text(
+        "cross",
+        "COLUMN,COLUMN[; ...]",
+        "pairs of categorical columns to cross-tabulate",
+        ';'
+    );
+    public static readonly JobSetting<bool> Noised = QueryKey.Flag(
+        "noised",
+        "only noisy counts, without means; owners can still answer after a few rows changed"
+    );
+
     public override string Name => "statistics";
 
-    public override IReadOnlyList<JobSetting> Settings { get; } =
-    [
-        QueryKey.Text("cross", "COLUMN,COLUMN[; ...]", "pairs of categorical columns to cross-tabulate", ';'),
-        QueryKey.Choice("noised", "only noisy counts, without means; owners can still answer after a few rows changed", "false", "true"),
-    ];
+    public override IReadOnlyList<JobSetting> Settings { get; } = [Cross, Noised];
 
     public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, PrivateJob.Key, "delta"];
 
@@ -34,8 +41,8 @@ internal sealed class StatisticsTask : QueryTask
     public override Job Create(JobValues values)
     {
         var schema = values.ReadSchema(values.Schema);
-        var pairs = values.TextOf("cross") is { } list ? ColumnList.Pairs(schema, list) : [];
-        var begin = TableStatisticsRun.Begin(schema, values.IntegerOf("min-rows"), pairs, values.TextOf("noised") == "true");
+        var pairs = values.TextOf(Cross) is { } list ? ColumnList.Pairs(schema, list) : [];
+        var begin = TableStatisticsRun.Begin(schema, values.Get(TreeKeys.MinRows), pairs, values.Get(Noised));
         var state = StatisticsState.In(begin.Content) with { Level = values.NamedLevel() };
         var (run, longest) = (new TableStatisticsRun { Level = state.Level }, TableStatisticsRun.LongestAnswer(begin));
         return values.IsPrivate

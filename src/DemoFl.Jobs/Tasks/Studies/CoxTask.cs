@@ -9,10 +9,10 @@ internal sealed class CoxTask : StudyTask
 
     public override string Guide => "guides/survival.md";
 
-    public override IReadOnlyList<JobSetting> Settings { get; } =
-    [QueryKey.Choice("ph-test", "the function of time for a test of proportional hazards", QueryKey.None, "identity", "log")];
+    public override IReadOnlyList<JobSetting> Settings { get; } = [StudyKeys.PhTest];
 
-    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, "formula", "weights", "robust"];
+    public override IReadOnlyList<string> SharedKeys =>
+        [.. base.SharedKeys, StudyKeys.Formula.Key, StudyKeys.Weights.Key, StudyKeys.Robust.Key];
 
-    public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, "formula"];
+    public override IReadOnlyList<string> RequiredKeys => [.. base.RequiredKeys, StudyKeys.Formula.Key];
 }

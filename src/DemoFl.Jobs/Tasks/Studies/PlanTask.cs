@@ -68,7 +68,7 @@ internal sealed class PlanTask : QueryTask
             values.TextOf(QueueKeys.Purpose) ?? "",
             schema.ToJson(),
             [.. schema.Fields.Select(ColumnNotes.Of)],
-            values.IntegerOf("min-rows"),
+            values.Get(TreeKeys.MinRows),
             values.KMin,
             [.. SitesOf(values).Order(StringComparer.Ordinal)],
             [.. QuestionsOf(values).Select(q => Naming(q.Name, () => PlannedQuestion.Of(q.Name, q.Sites, q.Task.QuestionOf(q.Values))))]

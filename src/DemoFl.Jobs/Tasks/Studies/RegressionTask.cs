@@ -14,20 +14,13 @@ internal sealed class RegressionTask : StudyTask
 
     public override IReadOnlyList<JobSetting> Settings { get; } =
     [
-        QueryKey.Text("columns", "COLUMN[,COLUMN...]", "the columns to use; none for all inputs of the schema", ','),
-        QueryKey.Choice(
-            "family",
-            "GLM family; auto: gaussian or binomial, by the target's type",
-            "auto",
-            "gaussian",
-            "binomial",
-            "poisson"
-        ),
-        QueryKey.Text("formula", "OUTCOME ~ TERMS", "the model as in R; for the tasks survival and cox, the outcome is Surv(time, event)"),
-        QueryKey.Text("weights", "COLUMN or EXPRESSION", "positive case weights"),
-        QueryKey.Choice("robust", "sandwich standard errors", "false", "true"),
-        QueryKey.Text("propensity", "TREATMENT ~ TERMS", "a logistic model whose inverse probabilities weigh the rows"),
-        QueryKey.Text("max-weight", "NUMBER", "the bound at which propensity weights are truncated; none for 100"),
+        StudyKeys.Columns,
+        StudyKeys.Family,
+        StudyKeys.Formula,
+        StudyKeys.Weights,
+        StudyKeys.Robust,
+        StudyKeys.Propensity,
+        StudyKeys.MaxWeight,
     ];
 
     public override IEnumerable<PartyHandler> Handlers =>
@@ -36,35 +29,39 @@ internal sealed class RegressionTask : StudyTask
     protected override string Method => GlmAnalysis.Name;
 
     public override string? Objection(JobValues values) =>
-        values.TextOf("formula") is not null && values.TextOf("columns") is not null
+        values.TextOf(StudyKeys.Formula) is not null && values.TextOf(StudyKeys.Columns) is not null
             ? "formula and columns are both set. Leave columns out: the formula names the predictors."
             : null;
 
     public override StudyQuestion QuestionOf(JobValues values) =>
         base.QuestionOf(values) with
         {
-            Formula = values.TextOf("formula") ?? FormulaOf(values),
+            Formula = values.TextOf(StudyKeys.Formula) ?? FormulaOf(values),
             Columns = null,
         };
 
     public override Job Create(JobValues values)
     {
-        if (
-            values.TextOf("robust") == "true"
-            || CohortKeys
-                .Settings.Select(s => s.Key)
-                .Concat(["formula", "weights", "propensity", "max-weight"])
-                .Any(key => values.TextOf(key) is not null)
-        )
+        JobSetting[] needFormula =
+        [
+            .. CohortKeys.Settings,
+            StudyKeys.Formula,
+            StudyKeys.Weights,
+            StudyKeys.Propensity,
+            StudyKeys.MaxWeight,
+        ];
+        if (values.Get(StudyKeys.Robust) || needFormula.Any(setting => values.TextOf(setting.Key) is not null))
         {
             return base.Create(values);
         }
 
         var schema = values.ReadSchema(values.Schema);
-        var columns = values.TextOf("columns") is { } list ? ColumnList.Names(schema, list) : null;
-        RegressionFamily? family = Enum.TryParse(values.TextOf("family"), ignoreCase: true, out RegressionFamily named) ? named : null;
+        var columns = values.TextOf(StudyKeys.Columns) is { } list ? ColumnList.Names(schema, list) : null;
+        RegressionFamily? family = Enum.TryParse(values.TextOf(StudyKeys.Family), ignoreCase: true, out RegressionFamily named)
+            ? named
+            : null;
         var run = new RegressionFallback(
-            TargetRegression.QuestionOf(schema, columns, family, values.IntegerOf("min-rows")),
+            TargetRegression.QuestionOf(schema, columns, family, values.Get(TreeKeys.MinRows)),
             values.NamedLevel()
         );
         return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, TargetRegression.Rounds, Name, Attempts);
@@ -79,7 +76,7 @@ internal sealed class RegressionTask : StudyTask
     private static string FormulaOf(JobValues values)
     {
         var schema = values.ReadSchema(values.Schema);
-        var inputs = values.TextOf("columns")?.Split(',', StringSplitOptions.TrimEntries)
+        var inputs = values.TextOf(StudyKeys.Columns)?.Split(',', StringSplitOptions.TrimEntries)
             ?? schema.Inputs.Select(i => schema.Fields[i].Name);
         return schema.Target is { } target
             ? $"{Quoted(schema.Fields[target].Name)} ~ {string.Join(" + ", inputs.Select(Quoted))}"

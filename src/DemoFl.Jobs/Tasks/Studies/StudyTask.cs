@@ -9,7 +9,7 @@ namespace DemoFl.Jobs;
 internal abstract class StudyTask : QueryTask
 {
     public override IReadOnlyList<string> SharedKeys =>
-        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), "propensity", "max-weight"];
+        [.. base.SharedKeys, .. CohortKeys.Settings.Select(setting => setting.Key), StudyKeys.Propensity.Key, StudyKeys.MaxWeight.Key];
 
     public override IEnumerable<PartyHandler> Handlers =>
         ((bool[])[false, true]).Select(isStrict => new PartyHandler(
@@ -22,26 +22,26 @@ internal abstract class StudyTask : QueryTask
     protected virtual string Method => Name;
 
     public virtual StudyQuestion QuestionOf(JobValues values) =>
-        new(Method, values.ReadSchema(values.Schema).ToJson(), values.Level() == ProtectionLevel.Strict, values.IntegerOf("min-rows"))
+        new(Method, values.ReadSchema(values.Schema).ToJson(), values.Level() == ProtectionLevel.Strict, values.Get(TreeKeys.MinRows))
         {
             Where = values.TextOf(CohortKeys.Where),
             Derive = values.TextOf(CohortKeys.Derive),
             Complete = values.TextOf(CohortKeys.Complete),
-            Formula = values.TextOf("formula"),
-            Family = values.TextOf("family"),
-            Weights = values.TextOf("weights"),
-            Robust = values.TextOf("robust") == "true",
-            Columns = values.TextOf("columns"),
-            By = values.TextOf("by"),
-            Step = values.TextOf("step"),
-            Times = values.TextOf("times"),
-            PhTest = values.TextOf("ph-test"),
-            Propensity = values.TextOf("propensity"),
-            MaxWeight = values.TextOf("max-weight"),
+            Formula = values.TextOf(StudyKeys.Formula),
+            Family = values.TextOf(StudyKeys.Family),
+            Weights = values.TextOf(StudyKeys.Weights),
+            Robust = values.Get(StudyKeys.Robust),
+            Columns = values.TextOf(StudyKeys.Columns),
+            By = values.TextOf(StudyKeys.By),
+            Step = values.TextOf(StudyKeys.Step),
+            Times = values.TextOf(StudyKeys.Times),
+            PhTest = values.TextOf(StudyKeys.PhTest),
+            Propensity = values.TextOf(StudyKeys.Propensity),
+            MaxWeight = values.TextOf(StudyKeys.MaxWeight),
         };
 
     /// <summary>Null unless the job sets k-min. Its default for a query is every party, since all must answer.</summary>
-    public static int? NamedKMin(JobValues values) => values.IsGiven("k-min") ? values.KMin : null;
+    public static int? NamedKMin(JobValues values) => values.IsGiven(AggregationKeys.KMin.Key) ? values.KMin : null;
 
     public override Job Create(JobValues values)
     {

@@ -7,8 +7,7 @@ internal sealed class TableOneTask : StudyTask
 {
     public override string Name => TableOne.Name;
 
-    public override IReadOnlyList<JobSetting> Settings { get; } =
-    [QueryKey.Text("by", "COLUMN or EXPRESSION", "the groups to compare; the key columns selects the variables")];
+    public override IReadOnlyList<JobSetting> Settings { get; } = [StudyKeys.By];
 
-    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, "columns"];
+    public override IReadOnlyList<string> SharedKeys => [.. base.SharedKeys, StudyKeys.Columns.Key];
 }

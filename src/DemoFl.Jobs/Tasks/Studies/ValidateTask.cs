@@ -17,33 +17,43 @@ internal sealed class ValidateTask : StudyTask
         IsInIdentity = false,
     };
 
+    private static readonly JobSetting<string> Score = QueryKey.Text(
+        "score",
+        "EXPRESSION",
+        "a published score to validate, such as -5 + 0.04 * age + 0.7 * smoker"
+    );
+    private static readonly JobSetting<string> ScoreType = QueryKey.Choice(
+        "score-type",
+        "prediction: a probability, a number, or for survival a prognostic index; link: log odds or a log count; points: a ranking",
+        PublishedScore.Prediction,
+        PublishedScore.Link,
+        PublishedScore.Points
+    );
+    private static readonly JobSetting<string> Outcome = QueryKey.Text(
+        "outcome",
+        "COLUMN, EXPRESSION or Surv(TIME, EVENT)",
+        "the outcome of a score; none for a fitted model's own"
+    );
+    private static readonly JobSetting<int> Folds = QueryKey.Integer(
+        "folds",
+        CrossValidation.DefaultFolds,
+        2,
+        CrossValidation.MaxFolds,
+        "the folds in which a formula is cross-validated"
+    );
+
     public override string Name => ValidationAnalysis.Name;
 
     public override string Guide => "guides/validation.md";
 
-    public override IReadOnlyList<JobSetting> Settings { get; } =
-    [
-        Fitted,
-        QueryKey.Text("score", "EXPRESSION", "a published score to validate, such as -5 + 0.04 * age + 0.7 * smoker"),
-        QueryKey.Choice(
-            "score-type",
-            "prediction: a probability, a number, or for survival a prognostic index; link: log odds or a log count; points: a ranking",
-            PublishedScore.Prediction,
-            PublishedScore.Link,
-            PublishedScore.Points
-        ),
-        QueryKey.Text("outcome", "COLUMN, EXPRESSION or Surv(TIME, EVENT)", "the outcome of a score; none for a fitted model's own"),
-        QueryKey.Integer(
-            "folds",
-            CrossValidation.DefaultFolds,
-            2,
-            CrossValidation.MaxFolds,
-            "the folds in which a formula is cross-validated"
-        ),
-    ];
+    public override IReadOnlyList<JobSetting> Settings { get; } = [Fitted, Score, ScoreType, Outcome, Folds];
 
     public override IReadOnlyList<string> SharedKeys =>
-        [.. base.SharedKeys.Except(["propensity", "max-weight", Fitted.Key]), "formula", "family"];
+        [
+            .. base.SharedKeys.Except([StudyKeys.Propensity.Key, StudyKeys.MaxWeight.Key, Fitted.Key]),
+            StudyKeys.Formula.Key,
+            StudyKeys.Family.Key,
+        ];
 
     public override IReadOnlyList<string> KeysInState => [.. base.KeysInState, Fitted.Key];
 
@@ -53,10 +63,10 @@ internal sealed class ValidateTask : StudyTask
     public override StudyQuestion QuestionOf(JobValues values) =>
         base.QuestionOf(values) with
         {
-            Fitted = values.TextOf(Fitted.Key) is null ? null : FittedFile.Read(values.Get(Fitted)),
-            Score = values.TextOf("score"),
-            ScoreType = values.FirstChanged("score-type") is null ? null : values.TextOf("score-type"),
-            Outcome = values.TextOf("outcome"),
-            Folds = (values.TextOf("formula") ?? values.FirstChanged("folds")) is null ? null : values.IntegerOf("folds"),
+            Fitted = values.TextOf(Fitted) is null ? null : FittedFile.Read(values.Get(Fitted)),
+            Score = values.TextOf(Score),
+            ScoreType = values.FirstChanged(ScoreType.Key) is null ? null : values.TextOf(ScoreType),
+            Outcome = values.TextOf(Outcome),
+            Folds = (values.TextOf(StudyKeys.Formula) ?? values.FirstChanged(Folds.Key)) is null ? null : values.Get(Folds),
         };
 }

@@ -93,7 +93,7 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
         ["testExamples"] = Data.Test.Count, ["input"] = Data.Train.Input.ToString(), ["classes"] = Data.Train.Classes,
         ["parties"] = Job.Parties, ["processes"] = Math.Min(Job.Processes, Job.Parties), ["selected"] = Selected, ["rounds"] = Job.Rounds,
         ["layout"] = Job.Delivery.Name, ["leaders"] = Job.Delivery.Leaders(Job.Leaders),
-        ["election"] = Job.Texts["election"], ["intersect"] = Job.Texts["intersect"], ["tenure"] = Job.Tenure, ["onLeaderLost"] = Job.Texts["on-leader-lost"],
+        ["election"] = Job.Texts[LeaderKeys.Election.Key], ["intersect"] = Job.Texts[LeaderKeys.LeadersIntersect.Key], ["tenure"] = Job.Tenure, ["onLeaderLost"] = Job.Texts[LeaderKeys.OnLeaderLost.Key],
         ["heartbeatSeconds"] = Job.Heartbeat.TotalSeconds, ["missedBeats"] = Job.MissedBeats,
         ["epsilon"] = Job.IsPrivate ? Job.Epsilon : null, ["delta"] = Job.IsPrivate ? Job.Delta : null,
         ["fewestExamples"] = PartyExamples.Min(), ["mostExamples"] = PartyExamples.Max(),
@@ -113,7 +113,7 @@ internal sealed record RunPlan(JobValues Job, TrainTest Data, Model Model, int[]
         output.WriteLine(IRunPlan.Line("layout", $"{(Job.Delivery.HasLeaders ? $"{Job.Delivery.Name}, {Job.Leaders} leaders, {(Job.Compress > 0 ? "compressed to" : "ring")} {(Job.IsPrivate ? 64 : Job.ValueBits)}{(Job.Compress > 0 ? " bits" : "")}" : "plain: no privacy")}"));
         if (Job.IsPrivate)
         {
-            output.WriteLine(IRunPlan.Line("epsilon", $"{Job.Epsilon} for the whole job and each {Job.Texts["unit"]}, delta {Job.Delta}; `demofl privacy plan` says what it costs"));
+            output.WriteLine(IRunPlan.Line("epsilon", $"{Job.Epsilon} for the whole job and each {Job.Texts[PrivateJob.Unit.Key]}, delta {Job.Delta}; `demofl privacy plan` says what it costs"));
         }
 
         if (Job.Delivery.HasLeaders)

@@ -20,19 +20,21 @@ internal static class TreeKeys
 
     private const int Most = 1_000_000;
 
+    /// <summary>Queries take this key too.</summary>
+    public static readonly JobSetting<int> MinRows = Integer(
+        "min-rows",
+        10,
+        1,
+        Most,
+        "minimum rows in a leaf or behind an exact statistic, across all parties; owners may require more"
+    );
+
     private static readonly JobSetting<int> Depth = Integer(
             "max-depth",
             6,
             1,
             TreeSettings.MaxDepth,
             "trees: maximum depth; each level takes one protocol round. With epsilon, a whole tree takes one"
-        ),
-        MinRows = Integer(
-            "min-rows",
-            10,
-            1,
-            Most,
-            "minimum rows in a leaf or behind an exact statistic, across all parties; owners may require more"
         ),
         Bins = Integer("max-bin", 256, 3, TreeSettings.MaxBins, "trees: maximum bins per numeric column, including one for missing values"),
         Patience = Integer(

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Sharing;
 using static DemoFl.Jobs.JobSetting;
 
@@ -10,7 +11,7 @@ internal static class CompressKey
     private const int MinValueBits = 8;
 
     public static readonly JobSetting<int> Ring = Choice(
-            "ring",
+            JobKeyNames.Ring,
             "32",
             "bits per value in secure aggregation; 16 halves the upload, 64 is the most precise",
             [("16", 16), ("32", 32), ("64", 64)]
@@ -69,7 +70,7 @@ internal static class CompressKey
 
         if (v.Rule.Groups > 0)
         {
-            return $"compress is {v.Compress}, which needs adaptive clipping, but rule {v.Texts["rule"]} keeps the clip fixed. "
+            return $"compress is {v.Compress}, which needs adaptive clipping, but rule {v.Texts[RuleKey.Setting.Key]} keeps the clip fixed. "
                 + "Leave one of them out.";
         }
 

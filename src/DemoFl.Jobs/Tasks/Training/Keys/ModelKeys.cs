@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Protocol;
 using DemoFl.Tables;
 using static DemoFl.Jobs.JobSetting;
@@ -8,7 +9,7 @@ namespace DemoFl.Jobs;
 internal static class ModelKeys
 {
     public static readonly JobSetting<string> Model = Text(
-            "model",
+            JobKeyNames.Model,
             "mlp:128",
             "softmax, linear, mlp:UNITS[,UNITS...], cnn, trees, external",
             "the model to train; softmax and linear are the same model, for classification or regression; trees: gradient-boosted "
@@ -28,7 +29,7 @@ internal static class ModelKeys
             "how `run` partitions the training examples among parties"
         );
     public static readonly JobSetting<int> Rounds = Integer(
-        "rounds",
+        JobKeyNames.Rounds,
         SolverKey.SgdRounds,
         1,
         JobValues.MaxRounds,

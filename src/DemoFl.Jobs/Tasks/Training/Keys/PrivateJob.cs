@@ -126,7 +126,7 @@ internal static class PrivateJob
                 + "which differential privacy does not cover. Set schema; `demofl data describe` writes one with bounds.";
         }
 
-        if (!PrivateTrainerJob.Samples(values) && values.FirstChanged("sample-rate") is not null)
+        if (!PrivateTrainerJob.Samples(values) && values.FirstChanged(PrivateTrainerJob.SampleRate.Key) is not null)
         {
             return "sample-rate is set, but applies only to model external with unit record. Leave it out.";
         }

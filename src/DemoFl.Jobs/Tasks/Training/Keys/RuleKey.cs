@@ -85,14 +85,14 @@ internal static class RuleKey
     {
         if (v.Rule.Groups > 0 && (v.IsLedger || !v.Delivery.HasLeaders))
         {
-            return $"rule is {v.Texts["rule"]}, which is for secure aggregation, "
-                + $"and layout {v.Texts["layout"]} reveals individual updates. Set rule to median.";
+            return $"rule is {v.Texts[Setting.Key]}, which is for secure aggregation, "
+                + $"and layout {v.Texts[AggregationKeys.Mode.Key]} reveals individual updates. Set rule to median.";
         }
 
         bool needsIndividualUpdates = v.Rule.Groups == 0 && !v.Rule.IsMean;
         if (needsIndividualUpdates && !v.IsLedger && v.Delivery.HasLeaders)
         {
-            return $"rule is {v.Texts["rule"]}, which needs individual updates, and layout {v.Delivery.Name} reveals only their sum. "
+            return $"rule is {v.Texts[Setting.Key]}, which needs individual updates, and layout {v.Delivery.Name} reveals only their sum. "
                 + "Set rule to group-median:GROUPS, or layout to plain, which has no privacy.";
         }
 
@@ -110,18 +110,18 @@ internal static class RuleKey
         int selected = v.Selected();
         if (v.Rule.Groups > 0 && v.Fraction < 1)
         {
-            return $"fraction is {v.Fraction}, and under rule {v.Texts["rule"]} all parties of a group take part. Leave it out.";
+            return $"fraction is {v.Fraction}, and under rule {v.Texts[Setting.Key]} all parties of a group take part. Leave it out.";
         }
 
         if (v.Rule.Groups * v.KMin > v.Parties)
         {
-            return $"rule is {v.Texts["rule"]}, and so many groups of k-min {v.KMin} take {v.Rule.Groups * v.KMin} parties; "
+            return $"rule is {v.Texts[Setting.Key]}, and so many groups of k-min {v.KMin} take {v.Rule.Groups * v.KMin} parties; "
                 + $"there are {v.Parties}. Lower GROUPS, or raise parties.";
         }
 
         if (v.Rule.OfVectors.LeastHolders > selected)
         {
-            return $"rule is {v.Texts["rule"]}, which takes {v.Rule.OfVectors.LeastHolders} parties, and there are {selected}. "
+            return $"rule is {v.Texts[Setting.Key]}, which takes {v.Rule.OfVectors.LeastHolders} parties, and there are {selected}. "
                 + "Lower its number, or raise parties.";
         }
 
@@ -164,8 +164,8 @@ internal static class RuleKey
 
     /// <summary>The error for adaptive clipping with the group median, or null.</summary>
     private static string? ClipObjection(JobValues v) =>
-        v.Rule.Groups > 0 && v.FirstChanged("clip-min", "clip-max") is { } key
-            ? $"{key} is set, and under rule {v.Texts["rule"]} clip is fixed, since a Byzantine party could move it. Leave it out."
+        v.Rule.Groups > 0 && v.FirstChanged(AveragingKey.ClipMin.Key, AveragingKey.ClipMax.Key) is { } key
+            ? $"{key} is set, and under rule {v.Texts[Setting.Key]} clip is fixed, since a Byzantine party could move it. Leave it out."
             : null;
 
     private static JobRule? Parse(string text)

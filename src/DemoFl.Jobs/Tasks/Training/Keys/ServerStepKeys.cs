@@ -1,3 +1,4 @@
+using DemoFl.Coordinator;
 using DemoFl.Node.Trainers;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -11,7 +12,7 @@ internal static class ServerStepKeys
     private const string None = "none";
 
     public static readonly JobSetting<ServerStep> Optimizer = Patterned(
-        "server-optimizer",
+        JobKeyNames.ServerOptimizer,
         None,
         ServerStepText.Range,
         ServerStepText.Pattern,
@@ -85,7 +86,7 @@ internal static class ServerStepKeys
 
         if (v.Rule.Groups > 0)
         {
-            return $"strategy is set, and rule {v.Texts["rule"]} selects the parties itself. Leave one of them out.";
+            return $"strategy is set, and rule {v.Texts[RuleKey.Setting.Key]} selects the parties itself. Leave one of them out.";
         }
 
         return null;

@@ -49,7 +49,7 @@ internal static class SolverKey
                 options with
                 {
                     IsLbfgs = v.IsLbfgs,
-                    SgdRounds = v.IsLbfgs && v.FirstChanged("rounds") is null ? SgdRounds : null,
+                    SgdRounds = v.IsLbfgs && v.FirstChanged(ModelKeys.Rounds.Key) is null ? SgdRounds : null,
                 }
             ) with
             {

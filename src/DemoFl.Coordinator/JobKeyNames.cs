@@ -1,0 +1,11 @@
+namespace DemoFl.Coordinator;
+
+/// <summary>The job keys that a server reads from a job's texts. It cannot reference the typed keys, which take these names.</summary>
+internal static class JobKeyNames
+{
+    public const string Task = "task";
+    public const string Model = "model";
+    public const string Rounds = "rounds";
+    public const string Ring = "ring";
+    public const string ServerOptimizer = "server-optimizer";
+}

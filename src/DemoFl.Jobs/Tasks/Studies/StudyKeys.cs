@@ -1,0 +1,60 @@
+namespace DemoFl.Jobs;
+
+/// <summary>The job keys of a study's questions. One task introduces each, and others may share it.</summary>
+internal static class StudyKeys
+{
+    public static readonly JobSetting<string> Columns = QueryKey.Text(
+        "columns",
+        "COLUMN[,COLUMN...]",
+        "the columns to use; none for all inputs of the schema",
+        ','
+    );
+    public static readonly JobSetting<string> Family = QueryKey.Choice(
+        "family",
+        "GLM family; auto: gaussian or binomial, by the target's type",
+        "auto",
+        "gaussian",
+        "binomial",
+        "poisson"
+    );
+    public static readonly JobSetting<string> Formula = QueryKey.Text(
+        "formula",
+        "OUTCOME ~ TERMS",
+        "the model as in R; for the tasks survival and cox, the outcome is Surv(time, event)"
+    );
+    public static readonly JobSetting<string> Weights = QueryKey.Text("weights", "COLUMN or EXPRESSION", "positive case weights");
+    public static readonly JobSetting<bool> Robust = QueryKey.Flag("robust", "sandwich standard errors");
+    public static readonly JobSetting<string> Propensity = QueryKey.Text(
+        "propensity",
+        "TREATMENT ~ TERMS",
+        "a logistic model whose inverse probabilities weigh the rows"
+    );
+    public static readonly JobSetting<string> MaxWeight = QueryKey.Text(
+        "max-weight",
+        "NUMBER",
+        "the bound at which propensity weights are truncated; none for 100"
+    );
+    public static readonly JobSetting<string> By = QueryKey.Text(
+        "by",
+        "COLUMN or EXPRESSION",
+        "the groups to compare; the key columns selects the variables"
+    );
+    public static readonly JobSetting<string> Step = QueryKey.Text(
+        "step",
+        "TIME",
+        "the time grid's spacing, such as 365/12; none for a grid that fits the data"
+    );
+    public static readonly JobSetting<string> Times = QueryKey.Text(
+        "times",
+        "TIME[,TIME...]",
+        "the times at which to report survival, such as 365,5*365; none for round ones",
+        ','
+    );
+    public static readonly JobSetting<string> PhTest = QueryKey.Choice(
+        "ph-test",
+        "the function of time for a test of proportional hazards",
+        QueryKey.None,
+        "identity",
+        "log"
+    );
+}
