@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using DemoFl.Storage;
 
 namespace DemoFl.Identity;
 
@@ -22,7 +23,8 @@ public sealed class AdminToken
     {
         if (token.Length < MinLength)
         {
-            throw new ArgumentException($"An admin token has at least {MinLength} characters, not {token.Length}.", nameof(token));
+            throw new ArgumentException($"An admin token has at least {MinLength} characters, not {token.Length}.", nameof(token))
+                .DueToInput();
         }
 
         _hash = HashOf(token);

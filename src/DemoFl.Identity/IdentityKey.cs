@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Storage;
 
 namespace DemoFl.Identity;
 
@@ -160,7 +161,7 @@ public sealed class IdentityKey : IDisposable
     {
         if (!NodeName.IsValid(name))
         {
-            throw new ArgumentException($"A node's name has {NodeName.Rule}.", nameof(name));
+            throw new ArgumentException($"A node's name has {NodeName.Rule}.", nameof(name)).DueToInput();
         }
 
         lock (_gate)

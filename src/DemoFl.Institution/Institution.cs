@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Institution;
@@ -58,7 +59,7 @@ public sealed class Institution : IAsyncDisposable
         ];
         return errors.Length == 0
             ? new Institution(await InstitutionParts.OpenAsync(settings, job, observer, logging, clock ?? TimeProvider.System))
-            : throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings));
+            : throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings)).DueToInput();
     }
 
     /// <inheritdoc/>

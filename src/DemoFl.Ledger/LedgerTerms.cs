@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Identity;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 
 namespace DemoFl.Ledger;
 
@@ -157,7 +158,7 @@ public sealed partial record LedgerTerms
         && Holders.All(h => IdentityPublicKey.IsValid(h.Key.AsSpan()))
         && Holders.Select(h => Convert.ToHexString(h.Key.AsSpan())).Distinct().Count() == Holders.Length
             ? this
-            : throw new ArgumentException("The ledger's terms are invalid.");
+            : throw new ArgumentException("The ledger's terms are invalid.").DueToInput();
 }
 
 /// <summary>A party of a ledger.</summary>

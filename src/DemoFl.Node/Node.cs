@@ -2,6 +2,7 @@ using DemoFl.Node.Connections;
 using DemoFl.Node.Owner;
 using DemoFl.Node.Standby;
 using DemoFl.Node.Telemetry;
+using DemoFl.Storage;
 using DemoFl.Wire;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -52,7 +53,7 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     {
         if (options.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors));
+            throw new ArgumentException(string.Join(Environment.NewLine, errors)).DueToInput();
         }
 
         try

@@ -25,7 +25,7 @@ public sealed class ArchitectureTests
         { "DemoFl.Tables", [] },
         { "DemoFl.Privacy", ["DemoFl.Storage"] },
         { "DemoFl.Rounds", ["DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Privacy"] },
-        { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy"] },
+        { "DemoFl.Analytics", ["DemoFl.Rounds", "DemoFl.Storage", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Tables", "DemoFl.Privacy"] },
         { "DemoFl.Learning", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Storage", "DemoFl.Tables", "DemoFl.Privacy"] },
         { "DemoFl.Trees", ["DemoFl.Rounds", "DemoFl.Analytics", "DemoFl.Protocol", "DemoFl.Sharing", "DemoFl.Learning", "DemoFl.Tables", "DemoFl.Privacy"] },
         { "DemoFl.Ledger", ["DemoFl.Rounds", "DemoFl.Protocol", "DemoFl.Identity", "DemoFl.Storage", "DemoFl.Learning", "DemoFl.Privacy", "DemoFl.Wire"] },

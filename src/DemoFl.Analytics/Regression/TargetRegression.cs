@@ -1,6 +1,7 @@
 using DemoFl.Analytics.Output;
 using DemoFl.Learning;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -37,12 +38,14 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
     {
         var target = schema.Target is { } index
             ? schema.Fields[index]
-            : throw new ArgumentException("The schema has no target; name the column that is to be explained by \"target\".");
+            : throw new ArgumentException("The schema has no target; name the column that is to be explained by \"target\".").DueToInput();
         int[] usable = [.. schema.Inputs.Where(field => RegressionTerm.Of(schema, field).Any())];
         string[] names = Array.ConvertAll(usable, field => schema.Fields[field].Name);
         if (columns?.Except(names).FirstOrDefault() is { } unknown)
         {
-            throw new ArgumentException($"'{unknown}' is no input that a regression can use; the schema has {string.Join(", ", names)}.");
+            throw new ArgumentException(
+                $"'{unknown}' is no input that a regression can use; the schema has {string.Join(", ", names)}."
+            ).DueToInput();
         }
 
         string inputs = string.Join(',', usable.Where(field => columns?.Contains(schema.Fields[field].Name) ?? true));
@@ -50,7 +53,9 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         var (name, isBinomial) = ($"{family}".ToLowerInvariant(), family == RegressionFamily.Binomial);
         if (inputs.Length == 0)
         {
-            throw new ArgumentException("The schema has no input for a regression: numbers, categories, yes or no, parts of dates.");
+            throw new ArgumentException(
+                "The schema has no input for a regression: numbers, categories, yes or no, parts of dates."
+            ).DueToInput();
         }
 
         return isBinomial == target.HasLevels && (!isBinomial || target.Levels.Length == 2)
@@ -58,7 +63,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
             : throw new ArgumentException(
                 $"The family {name} is for {(isBinomial ? "two categories" : "numbers")}, and the target '{target.Name}' has "
                     + $"{(target.HasLevels ? $"{target.Levels.Length} categories" : "numbers")}."
-            );
+            ).DueToInput();
     }
 
     public override RowSelection Select(Study study, OwnerTable table, QueryLog log, RoundOrder order, RowSelection? previous) =>

@@ -1,5 +1,6 @@
 using DemoFl.Privacy;
 using DemoFl.Protocol;
+using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
@@ -50,12 +51,12 @@ public sealed class TableStatisticsRun : IRoundSubject
             {
                 throw new ArgumentException(
                     $"'{down.Name}' and '{across.Name}' cannot be crossed: a contingency table needs two categorical columns and at most {MostCrossedCells} cells."
-                );
+                ).DueToInput();
             }
         }
 
         return StatisticsPlan.FieldsOf(schema).IsEmpty
-            ? throw new ArgumentException("The schema has only text and identifier columns, which have no statistics.")
+            ? throw new ArgumentException("The schema has only text and identifier columns, which have no statistics.").DueToInput()
             : new StatisticsState(schema.ToJson(), least, pairs, isNoised).ToState();
     }
 

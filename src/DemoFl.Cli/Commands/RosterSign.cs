@@ -70,7 +70,7 @@ internal static class RosterSign
         {
             return SignedRoster.Sign(content, key, previous);
         }
-        catch (ArgumentException e)
+        catch (ArgumentException e) when (!InternalError.Is(e))
         {
             throw new CliException($"Cannot sign the roster. {e.Message}", ExitCode.Usage, e);
         }

@@ -6,12 +6,23 @@ namespace DemoFl.Hosting;
 /// <summary>Turns what the libraries throw at a wrong file, value or specification into the one line that the user reads.</summary>
 internal static class Refusals
 {
-    /// <summary>Whether a wrong file, value or specification is what this says.</summary>
+    /// <summary>
+    /// Whether this is told in one line: a wrong file, value or specification, or an <see cref="InternalError"/>, which is told as a bug
+    /// but must not end a service or a node that stays.
+    /// </summary>
     public static bool IsExpected(Exception e) =>
         e is IOException or InvalidDataException or UnauthorizedAccessException or ArgumentException or FormatException;
 
     /// <summary>What the command ends with for it.</summary>
-    public static int CodeOf(Exception e) => MachineFailure.Passes(e) ? ExitCode.NotNow : ExitCode.Usage;
+    public static int CodeOf(Exception e)
+    {
+        if (InternalError.Is(e))
+        {
+            return ExitCode.Failed;
+        }
+
+        return MachineFailure.Passes(e) ? ExitCode.NotNow : ExitCode.Usage;
+    }
 
     /// <summary>
     /// The message with what to do about it, and without the parameter's name, which .NET appends and which says nothing to a user. A message may
@@ -19,6 +30,11 @@ internal static class Refusals
     /// </summary>
     public static string Line(Exception e)
     {
+        if (InternalError.Is(e))
+        {
+            return InternalError.Line(e);
+        }
+
         if (StartFolder.Explains(e))
         {
             return StartFolder.Gone;

@@ -122,7 +122,7 @@ internal sealed class RunCheck
             int values = awaitsStart ? 0 : StoredJob.Match(options.Folder, job, JobFactory.Make).Job.Definition.LongestAnswer;
             return new PartiesPlan(job, options.Parties, values, options.Folder);
         }
-        catch (Exception e) when (Refusals.IsExpected(e))
+        catch (Exception e) when (Refusals.IsExpected(e) && !InternalError.Is(e))
         {
             AddWrong(Refusals.Line(e));
             return null;
@@ -145,7 +145,7 @@ internal sealed class RunCheck
             _warnings.AddRange(job.Task.Warnings(job));
             return job.Task.Plan(job, options.Folder, options.OlderCheckpoints);
         }
-        catch (Exception e) when (Refusals.IsExpected(e))
+        catch (Exception e) when (Refusals.IsExpected(e) && !InternalError.Is(e))
         {
             AddWrong(Refusals.Line(e));
             return null;

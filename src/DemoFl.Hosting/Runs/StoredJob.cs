@@ -80,7 +80,7 @@ internal static partial class StoredJob
         {
             return read();
         }
-        catch (Exception e) when (Refusals.IsExpected(e))
+        catch (Exception e) when (Refusals.IsExpected(e) && !InternalError.Is(e))
         {
             return null;
         }

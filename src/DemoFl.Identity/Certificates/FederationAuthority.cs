@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Storage;
 
 namespace DemoFl.Identity;
 
@@ -31,7 +32,7 @@ public static class FederationAuthority
     {
         if (string.IsNullOrWhiteSpace(name) || name.Length > MaxNameLength)
         {
-            throw new ArgumentException($"A CA name has 1 to {MaxNameLength} characters.", nameof(name));
+            throw new ArgumentException($"A CA name has 1 to {MaxNameLength} characters.", nameof(name)).DueToInput();
         }
 
         RequirePositive(lifetime);
@@ -61,7 +62,7 @@ public static class FederationAuthority
     {
         if (!NodeName.IsValid(name))
         {
-            throw new ArgumentException($"A node's name has {NodeName.Rule}.", nameof(name));
+            throw new ArgumentException($"A node's name has {NodeName.Rule}.", nameof(name)).DueToInput();
         }
 
         var publicKey = Decode(nodePublicKey.Span, nameof(nodePublicKey));
@@ -102,7 +103,7 @@ public static class FederationAuthority
 
     private static PublicKey Decode(ReadOnlySpan<byte> key, string parameter) => IdentityPublicKey.IsValid(key)
         ? PublicKey.CreateFromSubjectPublicKeyInfo(key, out _)
-        : throw new ArgumentException("Not a P-256 public key in the accepted encoding.", parameter);
+        : throw new ArgumentException("Not a P-256 public key in the accepted encoding.", parameter).DueToInput();
 
     private static X509Certificate2 Issue(
         X509Certificate2 authority, CertificateRequest request, Oid purpose, TimeSpan lifetime, DateTimeOffset now)
@@ -115,7 +116,7 @@ public static class FederationAuthority
         {
             throw new ArgumentException(
                 $"A certificate's validity must lie within that of its CA, which is valid from {authorityStart:u} to {authorityEnd:u}.",
-                nameof(lifetime));
+                nameof(lifetime)).DueToInput();
         }
 
         DateTimeOffset start = now - CertificateProfile.ClockSkew;
@@ -131,7 +132,7 @@ public static class FederationAuthority
     {
         if (hosts.Count is 0 or > MaxHosts)
         {
-            throw new ArgumentException($"A server certificate has 1 to {MaxHosts} hosts, not {hosts.Count}.", nameof(hosts));
+            throw new ArgumentException($"A server certificate has 1 to {MaxHosts} hosts, not {hosts.Count}.", nameof(hosts)).DueToInput();
         }
 
         // A subject holds 64 characters; a longer DNS name stands in the alternative names only, where clients look.
@@ -153,7 +154,7 @@ public static class FederationAuthority
             }
             else
             {
-                throw new ArgumentException($"'{host}' is neither a DNS name nor an IP address.", nameof(hosts));
+                throw new ArgumentException($"'{host}' is neither a DNS name nor an IP address.", nameof(hosts)).DueToInput();
             }
         }
 
@@ -168,7 +169,8 @@ public static class FederationAuthority
             || !authority.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Any())
         {
             throw new ArgumentException(
-                "Issuing needs an ECDSA CA certificate with a subject key identifier, and its private key.", nameof(authority));
+                "Issuing needs an ECDSA CA certificate with a subject key identifier, and its private key.", nameof(authority))
+                    .DueToInput();
         }
     }
 
@@ -176,7 +178,7 @@ public static class FederationAuthority
     {
         if (lifetime <= TimeSpan.Zero)
         {
-            throw new ArgumentOutOfRangeException(nameof(lifetime), lifetime, "A certificate's lifetime is positive.");
+            throw new ArgumentOutOfRangeException(nameof(lifetime), lifetime, "A certificate's lifetime is positive.").DueToInput();
         }
     }
 

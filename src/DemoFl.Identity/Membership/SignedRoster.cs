@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Storage;
 
 namespace DemoFl.Identity;
 
@@ -72,7 +73,7 @@ public sealed class SignedRoster
             : content.Error();
         if (error is not null)
         {
-            throw new ArgumentException(error);
+            throw new ArgumentException(error).DueToInput();
         }
 
         long version = (previous?.Version ?? 0) + 1;
@@ -80,7 +81,7 @@ public sealed class SignedRoster
         byte[] signature = organiser.Sign(Domain, Encoding.UTF8.GetBytes(statement));
         var signed = new SignedRoster(content, version, organiser.PublicKey.ToArray(), statement, signature);
         error = signed.Text.Length > MaxSize ? $"A signed roster has at most {MaxSize} bytes." : previous?.RefusalOf(signed);
-        return error is null ? signed : throw new ArgumentException(error);
+        return error is null ? signed : throw new ArgumentException(error).DueToInput();
     }
 
     /// <summary>Whether a text is a signed roster or the remains of one, rather than a plain roster.</summary>

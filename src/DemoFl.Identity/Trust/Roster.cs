@@ -1,4 +1,5 @@
 using System.Text;
+using DemoFl.Storage;
 
 namespace DemoFl.Identity;
 
@@ -71,7 +72,7 @@ public sealed class Roster
             : null);
         return complaint is null
             ? new Roster([.. _entries, entry])
-            : throw new ArgumentException($"Cannot add to the roster: {complaint}.", nameof(entry));
+            : throw new ArgumentException($"Cannot add to the roster: {complaint}.", nameof(entry)).DueToInput();
     }
 
     /// <summary>Parses a roster file, and names the file in the error.</summary>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Storage;
 
 namespace DemoFl.Identity;
 
@@ -31,7 +32,7 @@ internal sealed class TrustedAuthorities
                 : throw new ArgumentException(
                     "This certificate may not sign others. Use the federation's CA certificate, not a node's or a server's.",
                     nameof(certificates)
-                );
+                ).DueToInput();
         Name = CertificateProfile.NameOf(authorities[0]);
         IssuesOnlyEndCertificates = authorities.All(CertificateProfile.IssuesOnlyEndCertificates);
     }

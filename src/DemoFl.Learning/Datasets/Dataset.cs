@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Learning;
 
 /// <summary>
@@ -30,9 +32,9 @@ public sealed class Dataset
     public Dataset(InputShape input, int classes, float[] features, int[] labels)
     {
         if (input.Channels < 1 || input.Height < 1 || input.Width < 1)
-            throw new ArgumentException($"An input of {input} has no features.", nameof(input));
+            throw new ArgumentException($"An input of {input} has no features.", nameof(input)).DueToInput();
         if (classes is < 1 or > MaxClasses)
-            throw new ArgumentException($"There are {classes} classes, allowed are 1 to {MaxClasses}.", nameof(classes));
+            throw new ArgumentException($"There are {classes} classes, allowed are 1 to {MaxClasses}.", nameof(classes)).DueToInput();
         if (features.LongLength != (long)labels.Length * input.Length)
         {
             throw new ArgumentException(
@@ -42,11 +44,12 @@ public sealed class Dataset
 
         var bad = Array.FindIndex(labels, label => label < 0 || label >= classes);
         if (bad >= 0)
-            throw new ArgumentException($"Example {bad} has label {labels[bad]}, labels go from 0 to {classes - 1}.", nameof(labels));
+            throw new ArgumentException($"Example {bad} has label {labels[bad]}, labels go from 0 to {classes - 1}.", nameof(labels))
+                .DueToInput();
         bad = Array.FindIndex(features, value => !float.IsFinite(value));
         if (bad >= 0)
             throw new ArgumentException(
-                $"Feature {bad % input.Length} of example {bad / input.Length} is not a finite number.", nameof(features));
+                $"Feature {bad % input.Length} of example {bad / input.Length} is not a finite number.", nameof(features)).DueToInput();
 
         Input = input;
         Classes = classes;
@@ -60,7 +63,7 @@ public sealed class Dataset
         : this(input, 1, features, new int[targets.Length])
     {
         var bad = Array.FindIndex(targets, target => !float.IsFinite(target));
-        if (bad >= 0) throw new ArgumentException($"The target of example {bad} is not a finite number.", nameof(targets));
+        if (bad >= 0) throw new ArgumentException($"The target of example {bad} is not a finite number.", nameof(targets)).DueToInput();
         _targets = targets;
     }
 

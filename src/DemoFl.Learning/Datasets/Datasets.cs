@@ -1,3 +1,4 @@
+using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
@@ -177,7 +178,8 @@ public static class Datasets
     }
 
     private static CsvSet Table(string spec) =>
-        IsTable(spec) ? Csv(spec, Canonical(spec)[TablePrefix.Length..]) : throw new ArgumentException($"'{spec}' is not a table. Give the path of a table.", nameof(spec));
+        IsTable(spec) ? Csv(spec, Canonical(spec)[TablePrefix.Length..]) : throw new ArgumentException($"'{spec}' is not a table. Give the path of a table.", nameof(spec))
+            .DueToInput();
 
     private static CsvSet Csv(string spec, string rest)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -119,7 +120,7 @@ public static class Partitioner
     private static void RequireAtLeast(Dataset data, long needed, string forWhom)
     {
         if (data.Count < needed)
-            throw new ArgumentException($"{data.Count} examples are too few for {forWhom}; use fewer parties or more data.");
+            throw new ArgumentException($"{data.Count} examples are too few for {forWhom}; use fewer parties or more data.").DueToInput();
     }
 
     private static int ParseShards(string scheme, string text) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -31,17 +32,17 @@ public sealed record Objective(int Outputs, LossKind Loss = LossKind.Softmax, Im
         if (!Enum.IsDefined(Loss))
             throw new ArgumentException($"There is no loss {Loss}.");
         if (IsRegression && Outputs != 1)
-            throw new ArgumentException($"There are {Outputs} outputs; a model for numbers ({Loss}) has 1.");
+            throw new ArgumentException($"There are {Outputs} outputs; a model for numbers ({Loss}) has 1.").DueToInput();
         if (!IsRegression && Outputs is < 2 or > Dataset.MaxClasses)
-            throw new ArgumentException($"There are {Outputs} classes, a model has 2 to {Dataset.MaxClasses}.");
+            throw new ArgumentException($"There are {Outputs} classes, a model has 2 to {Dataset.MaxClasses}.").DueToInput();
         if (Weights.Length > 0 && (IsRegression || Weights.Length != Outputs))
             throw new ArgumentException(
                 $"There are {Weights.Length} weights of classes for {(IsRegression ? 0 : Outputs)} classes; give one for each, or none."
-            );
+            ).DueToInput();
         foreach (var weight in Weights)
         {
             if (weight is not (>= 0 and <= MaxClassWeight))
-                throw new ArgumentException($"A class has weight {weight}; allowed are 0 to {MaxClassWeight}.");
+                throw new ArgumentException($"A class has weight {weight}; allowed are 0 to {MaxClassWeight}.").DueToInput();
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -71,7 +72,10 @@ public sealed class ClassTally : MeasureTally
     internal static int LengthOf(int classes) =>
         classes is >= 2 and <= MaxClasses
             ? ConfusionAt + (classes * classes) + (CalibrationBins * BinValues) + (ScoredClasses(classes) * 2 * ScoreBins)
-            : throw new ArgumentException($"There are {classes} classes; measures are for 2 to {MaxClasses}.", nameof(classes));
+            : throw new ArgumentException(
+                $"There are {classes} classes; measures are for 2 to {MaxClasses}.",
+                nameof(classes)
+            ).DueToInput();
 
     internal override void Take(ReadOnlySpan<float> prediction, float target)
     {

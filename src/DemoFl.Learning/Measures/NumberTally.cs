@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Learning;
 
 /// <summary>
@@ -29,7 +31,7 @@ public sealed class NumberTally : MeasureTally
         Unit =
             unit > 0 && double.IsFinite(unit)
                 ? unit
-                : throw new ArgumentException($"The unit is {unit}; it must be a number above 0.", nameof(unit));
+                : throw new ArgumentException($"The unit is {unit}; it must be a number above 0.", nameof(unit)).DueToInput();
 
     /// <summary>The unit in which examples were counted. Errors are exact to 1/4,096 of it.</summary>
     public double Unit { get; }
@@ -54,7 +56,7 @@ public sealed class NumberTally : MeasureTally
     {
         var scaled = target / Unit;
         if (Math.Abs(scaled) > MaxUnits)
-            throw new ArgumentException($"There are targets more than {MaxUnits} units of {Unit} from 0; give a larger unit.");
+            throw new ArgumentException($"There are targets more than {MaxUnits} units of {Unit} from 0; give a larger unit.").DueToInput();
 
         var error = Math.Abs(Math.Clamp(prediction[0] / Unit, -MaxUnits, MaxUnits) - scaled);
         if (double.IsNaN(error))

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -86,7 +87,7 @@ public sealed class Model
         {
             throw new ArgumentException(
                 $"The model {Name} takes {Input} and {Classes} classes, the data set has {data.Input} "
-                + $"and {data.Classes}; build it for the data set.");
+                + $"and {data.Classes}; build it for the data set.").DueToInput();
         }
     }
 
@@ -96,14 +97,16 @@ public sealed class Model
         if (data.IsRegression != Objective.IsRegression)
         {
             throw new ArgumentException(
-                $"The model {Name} answers with {Answer(Objective.IsRegression)}, the data set asks for {Answer(data.IsRegression)}; build it for the data set.");
+                $"The model {Name} answers with {Answer(Objective.IsRegression)}, the data set asks for {Answer(data.IsRegression)}; build it for the data set.")
+                    .DueToInput();
         }
 
         RequireFits(data);
         for (var i = 0; data.IsRegression && i < data.Count; i++)
         {
             if (!Loss.Takes(data.TargetOf(i)))
-                throw new ArgumentException($"The data set has targets that the loss {Objective.Loss} does not take; choose another loss.");
+                throw new ArgumentException($"The data set has targets that the loss {Objective.Loss} does not take; choose another loss.")
+                    .DueToInput();
         }
 
         static string Answer(bool isNumber) => isNumber ? "a number" : "a class";

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -36,7 +37,7 @@ public static class Models
     public static Model Build(string spec, InputShape input, Objective objective)
     {
         if (input.Channels < 1 || input.Height < 1 || input.Width < 1 || input.Length > Dataset.MaxValues)
-            throw new ArgumentException($"An input of {input} cannot be learned from.", nameof(input));
+            throw new ArgumentException($"An input of {input} cannot be learned from.", nameof(input)).DueToInput();
         objective.Validate();
 
         var (standardized, prepared) = (IsStandardized(spec), IsPrepared(spec));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -21,7 +22,7 @@ public sealed class ParameterLayout
     {
         _tensors = [.. tensors];
         if (_tensors.Length is 0 or > MaxTensors)
-            throw new ArgumentException($"A model has 1 to {MaxTensors} tensors, not {_tensors.Length}.", nameof(tensors));
+            throw new ArgumentException($"A model has 1 to {MaxTensors} tensors, not {_tensors.Length}.", nameof(tensors)).DueToInput();
 
         var names = new HashSet<string>(StringComparer.Ordinal);
         var offsets = ImmutableArray.CreateBuilder<int>(_tensors.Length);
@@ -29,14 +30,15 @@ public sealed class ParameterLayout
         foreach (var tensor in _tensors)
         {
             if (!names.Add(tensor.Name))
-                throw new ArgumentException($"Two tensors are called '{tensor.Name}'; names must be unique.", nameof(tensors));
+                throw new ArgumentException($"Two tensors are called '{tensor.Name}'; names must be unique.", nameof(tensors)).DueToInput();
             offsets.Add((int)length);
             length += tensor.Length;
             if (length > Array.MaxLength)
-                throw new ArgumentException($"The tensors have more than {Array.MaxLength} elements in total.", nameof(tensors));
+                throw new ArgumentException($"The tensors have more than {Array.MaxLength} elements in total.", nameof(tensors))
+                    .DueToInput();
         }
 
-        if (length == 0) throw new ArgumentException("None of the tensors has a value.", nameof(tensors));
+        if (length == 0) throw new ArgumentException("None of the tensors has a value.", nameof(tensors)).DueToInput();
         _offsets = offsets.MoveToImmutable();
         Length = (int)length;
     }

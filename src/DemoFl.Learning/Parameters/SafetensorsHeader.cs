@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -64,7 +65,8 @@ internal static class SafetensorsHeader
 
     private static void WriteTensor(Utf8JsonWriter json, TensorShape tensor, int offset)
     {
-        if (tensor.Name == MetadataKey) throw new ArgumentException($"A tensor cannot be called {MetadataKey} in a safetensors file.");
+        if (tensor.Name == MetadataKey) throw new ArgumentException($"A tensor cannot be called {MetadataKey} in a safetensors file.")
+            .DueToInput();
 
         json.WriteStartObject(tensor.Name);
         json.WriteString("dtype", "F32");

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -15,16 +16,17 @@ public sealed record TensorShape
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         if (dimensions.IsDefault || dimensions.Length > MaxRank)
-            throw new ArgumentException($"Tensor '{name}' must have at most {MaxRank} dimensions.", nameof(dimensions));
+            throw new ArgumentException($"Tensor '{name}' must have at most {MaxRank} dimensions.", nameof(dimensions)).DueToInput();
 
         long length = 1;
         foreach (var dimension in dimensions)
         {
             if (dimension < 0)
-                throw new ArgumentException($"Tensor '{name}' has a dimension of {dimension}; none may be below 0.", nameof(dimensions));
+                throw new ArgumentException($"Tensor '{name}' has a dimension of {dimension}; none may be below 0.", nameof(dimensions))
+                    .DueToInput();
             length *= dimension;
             if (length > int.MaxValue)
-                throw new ArgumentException($"Tensor '{name}' has more than {int.MaxValue} elements.", nameof(dimensions));
+                throw new ArgumentException($"Tensor '{name}' has more than {int.MaxValue} elements.", nameof(dimensions)).DueToInput();
         }
 
         Name = name;

@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Learning;
 
 /// <summary>
@@ -56,7 +58,7 @@ public static class ColumnStatistics
         model.RequireFits(data);
         model.RequireLength(parameters);
         if (model.FixedLength == 0) throw new ArgumentException($"The model {model.Name} does not standardize its columns.", nameof(model));
-        if (data.Count == 0) throw new ArgumentException("There is nothing to measure: the data set is empty.", nameof(data));
+        if (data.Count == 0) throw new ArgumentException("There is nothing to measure: the data set is empty.", nameof(data)).DueToInput();
     }
 
     // What is beyond every float is beyond every clip as well.

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using DemoFl.Storage;
 
 namespace DemoFl.Learning;
 
@@ -16,7 +17,8 @@ public static class Evaluator
     /// <exception cref="ArgumentException">The data set is empty or does not suit the model, or the parameters do not.</exception>
     public static Evaluation Evaluate(Model model, ReadOnlySpan<float> parameters, Dataset data, CancellationToken ct, int threads = 1)
     {
-        if (data.Count == 0) throw new ArgumentException("There is nothing to evaluate on: the data set is empty.", nameof(data));
+        if (data.Count == 0) throw new ArgumentException("There is nothing to evaluate on: the data set is empty.", nameof(data))
+            .DueToInput();
 
         model.RequireTargets(data);
         var losses = new double[data.Count];

@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Learning;
 
 /// <summary>
@@ -31,7 +33,7 @@ public sealed class LocalTrainer
     internal LocalTrainer(Model model, Dataset data, Loss loss)
     {
         model.RequireTargets(data);
-        if (data.Count == 0) throw new ArgumentException("There is nothing to train on: the data set is empty.", nameof(data));
+        if (data.Count == 0) throw new ArgumentException("There is nothing to train on: the data set is empty.", nameof(data)).DueToInput();
 
         _model = model;
         _data = data;

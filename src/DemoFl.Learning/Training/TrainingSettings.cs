@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Learning;
 
 /// <summary>
@@ -42,6 +44,6 @@ public sealed record TrainingSettings(
     /// <summary>Throws one <see cref="ArgumentException"/> that names every setting out of range.</summary>
     public void Validate()
     {
-        if (Errors() is { Count: > 0 } errors) throw new ArgumentException(string.Join(' ', errors));
+        if (Errors() is { Count: > 0 } errors) throw new ArgumentException(string.Join(' ', errors)).DueToInput();
     }
 }

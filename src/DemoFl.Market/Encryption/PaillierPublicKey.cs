@@ -1,4 +1,5 @@
 using System.Numerics;
+using DemoFl.Storage;
 
 namespace DemoFl.Market;
 
@@ -20,7 +21,7 @@ public sealed class PaillierPublicKey
     {
         if (n.Sign < 0 || n.GetBitLength() < MinBits || n.IsEven)
         {
-            throw new ArgumentException($"A key must be an odd number of {MinBits} bits or more.", nameof(n));
+            throw new ArgumentException($"A key must be an odd number of {MinBits} bits or more.", nameof(n)).DueToInput();
         }
 
         N = n;

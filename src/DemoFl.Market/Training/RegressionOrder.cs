@@ -1,4 +1,5 @@
 using System.Numerics;
+using DemoFl.Storage;
 
 namespace DemoFl.Market;
 
@@ -79,12 +80,12 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
         ArgumentOutOfRangeException.ThrowIfLessThan(Steps, 1);
         if (!(LabelSize > 0 && double.IsFinite(LabelSize)))
         {
-            throw new ArgumentException("The label bound must be finite and above 0.");
+            throw new ArgumentException("The label bound must be finite and above 0.").DueToInput();
         }
 
         if (!(Momentum is >= 0 and < 1 && Math.ScaleB(Momentum, MomentumBits) % 1 == 0))
         {
-            throw new ArgumentException($"The momentum must be a multiple of 1/{1 << MomentumBits} from 0 to below 1.");
+            throw new ArgumentException($"The momentum must be a multiple of 1/{1 << MomentumBits} from 0 to below 1.").DueToInput();
         }
 
         if (!(StepLength > 0 && StepLength * RowSize <= 2))
@@ -93,7 +94,7 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
                 FormattableString.Invariant(
                     $"A learning rate of {StepLength} may diverge. The eigenvalue bound {RowSize} allows up to {2 / RowSize:g3}."
                 )
-            );
+            ).DueToInput();
         }
 
         // With a stable learning rate, only the label term grows the weight norm. Momentum multiplies the bound by at most Steps.
@@ -106,7 +107,7 @@ public sealed record RegressionOrder(int Columns, int Steps, double StepLength, 
             long most = (key.N.GetBitLength() - (bits - (FactorBits * (long)Steps))) / FactorBits;
             throw new ArgumentException(
                 $"{Steps} steps take a key of {bits} bits, and this one has {key.N.GetBitLength()}. Order {most} steps or fewer, or make a longer key."
-            );
+            ).DueToInput();
         }
     }
 

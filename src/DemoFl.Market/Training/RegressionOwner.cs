@@ -1,4 +1,5 @@
 using System.Numerics;
+using DemoFl.Storage;
 
 namespace DemoFl.Market;
 
@@ -45,7 +46,7 @@ public sealed class RegressionOwner
             throw new ArgumentException(
                 "The rows or their labels exceed the order's bounds. Scale them, or raise the bounds.",
                 nameof(rows)
-            );
+            ).DueToInput();
         }
 
         _factors =

@@ -1,4 +1,5 @@
 using System.Numerics;
+using DemoFl.Storage;
 
 namespace DemoFl.Market;
 
@@ -33,7 +34,7 @@ public sealed class RegressionValidator
             throw new ArgumentException(
                 $"A validator needs {2 * order.Columns} rows or more for {order.Columns} columns: errors on fewer rows could reveal the model.",
                 nameof(rows)
-            );
+            ).DueToInput();
         }
 
         double largest = WeightSums.LargestFactor(RegressionOrder.RowBits);
@@ -42,7 +43,7 @@ public sealed class RegressionValidator
             throw new ArgumentException(
                 FormattableString.Invariant($"Rows must have {order.Columns} columns, each between -{largest} and {largest}."),
                 nameof(rows)
-            );
+            ).DueToInput();
         }
 
         (_key, _order, _labels) = (key, order, [.. labels]);

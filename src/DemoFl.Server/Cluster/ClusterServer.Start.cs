@@ -1,6 +1,7 @@
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
+using DemoFl.Storage;
 using DemoFl.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -43,7 +44,7 @@ public sealed partial class ClusterServer
         Require(settings);
         if (settings.Server.AdminToken is null)
         {
-            throw new ArgumentException("A server that takes jobs needs an admin token.", nameof(settings));
+            throw new ArgumentException("A server that takes jobs needs an admin token.", nameof(settings)).DueToInput();
         }
 
         var time = clock ?? TimeProvider.System;
@@ -64,7 +65,7 @@ public sealed partial class ClusterServer
     {
         if (settings.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings));
+            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings)).DueToInput();
         }
     }
 

@@ -1,7 +1,8 @@
-using DemoFl.Protocol;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Protocol;
 using DemoFl.Sharing;
+using DemoFl.Storage;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Relay.Hosting;
@@ -53,7 +54,7 @@ public sealed class Server : IAsyncDisposable
     {
         if (settings.Errors() is { Count: > 0 } errors)
         {
-            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings));
+            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(settings)).DueToInput();
         }
 
         var (folder, progress) = OpenFolder(settings, job);

@@ -1,6 +1,7 @@
+using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Pages;
-using DemoFl.Coordinator.Storage;
+using DemoFl.Storage;
 using DemoFl.Wire;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
@@ -49,7 +50,7 @@ public sealed class JobServer : IAsyncDisposable
     {
         if (settings.AdminToken is null)
         {
-            throw new ArgumentException("A server that takes jobs needs an admin token.", nameof(settings));
+            throw new ArgumentException("A server that takes jobs needs an admin token.", nameof(settings)).DueToInput();
         }
 
         var (time, book) = (clock ?? TimeProvider.System, JobStore.Open(settings.Folder));

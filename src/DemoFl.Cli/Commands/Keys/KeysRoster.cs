@@ -74,7 +74,7 @@ internal static class KeysRoster
         {
             return roster.With(entry);
         }
-        catch (ArgumentException e)
+        catch (ArgumentException e) when (!InternalError.Is(e))
         {
             var why = e.Message.Replace($" (Parameter '{e.ParamName}')", "", StringComparison.Ordinal);
             throw new CliException(
