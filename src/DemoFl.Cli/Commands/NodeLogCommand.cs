@@ -77,7 +77,8 @@ internal static class NodeLogCommand
     {
         var output = parsed.InvocationConfiguration.Output;
         var lines = parsed.GetValue(Rounds) is { } range
-            ? [.. content.Lines.Where(l => l.Fields.ContainsKey("round") && l.Count("round") >= range.First && l.Count("round") <= range.Last)]
+            ? [.. content.Lines.Where(l => l.Fields.ContainsKey(LogField.Round)
+                && l.Count(LogField.Round) >= range.First && l.Count(LogField.Round) <= range.Last)]
             : content.Lines;
         if (parsed.GetValue(Json))
         {
@@ -89,7 +90,7 @@ internal static class NodeLogCommand
             return;
         }
 
-        foreach (var line in lines.Where(l => l.Event != "sent"))
+        foreach (var line in lines.Where(l => l.Event != LogKind.Sent))
         {
             string at = line.At.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
             output.WriteLine(TextTable.Printable($"{at}  {line.Event,-12}  {RecordText.Of(line)}"));

@@ -19,84 +19,97 @@ internal sealed record RecordNote(string Event, IReadOnlyList<(string Key, JsonN
     private const int MaxText = 1024;
 
     /// <summary>A process begins; a line that was not whole when the one before it died was never acted on, and is gone.</summary>
-    public static RecordNote Start(string name, int torn) => new("start", [("name", name), ("torn", torn)]);
+    public static RecordNote Start(string name, int torn) => new(LogKind.Start, [(LogField.Name, name), (LogField.Torn, torn)]);
 
     /// <summary>The node's name, key and certificate go to a server, to prove who it is.</summary>
-    public static RecordNote Join(Uri server, NodeId self) => new("join", [("server", server.ToString()), ("id", Whole(self))]);
+    public static RecordNote Join(Uri server, NodeId self) =>
+        new(LogKind.Join, [(LogField.Server, server.ToString()), (LogField.Id, Whole(self))]);
 
     /// <summary>The server has admitted the node.</summary>
     public static RecordNote Joined(RunId run, string server, Hash256 serverKey) =>
-        new("joined", [("run", run.ToString()), ("name", Short(server)), ("key", serverKey.ToString())]);
+        new(LogKind.Joined, [(LogField.Run, run.ToString()), (LogField.Name, Short(server)), (LogField.Key, serverKey.ToString())]);
 
     /// <summary>Likewise, with the job's row filter. The parser bounds its length.</summary>
     internal static RecordNote Joined(RunId run, string server, Hash256 serverKey, string? filter) => filter is null
         ? Joined(run, server, serverKey)
-        : new("joined", [("run", run.ToString()), ("name", Short(server)), ("key", serverKey.ToString()), ("where", filter)]);
+        : new(LogKind.Joined, [(LogField.Run, run.ToString()), (LogField.Name, Short(server)), (LogField.Key, serverKey.ToString()),
+            (LogField.Where, filter)]);
 
     /// <summary>The owner does not accept the server or its job.</summary>
-    public static RecordNote Refused(string reason) => new("refused", [("reason", Short(reason))]);
+    public static RecordNote Refused(string reason) => new(LogKind.Refused, [(LogField.Reason, Short(reason))]);
 
     /// <summary>A public key for the slot this node took, for every node to answer.</summary>
     public static RecordNote Offer(LeaderSet leaders, Slot slot) =>
-        new("offer", [("term", Number(leaders.Term.Value)), ("slot", slot.Index), ("to", Coordinator)]);
+        new(LogKind.Offer, [(LogField.Term, Number(leaders.Term.Value)), (LogField.Slot, slot.Index), (LogField.To, Coordinator)]);
 
     /// <summary>A public key for one leader.</summary>
     public static RecordNote Answer(KeyOffer offer) =>
-        new("answer", [("term", Number(offer.Term.Value)), ("slot", offer.Slot.Index), ("to", Whole(offer.Holder))]);
+        new(LogKind.Answer, [(LogField.Term, Number(offer.Term.Value)), (LogField.Slot, offer.Slot.Index),
+            (LogField.To, Whole(offer.Holder))]);
 
     /// <summary>Sealed for a leader: the nonce from which its mask follows.</summary>
     public static RecordNote Announcement(Round round, Seat seat) =>
-        new("announcement", [("round", Number(round.Value)), ("slot", seat.Slot.Index), ("to", Whole(seat.Holder))]);
+        new(LogKind.Announcement, [(LogField.Round, Number(round.Value)), (LogField.Slot, seat.Slot.Index),
+            (LogField.To, Whole(seat.Holder))]);
 
     /// <summary>Sealed for the leader that took a lost one's slot: the seed of its mask, or where that leader keeps the vector, the nonce.</summary>
     public static RecordNote Reseal(Round round, Seat seat) =>
-        new("reseal", [("round", Number(round.Value)), ("slot", seat.Slot.Index), ("to", Whole(seat.Holder))]);
+        new(LogKind.Reseal, [(LogField.Round, Number(round.Value)), (LogField.Slot, seat.Slot.Index), (LogField.To, Whole(seat.Holder))]);
 
     /// <summary>Sealed for a leader: which leaders the party has resealed to.</summary>
-    public static RecordNote Affirmation(Round round, Term term, Seat seat) => new("affirmation",
-        [("round", Number(round.Value)), ("term", Number(term.Value)), ("slot", seat.Slot.Index), ("to", Whole(seat.Holder))]);
+    public static RecordNote Affirmation(Round round, Term term, Seat seat) => new(LogKind.Affirmation,
+        [(LogField.Round, Number(round.Value)), (LogField.Term, Number(term.Value)), (LogField.Slot, seat.Slot.Index),
+            (LogField.To, Whole(seat.Holder))]);
 
     /// <summary>The party's vector, masked, or as it is in the plain layout.</summary>
     public static RecordNote Vector(RoundOrder spec, string to, long byteLength, Hash256 hash) => new(
-        spec.Round == default ? "calibration" : "vector",
+        spec.Round == default ? LogKind.Calibration : LogKind.Vector,
     [
-        ("run", spec.Run.ToString()), ("round", Number(spec.Round.Value)), ("layout", spec.Delivery.Name), ("to", to),
-        ("length", byteLength), ("sha256", hash.ToString()),
-        ("purpose", spec.Measurement() is { } purpose ? $"{purpose}".ToLowerInvariant() : null),
-        ("task", spec.Handler()),
+        (LogField.Run, spec.Run.ToString()), (LogField.Round, Number(spec.Round.Value)), (LogField.Layout, spec.Delivery.Name),
+        (LogField.To, to),
+        (LogField.Length, byteLength), (LogField.Sha256, hash.ToString()),
+        (LogField.Purpose, spec.Measurement() is { } purpose ? $"{purpose}".ToLowerInvariant() : null),
+        (LogField.Task, spec.Handler()),
     ]);
 
     /// <summary>The party's gradient for a block of a ledger.</summary>
-    public static RecordNote LedgerVector(long block, long byteLength, Hash256 hash) => new("vector",
-        [("round", block), ("layout", "ledger"), ("to", Peers), ("length", byteLength), ("sha256", hash.ToString())]);
+    public static RecordNote LedgerVector(long block, long byteLength, Hash256 hash) => new(LogKind.Vector,
+        [(LogField.Round, block), (LogField.Layout, "ledger"), (LogField.To, Peers), (LogField.Length, byteLength),
+            (LogField.Sha256, hash.ToString())]);
 
     /// <summary>As a leader: the sum of the masks of |B| parties.</summary>
-    public static RecordNote Sum(RoundOrder spec, Attempt attempt, int parties, long byteLength) => new("sum",
+    public static RecordNote Sum(RoundOrder spec, Attempt attempt, int parties, long byteLength) => new(LogKind.Sum,
     [
-        ("run", spec.Run.ToString()), ("round", Number(spec.Round.Value)), ("attempt", attempt.Number), ("parties", parties), ("to", Coordinator),
-        ("length", byteLength),
+        (LogField.Run, spec.Run.ToString()), (LogField.Round, Number(spec.Round.Value)), (LogField.Attempt, attempt.Number),
+        (LogField.Parties, parties), (LogField.To, Coordinator),
+        (LogField.Length, byteLength),
     ]);
 
     /// <summary>A round that this node sits out, and why.</summary>
-    public static RecordNote Declined(Round round, string reason) => new("declined", [("round", Number(round.Value)), ("reason", Short(reason))]);
+    public static RecordNote Declined(Round round, string reason) =>
+        new(LogKind.Declined, [(LogField.Round, Number(round.Value)), (LogField.Reason, Short(reason))]);
 
     /// <summary>What the coordinator was told of it.</summary>
     public static RecordNote Told(Round round, bool asLeader, string told) =>
-        new("refusal", [("round", Number(round.Value)), ("as", asLeader ? "leader" : "party"), ("told", Short(told))]);
+        new(LogKind.Refusal, [(LogField.Round, Number(round.Value)), (LogField.As, asLeader ? "leader" : "party"),
+            (LogField.Told, Short(told))]);
 
     /// <summary>How a round ended; |B| where it committed.</summary>
-    public static RecordNote Ended(Round round, int? parties, string? abortReason) => new("ended",
+    public static RecordNote Ended(Round round, int? parties, string? abortReason) => new(LogKind.Ended,
     [
-        ("round", Number(round.Value)), ("outcome", abortReason is null ? "committed" : "aborted"), ("parties", parties),
-        ("reason", abortReason is null ? null : Short(abortReason)),
+        (LogField.Round, Number(round.Value)), (LogField.Outcome, abortReason is null ? "committed" : "aborted"),
+        (LogField.Parties, parties),
+        (LogField.Reason, abortReason is null ? null : Short(abortReason)),
     ]);
 
     /// <summary>The server says that the run is over.</summary>
-    public static RecordNote Finished(bool succeeded, string reason) => new("finished", [("succeeded", succeeded), ("reason", Short(reason))]);
+    public static RecordNote Finished(bool succeeded, string reason) =>
+        new(LogKind.Finished, [(LogField.Succeeded, succeeded), (LogField.Reason, Short(reason))]);
 
     /// <summary>All messages since the last such line, whatever they were, by their size on the wire.</summary>
     public static RecordNote Sent(long messages, long bytes, long unrecorded) =>
-        new("sent", [("messages", messages), ("bytes", bytes), ("unrecorded", unrecorded == 0 ? null : unrecorded)]);
+        new(LogKind.Sent, [(LogField.Messages, messages), (LogField.Bytes, bytes),
+            (LogField.Unrecorded, unrecorded == 0 ? null : unrecorded)]);
 
     private static JsonValue Number(ulong value) => JsonValue.Create(value);
 
