@@ -87,10 +87,7 @@ internal static class PlanCommand
             {
                 string deadline = values.Texts[DeadlineKeys.Upload.Key];
                 output.WriteLine(
-                    IRunPlan.Line(
-                        "warning",
-                        $"upload-deadline is {deadline}, and transfers alone take {best.Seconds:0} s of it: raise it."
-                    )
+                    IRunPlan.Line("warning", $"upload-deadline is {deadline}, and transfers alone take {best.Seconds:0} s of it: raise it.")
                 );
             }
         });

@@ -52,6 +52,12 @@ internal static class JsonShape
             return value.ToJsonString();
         }
 
+        // Noise decides whether a bin or a quantile's interval has an open end.
+        if (field is "from" or "to" && value is null)
+        {
+            return "number";
+        }
+
         // The machine's size decides whether a plan has warnings.
         if (field == "warnings" && value is JsonArray { Count: 0 })
         {
