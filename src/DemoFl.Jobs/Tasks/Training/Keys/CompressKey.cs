@@ -70,8 +70,8 @@ internal static class CompressKey
 
         if (v.Rule.Groups > 0)
         {
-            return $"compress is {v.Compress}, which needs adaptive clipping, but rule {v.Texts[RuleKey.Setting.Key]} keeps the clip fixed. "
-                + "Leave one of them out.";
+            return $"compress is {v.Compress}, which needs adaptive clipping, but rule {v.Texts[RuleKey.Setting.Key]} "
+                + "keeps the clip fixed. Leave one of them out.";
         }
 
         if (v.Ring != 32)
