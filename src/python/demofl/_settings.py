@@ -12,6 +12,7 @@ from typing import Any, Dict, Iterable, List, Mapping, Union
 import numpy as np
 
 from . import safetensors
+from ._nested import BRANCHES, flatten
 
 PathLike = Union[str, "os.PathLike[str]"]
 JobLike = Union[PathLike, Mapping[str, Any], None]
@@ -61,8 +62,8 @@ def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[s
 
 
 def save_start(start: Any, folder: Path) -> None:
-    if isinstance(start, Mapping):
-        safetensors.save(str(folder / START), start)
+    if isinstance(start, BRANCHES):
+        safetensors.save(str(folder / START), flatten(start))
     elif hasattr(start, "save_start"):
         start.save_start(str(folder / START))
     else:
