@@ -14,6 +14,7 @@ public static class JobFactory
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static Job Make(JobValues values)
     {
+        values = StartDefaults.Apply(values);
         var task = values.Task;
         var job = task.Create(values);
         return job with

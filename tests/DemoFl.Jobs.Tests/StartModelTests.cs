@@ -58,7 +58,8 @@ public sealed class StartModelTests : FolderTests
     public void Make_StartOfAnotherModel_SaysHowManyMoreDiffer()
     {
         string path = Write("w", [.. Enumerable.Range(0, 9).Select(i => ($"t{i}", new[] { 1 }, new float[1]))]);
-        Assert.EndsWith("; and 6 more.", Assert.Throws<SettingsException>(() => Make(path)).Message, StringComparison.Ordinal);
+        string message = Assert.Throws<SettingsException>(() => Make(path)).Message;
+        Assert.EndsWith("; and 6 more. For the nodes' own trainers, set model to external.", message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -123,6 +123,16 @@ internal static class RunCommand
         var options = new RunOptions(
             folder, parsed.GetValue(Resume), parsed.GetValue(AllowPlain), parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(HttpPort),
             parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older, Parties = parties };
+        if (options.Resume)
+        {
+            job = StartDefaults.ApplyStored(job, folder);
+        }
+        else if (parties is not [{ IsScript: true }, ..])
+        {
+            // A script writes its start file only when the run begins.
+            job = StartDefaults.Apply(job);
+        }
+
         bool json = parsed.GetValue(Json);
         if (parsed.GetValue(DryRun))
         {

@@ -42,7 +42,13 @@ internal abstract partial record RunLine
     public sealed record CertificateExpires(DateTime NotAfter) : RunLine;
 
     /// <summary>A queued job cannot run yet.</summary>
-    public sealed record Waiting(string Reason) : RunLine;
+    public sealed record Waiting(string Reason) : RunLine
+    {
+        /// <summary>Whether every site refuses to begin it.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        [JsonPropertyName("refused")]
+        public bool IsRefused { get; init; }
+    }
 
     /// <summary>A job yields to the job with this number.</summary>
     public sealed record Suspended(uint For) : RunLine;

@@ -82,7 +82,8 @@ internal sealed class JobClient(
         );
 
     /// <summary>Passes each of a job's events on once, parsed and as sent, and returns the finished job.</summary>
-    public Task<JobEntry> FollowAsync(uint number, Action<RunLine, string> show)
+    /// <exception cref="CliException">Every site refuses the job, and <paramref name="endsAtRefusal"/> is set.</exception>
+    public Task<JobEntry> FollowAsync(uint number, bool endsAtRefusal, Action<RunLine, string> show)
     {
         var seen = new SeenEvents();
         return RepeatAsync(
@@ -106,6 +107,11 @@ internal sealed class JobClient(
                     }
                     else if (happened is not null && seen.Add(happened, line))
                     {
+                        if (endsAtRefusal && happened is RunLine.Waiting { IsRefused: true } waiting)
+                        {
+                            RequireLifted(await ShowAsync(jobs, options, number), waiting.Reason);
+                        }
+
                         show(happened, line);
                     }
                 }
@@ -194,6 +200,19 @@ internal sealed class JobClient(
         catch (JsonException)
         {
             return false;
+        }
+    }
+
+    /// <summary>The job stays queued, because an owner can still correct a table or change a policy.</summary>
+    private static void RequireLifted(JobEntry job, string refusal)
+    {
+        if (job.Waiting == refusal)
+        {
+            throw new CliException(
+                $"Job {job.Number} cannot begin: {TextTable.Printable(refusal)}. It stays queued in case the owners allow it. "
+                    + $"Wait with `demofl job logs {job.Number}`, or end it with `demofl job stop {job.Number}`.",
+                ExitCode.Failed
+            );
         }
     }
 

@@ -48,6 +48,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         await using var trainers = new LocalTrainers(options, Console.Error);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
+        job = StartDefaults.Apply(job);
         _repeatable = RepeatableRun.Decide(job, options) ? [Flags.Repeatable] : [];
         _names = _identities.Prepare();
         using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);

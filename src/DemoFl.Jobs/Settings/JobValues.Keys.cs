@@ -13,8 +13,13 @@ public sealed partial class JobValues
     /// <param name="given">The keys that the job sets explicitly.</param>
     internal JobValues(IReadOnlySet<string> given) => _given = given;
 
-    private JobValues(JobValues other) =>
-        (_texts, _values, _given, SchemaReader) = (other._texts, new(other._values), other._given, other.SchemaReader);
+    private JobValues(JobValues other, IReadOnlySet<string>? given = null)
+    {
+        _texts = new(other._texts, StringComparer.Ordinal);
+        _values = new(other._values);
+        _given = given ?? other._given;
+        SchemaReader = other.SchemaReader;
+    }
 
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>
     public IReadOnlyDictionary<string, string> Texts => _texts;
@@ -79,6 +84,13 @@ public sealed partial class JobValues
 
         (_values[setting.Key], _texts[setting.Key]) = read;
         return true;
+    }
+
+    /// <summary>A copy that also sets this key; null if the text is not allowed.</summary>
+    internal JobValues? With(JobSetting setting, string text)
+    {
+        var copy = new JobValues(this, _given.Append(setting.Key).ToHashSet());
+        return copy.TrySet(setting, text) ? copy : null;
     }
 
     /// <summary>The same settings, reading the copies of their files that a run folder holds. <see cref="Texts"/> is unchanged.</summary>

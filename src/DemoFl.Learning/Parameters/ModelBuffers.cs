@@ -11,6 +11,9 @@ namespace DemoFl.Learning;
 internal sealed partial class ModelBuffers
 {
     /// <summary>Keys of a safetensors file's metadata. Each holds a JSON array of tensor names.</summary>
+    /// <summary>Begins the metadata keys of a trainer's own hyperparameters, which checkpoints repeat too.</summary>
+    public const string JobKeyPrefix = "job.";
+
     private const string BuffersKey = "buffers",
         VariancesKey = "variances";
 
@@ -30,7 +33,7 @@ internal sealed partial class ModelBuffers
         Doubtful = listed is null ? [.. layout.Tensors.Select(t => t.Name).Except(Names).Where(name => Statistic().IsMatch(name))] : [];
         Ranges = [.. buffers.Select(t => t.Range)];
         Variances = [.. buffers.Where(t => variances.Contains(t.Name) || IsVariance(t.Name, t.Range)).Select(t => t.Range)];
-        Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey or FingerprintKey).ToDictionary();
+        Metadata = metadata.Where(entry => entry.Key is BuffersKey or VariancesKey or FingerprintKey || IsJobKey(entry.Key)).ToDictionary();
 
         bool IsVariance(string name, Range range) =>
             UsualVariance().IsMatch(name)
@@ -51,6 +54,8 @@ internal sealed partial class ModelBuffers
 
     /// <summary>The fingerprint of the frozen weights that the file leaves out, or empty. Only trainers interpret it.</summary>
     public string FrozenFingerprint => Metadata.GetValueOrDefault(FingerprintKey, "");
+
+    private static bool IsJobKey(string key) => key.StartsWith(JobKeyPrefix, StringComparison.Ordinal);
 
     private static HashSet<string>? Listed(ParameterLayout layout, IReadOnlyDictionary<string, string> metadata, string key)
     {

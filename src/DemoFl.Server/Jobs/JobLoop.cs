@@ -218,7 +218,13 @@ internal sealed class JobLoop(
             if (waiting.Length > 0 || state.HasAdvanced)
             {
                 listener.Current.Waits[entry.Number] = waiting.Length > 0 ? turn.Waits : [];
-                await ExplainAsync(entry.Number, waiting, events);
+                bool isNews = waiting.Length > 0 && store.Find(entry.Number)?.Waiting != waiting;
+                await ExplainAsync(entry.Number, waiting);
+                if (isNews)
+                {
+                    // The record comes first, because a client tells by it whether the event still holds.
+                    events.Write(new RunLine.Waiting(waiting) { IsRefused = turn.IsRefused });
+                }
             }
 
             if (waiting.Length > 0 && clock.GetUtcNow() >= state.Deadline)
@@ -253,7 +259,7 @@ internal sealed class JobLoop(
         run.Stop(WholeRound);
         if (await Task.WhenAny(running, Task.Delay(JobTurn.Noticeable, clock)) != running)
         {
-            await ExplainAsync(other.Number, $"job {entry.Number} is finishing a round", events: null);
+            await ExplainAsync(other.Number, $"job {entry.Number} is finishing a round");
             await Task.WhenAny(running);
         }
 
@@ -262,18 +268,8 @@ internal sealed class JobLoop(
         _suspended[TurnsOf(entry)] = status is { Term: 0, Round: 0 } ? 0 : Math.Max(earlier, (int)status.NodesPresent);
     }
 
-    private async Task ExplainAsync(uint number, string waiting, JobEventLog? events) => await store.ChangeAsync(number, job =>
-        {
-            if (job.Waiting == waiting || JobStore.IsOver(job))
-            {
-                return null;
-            }
-
-            if (waiting.Length > 0)
-            {
-                events?.Write(new RunLine.Waiting(waiting));
-            }
-
-            return new JobEntry(job) { Waiting = waiting };
-        });
+    private async Task ExplainAsync(uint number, string waiting) =>
+        await store.ChangeAsync(number, job =>
+            job.Waiting == waiting || JobStore.IsOver(job) ? null : new JobEntry(job) { Waiting = waiting }
+        );
 }

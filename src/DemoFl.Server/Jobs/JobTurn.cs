@@ -46,6 +46,9 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     /// <summary>The causes of the wait that the last <see cref="Look"/> explained.</summary>
     public JobWait[] Waits { get; private set; } = [];
 
+    /// <summary>Whether the last <see cref="Look"/> found that every site refuses to begin the job.</summary>
+    public bool IsRefused { get; private set; }
+
     /// <summary>Adds the refusals since the last commit to a failure's reason. One that ended the run replaces the reason.</summary>
     public string Explain(JobOutcome outcome)
     {
@@ -102,6 +105,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     /// <summary>The turn's state, and the reason that the job waits; empty while it makes progress.</summary>
     public (TurnState State, string Waiting) Look(LiveRun run)
     {
+        IsRefused = false;
         var status = run.Loop.Status;
         var doubts = OnlineNodes.RosterDoubts(run).ToDictionary(doubt => doubt.Key, doubt => RosterMessages.Words(doubt.Value));
         bool lacksKeys =
@@ -144,7 +148,19 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         string lack = lacksKeys
             ? $"the nodes cannot agree on keys{(doubts.Count > 0 ? "" : "; their rosters may differ")}"
             : Lack(present.Count);
-        string waiting = lack + Clauses(doubts) + Clauses(absent.ToDictionary(name => name, ReasonOf));
+
+        // Without named sites, a few refusals may come from nodes that the job is not meant for.
+        bool isBeginning = status is { Term: 0, Round: 0 };
+        bool allRefuse = present.Count == 0 && absent.All(name => holds.GetValueOrDefault(name)?.Kind == HoldKind.Refused);
+        IsRefused = isBeginning && allRefuse && absent.Length >= Math.Min(job.Rules.MinimumNodes, job.Rules.KMin);
+        string waiting = (IsRefused ? "every site refuses the job" : lack) + Clauses(doubts);
+        waiting += Clauses(absent.ToDictionary(name => name, ReasonOf));
+        bool fewerWouldDo = present.Count >= job.Rules.KMin && present.Count < job.Rules.MinimumNodes;
+        if (isBeginning && fewerWouldDo && job.Description.Sites.Count == 0 && !expectsMore)
+        {
+            waiting += $"; start more nodes, or stop the job and submit it with parties set to {present.Count}";
+        }
+
         Waits =
         [
             .. absent.Select(name => new JobWait(name, CauseOf(name))),

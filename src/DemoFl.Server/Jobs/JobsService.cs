@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Events;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Relay.Access;
 using DemoFl.V1;
@@ -39,13 +40,14 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     public override async Task<JobList> List(JobListRequest request, ServerCallContext context)
     {
         await RequireCoordinatorAsync(context.CancellationToken);
-        var jobs = Array.FindAll(book.Shown, j => request.Before == 0 || j.Number < request.Before);
+        JobEntry[] jobs = [.. book.Shown.Where(j => request.Before == 0 || j.Number < request.Before).Select(WithPlaceInQueue)];
         int room = WireLimits.MaxMessageBytes * 3 / 4;
         int fitting = Enumerable.Reverse(jobs).TakeWhile((job, i) => (room -= job.CalculateSize()) > 0 || i == 0).Count();
         return new JobList { Jobs = { jobs[^fitting..] }, HasOlder = fitting < jobs.Length };
     }
 
-    public override Task<JobEntry> Show(JobNumber request, ServerCallContext context) => RequireAsync(request.Number, context);
+    public override async Task<JobEntry> Show(JobNumber request, ServerCallContext context) =>
+        WithPlaceInQueue(await RequireAsync(request.Number, context));
 
     public override Task<JobEntry> Stop(JobNumber request, ServerCallContext context) => ChangeAsync(context, async caller =>
     {
@@ -88,6 +90,7 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     public override async Task Follow(JobNumber request, IServerStreamWriter<JobEventLine> responseStream, ServerCallContext context)
     {
         await using var lines = new KeptStream<JobEventLine>(request.KeepAlive ? keepAlives : null, responseStream, _ => { }, context.CancellationToken);
+        string told = "";
         for (long offset = 0; ; context.CancellationToken.ThrowIfCancellationRequested())
         {
             // Asked for before the last lines are read: nothing comes after the end.
@@ -114,6 +117,14 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
             if (JobStore.IsOver(job))
             {
                 return;
+            }
+
+            // Only a job that has its turn logs why it waits.
+            bool isUnlogged = job.StartedUnixMs == 0 || job.Waiting.Length == 0;
+            if (isUnlogged && WithPlaceInQueue(job).Waiting is { Length: > 0 } waiting && waiting != told)
+            {
+                told = waiting;
+                await lines.WriteAsync(new JobEventLine { Json = new RunLine.Waiting(waiting).ToJson() }, context.CancellationToken);
             }
 
             await Task.WhenAny(change, Task.Delay(LookAgain, clock, context.CancellationToken));
@@ -147,6 +158,8 @@ internal sealed class JobsService(JobStore book, IJobDesk desk, KeepAlives keepA
     private static JobEntry Own(JobEntry job, Caller caller, string verb) => caller.IsAdministrator || caller.Name == job.Author
         ? job
         : throw Refused(StatusCode.PermissionDenied, $"Only its author or an administrator may {verb} job {job.Number}.");
+
+    private JobEntry WithPlaceInQueue(JobEntry job) => book.WithPlaceInQueue(job, clock.GetUtcNow());
 
     private FileStream Open(JobEntry job, JobFileInfo file)
     {

@@ -182,6 +182,8 @@ internal static class CasesOfJobs
             f => ["run", "--set", "model=external", "--set", "start=w.safetensors"],
         ["start: there is no file {file}. Name a safetensors file, or use start: {word}."] =
             f => StartLine(f["none"]),
+        ["start: the {key} in {file} is not valid for this job. Set that key in the job."] =
+            f => [.. StartLine(Start(f, "w", 1, new() { ["job.lr"] = "-1" })), "--set", "model=external", "--set", "evaluate=false"],
         ["start: {file} does not fit the model {model}: {differences}"] =
             f => StartLine(Start(f, "head.bias", 1)),
         ["start: {file} holds {value} at parameter {n}, in '{name}'. Export a model whose values are finite."] =

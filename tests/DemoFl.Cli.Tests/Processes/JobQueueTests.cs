@@ -138,6 +138,24 @@ public sealed class JobQueueTests : IDisposable
     }
 
     [Fact]
+    public async Task Service_JobThatEverySiteRefuses_EndsTheWaitAndStaysQueued()
+    {
+        await ServeAsync("hub");
+        _ = (Node("a"), Node("b"), Node("c"));
+
+        var (exitCode, _, error) = await RunAsync("job submit --wait --set dataset=other");
+
+        ErrorTable.AssertSays(
+            "Job {n} cannot begin: {reason}. It stays queued in case the owners allow it. "
+                + "Wait with `demofl job logs {n}`, or end it with `demofl job stop {n}`.",
+            exitCode,
+            error.TrimEnd().Split('\n')[^1]
+        );
+        Assert.Contains("every site refuses the job; a, b, c (refused: it has no dataset 'other')", error, StringComparison.Ordinal);
+        Assert.Contains("running: every site refuses", await AskAsync("job show 1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Service_WaitWithJson_NamesDroppedParties()
     {
         await ServeAsync("hub");

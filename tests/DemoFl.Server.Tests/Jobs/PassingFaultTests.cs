@@ -104,12 +104,12 @@ public sealed class PassingFaultTests : FolderTests
         service.IsDiskFull = true;
         await node.SayAsync(new NodeMessage.Declined(new Round(2), "no"));
 
-        var queued = await service.UntilAsync(2, job => job.Waiting.Length > 0 || JobStore.IsOver(job));
+        var queued = await service.UntilAsync(2, job => job.Waiting == DiskPause.Reason || JobStore.IsOver(job));
         Assert.Equal((JobState.Waiting, DiskPause.Reason), (queued.State, queued.Waiting));
         Assert.Contains("server_disk", await service.MetricsAsync(), StringComparison.Ordinal);
 
         service.IsDiskFull = false;
-        await service.UntilAsync(2, job => job.Waiting.Length == 0, Step);
+        await service.UntilAsync(2, job => job.Waiting == "queued behind job 1", Step);
         await CommitAsync(service, await service.JoinAsync("alice", node.Key), 3);
         Assert.Equal("2 rounds committed", (await service.UntilAsync(1, JobStore.IsOver)).Reason);
     }

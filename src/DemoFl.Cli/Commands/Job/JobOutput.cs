@@ -36,11 +36,11 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
         await Error.WriteLineAsync($"Job {job.Number} is {VerbOf(job)}. Waiting for it; Ctrl-C does not stop the job.");
         if (!json && job.HasModel)
         {
-            return await LogAsync(job.Number);
+            return await LogAsync(job.Number, endsAtRefusal: true);
         }
 
         var warnings = new JsonArray();
-        job = await client.FollowAsync(job.Number, (happened, _) =>
+        job = await client.FollowAsync(job.Number, endsAtRefusal: true, (happened, _) =>
         {
             if (happened is RunLine.Waiting or RunLine.Warning)
             {
@@ -62,11 +62,11 @@ internal sealed class JobOutput(ParseResult parsed, JobClient client, bool json)
     }
 
     /// <summary>Prints every event until the job ends.</summary>
-    public async Task<JobEntry> LogAsync(uint number, bool withText = false)
+    public async Task<JobEntry> LogAsync(uint number, bool withText = false, bool endsAtRefusal = false)
     {
         var display = new LineDisplay(Output, json, withText);
         string? checkpoint = null;
-        var job = await client.FollowAsync(number, (happened, line) =>
+        var job = await client.FollowAsync(number, endsAtRefusal, (happened, line) =>
         {
             checkpoint = (happened as RunLine.Finished)?.Checkpoint;
             if (happened is RunLine.RoundCommitted committed)

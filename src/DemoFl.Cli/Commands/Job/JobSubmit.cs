@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DemoFl.Jobs;
+using DemoFl.Protocol;
 
 namespace DemoFl.Cli.Commands.Job;
 
@@ -11,11 +12,16 @@ internal static class JobSubmit
     private static readonly Option<string?> Name = new("--name") { Description = "Job name. Default: the job file's name." };
     private static readonly Option<bool> Wait = JobCommand.Wait();
     private static readonly Option<bool> Json = Facts.JsonOption();
+    private static readonly Option<bool> ForTrainers = new("--for-trainers")
+    {
+        Description = "Default to an external model, as `run` does with trainers. For use by the Python package.", Hidden = true,
+    };
     private static readonly OperatorOptions Server = new();
 
     public static Command Create()
     {
         var command = new Command("submit", "Add a job to a server's queue, and upload its schema and start model.") { JobPath, Set, Name, Wait, Json };
+        command.Add(ForTrainers);
         Server.AddTo(command);
         command.SetAction(RunAsync);
         return command;
@@ -25,9 +31,34 @@ internal static class JobSubmit
     {
         // Read here first: what is wrong is named by this machine's file and line.
         var file = parsed.GetValue(JobPath);
-        var values = JobFile.Read(file?.FullName, parsed.GetValue(Set)!);
+        string[] set = parsed.GetValue(Set)!;
+        var values = JobFile.Read(file?.FullName, parsed.GetValue(ForTrainers) ? WithExternalModel(file?.FullName, set) : set);
         string name = parsed.GetValue(Name) ?? (file is null ? "job" : Path.GetFileNameWithoutExtension(file.Name));
         var client = Server.Connect(parsed, cancellation);
         return await new JobOutput(parsed, client, parsed.GetValue(Json)).SubmittedAsync(await client.SubmitAsync(values, name), parsed.GetValue(Wait));
+    }
+
+    /// <summary>A job without a model keeps the default one if it names data or a schema, or its start fits that model.</summary>
+    private static string[] WithExternalModel(string? path, string[] set)
+    {
+        var given = JobFile.Peek(path, set);
+        bool isExternal = given.TryGetValue(ModelKeys.Model.Key, out string? model)
+            ? model == TrainingPlan.ExternalModel
+            : !given.ContainsKey(CommonKeys.Data.Key) && !given.ContainsKey(TableKeys.Schema.Key) && HasOtherStart(given);
+        string evaluate = given.GetValueOrDefault(EvaluationKeys.Evaluate.Key, "false");
+        return isExternal ? [.. set, $"model={TrainingPlan.ExternalModel}", $"evaluate={evaluate}"] : set;
+    }
+
+    private static bool HasOtherStart(Dictionary<string, string> given)
+    {
+        string[] keys = [ModelKeys.Start.Key, TableKeys.Standardize.Key];
+        var values = JobFile.Read(path: null, [.. keys.Where(given.ContainsKey).Select(key => $"{key}={given[key]}")]);
+        if (!File.Exists(values.Start) || StartModel.Of(values) is not { } start)
+        {
+            return false;
+        }
+
+        var tensors = JobModel.Load(values).Model.Layout.Tensors;
+        return !tensors.ToHashSet().SetEquals(start.Layout.Tensors);
     }
 }

@@ -24,6 +24,11 @@ internal static class ModelExport
             Description = "Metadata for the exported safetensors file. The checkpoint's own metadata is omitted.", HelpName = "KEY=VALUE",
             AllowMultipleArgumentsPerToken = true, DefaultValueFactory = _ => [],
         };
+        var solver = new Option<string?>("--solver")
+        {
+            Description = "Whether to export the pooled sums that a scikit-learn solver stores. Default: keep them, and warn.",
+        };
+        solver.AcceptOnlyFromAmong(SolverTensors.Keep, SolverTensors.Omit);
         var json = Facts.JsonOption();
         var command = new Command("export", """
             Export a model as safetensors (PyTorch, Hugging Face; without run metadata) or npz (NumPy), or trees as json or ubj (XGBoost).
@@ -34,7 +39,7 @@ internal static class ModelExport
               demofl model export runs/customers/checkpoints/round-000300.state --out customers.ubj
               python -c "from safetensors.torch import load_file; model.load_state_dict(load_file('digits.safetensors'))"
               python -c "import numpy; print(numpy.load('digits.npz')['fc1.weight'].shape)"
-            """) { file, target, format, metadata, json };
+            """) { file, target, format, metadata, solver, json };
         command.SetRefusingAction((parsed, _) =>
         {
             var (source, path) = (parsed.GetRequiredValue(file), parsed.GetRequiredValue(target));
@@ -49,6 +54,10 @@ internal static class ModelExport
             var kind = parsed.GetValue(format) ?? FormatOf(path);
             var pairs = Safetensors.ForLoaders(Pairs(parsed.GetRequiredValue(metadata), kind));
             var checkpoint = Checkpoint.Load(source);
+            if (parsed.GetValue(solver) == SolverTensors.Omit)
+                checkpoint = SolverTensors.RemoveFrom(checkpoint);
+            else if (parsed.GetValue(solver) is null && SolverTensors.AreIn(checkpoint))
+                parsed.InvocationConfiguration.Error.WriteLine(SolverTensors.Warning);
             WholeFile.Write(path, stream =>
             {
                 if (kind == NpzName) Npz.Write(stream, checkpoint.Layout, checkpoint.Values);

@@ -66,9 +66,10 @@ internal sealed record StartModel(string Path, ParameterLayout Layout, ReadOnlyM
 
         GC.KeepAlive(this);
         differences.AddRange(here.Values.OrderBy(t => t.Offset).Select(t => $"the model has no {t.shape}"));
+        string advice = here.Count == Layout.Tensors.Count ? " For the nodes' own trainers, set model to external." : "";
         return differences.Count == 0 ? values : throw new SettingsException(
             $"start: {Path} does not fit the model {model.Name}: {string.Join("; ", differences.Take(DifferencesShown))}"
-            + $"{(differences.Count > DifferencesShown ? $"; and {differences.Count - DifferencesShown} more" : "")}.");
+            + $"{(differences.Count > DifferencesShown ? $"; and {differences.Count - DifferencesShown} more" : "")}.{advice}");
     }
 
     private static StartModel Read(string path, FileStream file)
