@@ -27,6 +27,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python3 -m demofl", description="Serve a trainer to a DemoFl node, or a strategy to its server, on this machine.")
     parser.add_argument("trainer", help="FILE.py:NAME or MODULE:NAME of a trainer or strategy, or of a class or function that makes one; NAME is 'trainer' without")
     parser.add_argument("--listen", required=True, metavar="ADDRESS", help="unix:PATH or http://127.0.0.1:PORT")
+    parser.add_argument("--trust-users", action="store_true", help="do not warn that other users of this machine can reach ADDRESS")
     arguments = parser.parse_args()
     logging.basicConfig(level=logging.WARNING, format="%(levelname)s %(name)s: %(message)s")
     try:
@@ -37,7 +38,7 @@ def main() -> int:
         is_made = not isinstance(trainer, type) and (hasattr(trainer, "train") or hasattr(trainer, "step"))
         trainer = trainer if is_made else trainer()
         with trainer if hasattr(trainer, "__enter__") else contextlib.nullcontext():
-            serve(trainer, arguments.listen)
+            serve(trainer, arguments.listen, trust_users=arguments.trust_users)
     except AddressError as error:
         parser.error(str(error))
     return 0

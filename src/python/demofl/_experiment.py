@@ -13,6 +13,7 @@ from ._history import TESTED, Listener, checkpoint_of
 from ._program import Event
 from ._progress import Progress
 from ._seeding import GENERATORS
+from ._warnings import warn
 from .errors import Error
 from .results import Result
 from .trainer import Parameters
@@ -32,7 +33,7 @@ class Experiment(Progress):
     ) -> None:
         super().__init__(progress, verbose, callbacks, on_event)
         self._evaluate, self._folder, self._turn = evaluate, folder, turn
-        self._model_callbacks = [callback for callback in self._callbacks if _takes_model(callback)]
+        self._model_callbacks = [callback for callback in self._callbacks if takes_model(callback)]
         self._needs_models = evaluate is not None or bool(self._model_callbacks)
         self._older: Optional[int] = None
         self._own_names: Set[str] = set()
@@ -53,6 +54,21 @@ class Experiment(Progress):
             for step, checkpoint in result._checkpoints().items():
                 if step > 0 and step not in tested:
                     self._test(self._evaluate, step, checkpoint)
+
+    def warn_of_selection(self, job: Mapping[str, str], names_best_by: bool) -> None:
+        """Warns if the job's settings seem to select a model by the results of ``evaluate``, which the server never sees."""
+        if self._evaluate is None:
+            return
+        metric = job.get("best-by", "accuracy").removeprefix("min:")
+        if names_best_by or metric != "accuracy":
+            keys = ["best_by"] if metric in self._own_names else []
+        else:
+            keys = [key.replace("-", "_") for key in ("patience", "stop-accuracy", "stop-loss") if float(job.get(key, 0))]
+        if keys:
+            warn(
+                f"{keys[0]} and result.best follow the parties' own figures, and not those of the function evaluate=. If you mean that, "
+                "name the parties' metric in best_by, and give the function's metrics other names. Otherwise pick a round from "
+                "result.history, with options={'keep_checkpoints': 'all'}.")
 
     def _report(self, event: Event, added: Dict[int, Dict[str, float]]) -> None:
         self._require_own_columns()
@@ -106,7 +122,7 @@ class Experiment(Progress):
                     files[number].unlink()
 
 
-def _takes_model(callback: Any) -> bool:
+def takes_model(callback: Any) -> bool:
     """Not if the callback has bound the parameter to a value of its own, as in ``lambda round, metrics, model=net: ...``."""
     try:
         parameter = inspect.signature(callback).parameters.get("model")

@@ -22,13 +22,16 @@ from ._flower_clients import is_a
 from ._held_models import HeldModel
 from ._job_states import JobStates
 from ._module_turns import turn_with
+from ._originals import OriginalModels
 from ._program import POLL_SECONDS
 from ._router import Router
 from ._seeding import Seeded
 from ._service import TrainerService
 from ._settings import is_path
 from ._simulated import Maker, Shipped
+from ._stale_copies import in_use, remove_stale
 from ._strategy_service import StrategyService
+from ._summary import warn_of_unlisted
 from ._warnings import JobWarnings, warn
 from .errors import Error
 from .flower import FlowerTrainer
@@ -70,6 +73,8 @@ class Host(contextlib.ExitStack):
         self._warnings = warnings
         self.trainers: List[Any] = []
         self.folder = Path(self.enter_context(tempfile.TemporaryDirectory(prefix="demofl-")))
+        self.enter_context(in_use(self.folder))
+        remove_stale()
         self._turn = None if parallel and executor is None else threading.RLock()
         self._accept_failures, self._executor = accept_failures, executor
         self.failures: List[Tuple[str, str, Exception]] = []  # party, step and exception
@@ -101,6 +106,7 @@ class Host(contextlib.ExitStack):
     def stand_in(self, trainer: Any) -> Any:
         """The object that a node's calls go to."""
         if self._executor is not None:
+            self.callback(OriginalModels(trainer).update)
             return Shipped(trainer, self._executor, self._turn)
         return trainer if self._turn is None else Seeded(trainer)  # concurrent trainers would draw from each other's seeds
 
@@ -225,8 +231,12 @@ class _HostedService(TrainerService):
         super().__init__(trainer, warnings)
         self._turn, self._record = turn, record
         self._held, self._module_turn = held, module_turn
+        self._is_local_run = record is not None or warnings is not None
+        self._overlooks_metrics = False
 
     def _describe(self, job: Any, request: Any) -> Any:
+        can_list = not {"epsilon", "rule"} & set(job.averaging_keys)
+        self._overlooks_metrics = self._is_local_run and can_list and job.keys is not None and "metrics" not in job.keys
         # With an executor the parties' calls overlap, although they may share a module.
         with self._module_turn:
             return super()._describe(job, request)
@@ -246,6 +256,8 @@ class _HostedService(TrainerService):
             return summary, list(pieces)
 
     def _checked(self, tensors: Any, summary: Any) -> Any:
+        if self._overlooks_metrics:
+            warn_of_unlisted([metric.name for metric in summary.metrics])
         # The loss of a party without examples is 0 / 0. The node drops that party, and says why.
         if self._record is not None and summary.sample_count != 0:
             require_finite(tensors, summary)

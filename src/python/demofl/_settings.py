@@ -43,6 +43,12 @@ def keys_of(job: JobLike, settings: Mapping[str, Any]) -> Dict[str, Any]:
     return {key.rstrip("_").replace("_", "-"): value for key, value in given if value is not None}
 
 
+def with_defaults(trainer: Any, job: JobLike, keys: Mapping[str, Any]) -> Dict[str, Any]:
+    """Adds the trainer's ``job_defaults()``. They would override a job file, which gets them from the start file instead."""
+    defaults = trainer.job_defaults() if hasattr(trainer, "job_defaults") and not is_path(job) else {}
+    return {**keys_of(None, defaults), **keys}
+
+
 def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[str]:
     """Writes a schema or start model that is given as an object to ``folder``. A run that is there keeps its own."""
     keys, is_new = dict(keys), not (folder / "journal").exists()

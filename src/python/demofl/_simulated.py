@@ -11,12 +11,13 @@ import pickle
 import threading
 from concurrent import futures
 from pathlib import Path
-from typing import Any, Callable, List, NamedTuple, Optional, Tuple
+from typing import Any, Callable, Dict, List, NamedTuple, Optional, Tuple
 
+from ._data_digest import digest_of
 from ._module_turns import made_alone
 from ._program import POLL_SECONDS
 from ._seeding import Seeded, seeded
-from ._warnings import Notice, deliver, sent_to
+from ._warnings import Notice, deliver, sent_to, warn
 from .trainer import Evaluation, Job, Parameters, Plan
 
 
@@ -69,6 +70,7 @@ class Maker:
         self._describing = threading.Lock()
         self._job: Optional[Job] = None
         self._shapes: Any = None
+        self._digests: Dict[int, int] = {0: digest_of(first)}
 
     def party(self, index: int) -> Any:
         """The stand-in for a party's trainer, which holds neither data nor a model."""
@@ -84,7 +86,11 @@ class Maker:
     def call(self, index: int, method: str, parameters: Parameters, plan: Plan) -> Any:
         path, job = self._path(plan.party), self._job and dataclasses.replace(self._job, party=plan.party)
         arguments = (Call(method, parameters, plan, self._seeds), self._make, index, job, path.read_bytes() if path.exists() else None)
-        answer, state = _on_new(*arguments) if self._executor is None else _submit(self._executor, _on_new, *arguments)
+        answer, state, digest = _on_new(*arguments) if self._executor is None else _submit(self._executor, _on_new, *arguments)
+        if self._digests.setdefault(index, digest) != digest:
+            warn(
+                "The function trainer= gave a party other examples than in its earlier call, so training and validation data can mix. "
+                "It is called for every round: split the data outside it, or with a generator that is seeded by the index.")
         if state is not None:
             _write(path, state)
         return answer
@@ -114,8 +120,8 @@ class _Made(Seeded):
         return self._maker.call(self._index, method, parameters, plan)
 
 
-def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Optional[bytes]) -> Tuple[Any, Optional[bytes]]:
-    """The answer of a new trainer, and its state afterwards."""
+def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Optional[bytes]) -> Tuple[Any, Optional[bytes], int]:
+    """The answer of a new trainer, its state afterwards, and the digest of its data."""
     def new() -> Any:
         with call.seeding(1):
             return (pickle.loads(make) if isinstance(make, bytes) else make)(index)
@@ -123,12 +129,13 @@ def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Option
     with made_alone(new) as trainer, contextlib.ExitStack() as stack:
         if hasattr(trainer, "__enter__"):
             stack.enter_context(trainer)
+        digest = digest_of(trainer)
         if call.method == "evaluate" and not getattr(trainer, "evaluates", hasattr(trainer, "evaluate")):
-            return Evaluation(0.0, 0, 0), None
+            return Evaluation(0.0, 0, 0), None, digest
         if job is not None:
             trainer.describe(job)
         if not hasattr(trainer, "party_state"):
-            return call.on(trainer), None
+            return call.on(trainer), None, digest
         if (initial := trainer.party_state()) is not None:
             # The function may give the same module to every party, and a party's first round must not start from another's state.
             stack.callback(trainer.load_party_state, pickle.loads(_dumps(initial)))
@@ -136,7 +143,7 @@ def _on_new(call: Call, make: Any, index: int, job: Optional[Job], state: Option
             trainer.load_party_state(initial if state is None else pickle.loads(state))
         answer, after = call.on(trainer), trainer.party_state()
         state = None if after is None else _dumps(after)
-    return answer, state
+    return answer, state, digest
 
 
 def _on_copy(call: Call, pickled: bytes) -> Tuple[Any, Any]:

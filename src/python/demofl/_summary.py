@@ -8,6 +8,7 @@ from typing import Any, Collection, Tuple, Union
 
 from . import _messages as wire
 from ._failures import NotFinite
+from ._warnings import warn
 from .trainer import Evaluation, Update
 
 _MAX_METRICS = 16
@@ -23,6 +24,14 @@ def check_metric_names(names: Collection[str]) -> None:
             raise ValueError(f"metric name {name!r} is invalid; use a letter and up to 31 more letters, digits, '_', '.' or '-'")
         if name.lower() in ("loss", "accuracy"):
             raise ValueError(f"metric name '{name}' is reserved; choose another")
+
+
+def warn_of_unlisted(names: Collection[str]) -> None:
+    """For a job that does not set ``metrics``."""
+    if names:
+        warn(
+            "The trainers have metrics that the job does not list, so they are missing from the history. "
+            f"Set metrics={sorted(names)}, or metrics=[] to go without them.")
 
 
 def sum_and_count(name: str, value: Any) -> Tuple[float, float]:

@@ -81,6 +81,9 @@ class FlowerTrainer:
                 "with the arrays' names, such as moving_mean and moving_variance.")
         return shapes_of(self._initial) or None
 
+    def _unused_keys(self) -> Tuple[str, ...]:
+        return _IGNORED_KEYS
+
     def train(self, parameters: Parameters, plan: Plan) -> Update:
         """Calls ``fit``, or the app's train function."""
         if self._own_start:

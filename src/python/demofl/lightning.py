@@ -93,5 +93,8 @@ class LightningTrainer(PyTorchTrainer):
     def _fit(self, shared: Iterable[torch.Tensor], plan: Plan, measure: bool) -> Tuple[Evaluation, int]:
         return self._lightning.train(self._dataset, shared, plan, self._steps)
 
+    def _metric_names(self) -> Sequence[str]:
+        return self._lightning._metrics
+
     def _measure(self, holdout: Source, plan: Plan) -> Evaluation:
         return self._lightning.evaluate(holdout, plan)

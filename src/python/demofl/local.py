@@ -77,8 +77,8 @@ def run(
         a pickled trainer, or the function ``trainer``, with every call, and see the party's data and unmasked update.
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame,
-        ``start`` a dict of arrays, and ``fitted`` a :class:`Result`. By default, the first trainer's ``save_start(path)``
-        writes the start model.
+        ``start`` a dict of arrays, also a nested one, and ``fitted`` a :class:`Result`. By default, the first trainer's
+        ``save_start(path)`` writes the start model.
 
     With an explicit ``seed`` and no ``epsilon``, trainers that take turns get seeded global generators, so the run can be repeated.
     The generators are restored after each call. Callbacks wait meanwhile, and the threads of one executor's worker take turns.
@@ -105,17 +105,13 @@ def run(
         with sent_to(issued.add), contextlib.ExitStack() as afterwards, host:
             watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
             afterwards.enter_context(watcher.entered())
-            maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"]), list(keys)), place)
+            maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"])), place)
             arguments = _offer_made(host, maker, int(keys["parties"])) if maker else _offer(host, named)
             _require_separate(host.trainers, parallel and executor is None)
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
-            for own in host.trainers if maker is None else ():
-                if hasattr(own, "_take_keys"):
-                    own._take_keys(keys)
-                    afterwards.callback(own._take_keys, ())
-            if host.trainers and hasattr(host.trainers[0], "job_defaults") and not _settings.is_path(job):
-                keys = {**host.trainers[0].job_defaults(), **keys}
+            if host.trainers:
+                keys = _settings.with_defaults(host.trainers[0], job, keys)
             if "data" in keys:
                 keys["data"] = host.table(keys["data"])
             if not isinstance(keys.get("strategy", ""), str):
@@ -129,6 +125,7 @@ def run(
             _watch_model(host, keys.get("start"), place)
             _follow(["run", *arguments, *FOLLOW], host, watcher, place, accept_failures)
             result = Result(place)
+            watcher.warn_of_selection(result.report.get("job", {}), "best-by" in keys)
             if maker is not None:
                 maker.finish(_name_of(0))
             if any(hasattr(own, "load_result") or hasattr(own, "party_state") for own in host.trainers) and result.model is not None:
@@ -195,13 +192,10 @@ def _require_trainers(named: Mapping[str, Any], keys: Mapping[str, Any], make: A
         raise ValueError("executor= runs Python trainers, and this run has none; leave it out")
 
 
-def _make(function: Callable[[int], Any], count: int, keys: List[str], index: int) -> Any:
+def _make(function: Callable[[int], Any], count: int, index: int) -> Any:
     if is_table(party := function(index)):
         raise TypeError("the function of trainer= must return a trainer; give tables as a list of parties")
-    trainer = as_trainer(party, index, count)
-    if hasattr(trainer, "_take_keys"):
-        trainer._take_keys(keys)
-    return trainer
+    return as_trainer(party, index, count)
 
 
 def _offer(host: Host, named: Mapping[str, Any]) -> List[str]:

@@ -13,6 +13,7 @@ from . import _settings, safetensors
 from ._history import Listener, Watcher
 from ._hosting import Host, is_table
 from ._program import FOLLOW, POLL_SECONDS, Process
+from ._warnings import JobWarnings, sent_to, warn
 
 
 def join(
@@ -38,6 +39,7 @@ def join(
     options
         Options of ``demofl node``, such as ``roster="roster.txt"``, ``tls_ca="ca.crt"``, ``allow=["statistics"]``, ``stay=True`` or
         ``keep_model=True``. With that and without ``datasets``, the trainer holds the final model once the node has ended.
+        If a job ends and leaves the trainer without it, that gives a warning, unless you pass ``keep_model=False``.
     """
     datasets = datasets or {}
     if data is None:
@@ -54,7 +56,7 @@ def join(
         if data is not None:
             spec = host.offer(data, name)
             arguments.append(f"--trainer={spec.removeprefix('trainer:')}" if spec.startswith("trainer:") else f"--data={spec}")
-        node = Node(name, arguments, host, Watcher(wait if progress is None else progress, on_event=on_event))
+        node = Node(name, arguments, host, Watcher(wait if progress is None else progress, on_event=on_event), options.get("keep_model"))
     except BaseException:
         host.close()
         raise
@@ -78,7 +80,8 @@ class Node:
     model_path: Optional[Path] = None
     """With ``keep_model=True``: the final model of its latest job."""
 
-    def __init__(self, name: str, arguments: List[str], host: Host, watcher: Watcher) -> None:
+    def __init__(self, name: str, arguments: List[str], host: Host, watcher: Watcher, keep_model: Optional[bool] = None) -> None:
+        self._keep_model, self._warnings = keep_model, JobWarnings()
         self._process = host.enter_context(Process(["node", *arguments, *FOLLOW], watcher.message))
         self.name, self.pid = name, self._process.pid
         self._started, self._ended, self._stopping = threading.Event(), threading.Event(), threading.Event()
@@ -123,7 +126,7 @@ class Node:
 
     def _follow(self, host: Host, watcher: Watcher) -> None:
         try:
-            with host:
+            with sent_to(self._warnings.add), host:
                 for event in self._process.events():
                     if event["event"] == "started":
                         self._started.set()
@@ -134,6 +137,10 @@ class Node:
                     self._process.check()
                 if self.model_path is not None and self._owner is not None:
                     host.load_result(safetensors.load(str(self.model_path)))
+                elif self._owner is not None and self._keep_model is None and not self._stopping.is_set():
+                    warn(
+                        f"The trainer of {self.name} may not hold the federation's final model, because its node has not asked for it. "
+                        "Pass keep_model=True to demofl.join, or keep_model=False if you do not need that model.")
         except Exception as error:  # wait() raises it
             self._error = error
         finally:

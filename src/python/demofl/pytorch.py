@@ -254,6 +254,12 @@ class PyTorchTrainer:
             tensors = ModuleState(self.model).tensors
             return {name: checksum(tensors[name]) for name in spelling(dict.fromkeys(names), self.model) if name in tensors}
 
+    def _examples(self) -> Tuple[Any, ...]:
+        return tuple(source._data for source in (self._dataset, self._holdout) if source is not None)
+
+    def _metric_names(self) -> Collection[str]:
+        return self._loop.objective._metrics
+
     def _save_state(self) -> None:
         self._local._save()
 

@@ -12,12 +12,17 @@ from typing import Any, Dict, Generator, Iterator, List, Optional, Sequence, Uni
 from . import _settings
 from ._history import Callback, Listener, Watcher
 from ._hosting import Host
+from ._local_only import check_callbacks, service_keys
 from ._program import FOLLOW, Event, Process, ask
 from ._progress import Progress
 from ._settings import JobLike, PathLike
-from ._warnings import JobWarnings, sent_to
+from ._summary import warn_of_unlisted
+from ._warnings import JobWarnings, sent_to, warn
 from .errors import Error
 from .results import Result, Table, _table
+
+_QUIET_SECONDS = 5
+_PROGRESS = ("leadersSeated", "roundStarted", "round", "evaluated", "finished")
 
 
 class _Default(str):
@@ -96,9 +101,19 @@ class Service:
     def submit(self, job: JobLike = None, *, name: Optional[str] = None, **settings: Any) -> RemoteJob:
         """Uploads and queues a job. ``job`` and ``settings`` are as for :func:`run`.
 
-        ``start`` may be a trainer or a dict of arrays. Without a job file, ``model`` then defaults to ``external``.
+        ``start`` may be a dict of arrays, or a trainer, whose own settings apply as in :func:`run` and which is not changed. ``model``
+        then defaults to ``external``. With a job file or a start file, it does so unless the job names ``data`` or a ``schema``.
+
+        An argument that needs the trainers or the server in this process raises :class:`Error`, with the reason.
         """
-        keys = _settings.keys_of(job, settings)
+        issued = JobWarnings()
+        with sent_to(issued.add):
+            keys = service_keys(job, _settings.keys_of(job, settings))
+            entry = self._submit(job, name, _settings.with_defaults(keys.get("start"), job, keys))
+            _warn_for(keys.get("start"), keys, entry["settings"])
+        return RemoteJob(self._client, entry["number"], issued)
+
+    def _submit(self, job: JobLike, name: Optional[str], keys: Dict[str, Any]) -> Event:
         if not _settings.is_path(job):
             name = name or keys.get("task")
             if not _settings.is_path(keys.get("start", "")):
@@ -108,8 +123,8 @@ class Service:
         if not _settings.is_path(keys.get("data", "")):
             raise TypeError("data= is a path on the server, and is never uploaded; choose the owners' data with dataset=")
         with Host() as host:
-            arguments = _settings.job_arguments(job, keys, host.folder) + _settings.flags({"name": name})
-            return RemoteJob(self._client, self._client.ask("job", "submit", *arguments)[0]["number"])
+            flags = _settings.flags({"name": name, "for_trainers": "start" in keys and "model" not in keys})
+            return self._client.ask("job", "submit", *_settings.job_arguments(job, keys, host.folder), *flags)[0]
 
     def run(
         self, job: JobLike = None, *, name: Optional[str] = None, folder: Optional[PathLike] = None, progress: bool = True,
@@ -117,6 +132,9 @@ class Service:
         **settings: Any,
     ) -> Result:
         """:meth:`submit`, then :meth:`RemoteJob.wait`."""
+        with sent_to(lambda _: None):  # wait() gives the warnings
+            check_callbacks(callbacks)
+        _require_empty(folder)
         submitted = self.submit(job, name=name, **settings)
         return submitted.wait(folder=folder, progress=progress, callbacks=callbacks, on_event=on_event, timeout=timeout, verbose=verbose)
 
@@ -130,9 +148,10 @@ class RemoteJob:
     number: int
     """The job's number, as ``demofl job list`` shows it."""
 
-    def __init__(self, client: _Client, number: int) -> None:
+    def __init__(self, client: _Client, number: int, warnings: Optional[JobWarnings] = None) -> None:
         self._client, self.number = client, number
-        self._warnings = JobWarnings()
+        self._warnings = warnings or JobWarnings()
+        self._has_told_refusal = False
 
     @property
     def state(self) -> str:
@@ -148,14 +167,28 @@ class RemoteJob:
 
         Raises :class:`Error` at the end unless the job succeeded, and TimeoutError after ``timeout`` seconds.
         """
+        return self._events(timeout, tells_waits=False)
+
+    def _events(self, timeout: Optional[float], tells_waits: bool) -> Generator[Event, None, None]:
         deadline = time.monotonic() + (math.inf if timeout is None else timeout)
+        waiting, tell_at = "", math.inf
 
         def check() -> None:
+            nonlocal tell_at
+            if tells_waits and waiting and time.monotonic() >= tell_at:
+                Watcher.message(f"Job {self.number} is waiting: {waiting}.")
+                tell_at = math.inf
             if time.monotonic() >= deadline:
-                raise TimeoutError(f"job {self.number} has not ended within {timeout} s; it stays in the queue")
+                last = f" (waiting: {waiting})" if waiting else ""
+                raise TimeoutError(f"job {self.number} has not ended within {timeout} s; it stays in the queue{last}")
 
         with self._client.flags() as flags, Process(["job", "logs", str(self.number), *flags, *FOLLOW], Watcher.message) as process:
-            yield from process.events(check)
+            for event in process.events(check):
+                if event.get("event") == "waiting":
+                    waiting, tell_at = event["reason"], time.monotonic() + _QUIET_SECONDS
+                elif event.get("event") in _PROGRESS:
+                    waiting = ""
+                yield event
             try:
                 process.check()
             except Error as error:
@@ -167,12 +200,18 @@ class RemoteJob:
         self, *, folder: Optional[PathLike] = None, progress: bool = True, callbacks: Sequence[Callback] = (),
         on_event: Optional[Listener] = None, timeout: Optional[float] = None, verbose: bool = False,
     ) -> Result:
-        """Follows :meth:`events` as :func:`run` does, then downloads the result. Neither Ctrl-C nor a timeout stops the job."""
+        """Follows :meth:`events` as :func:`run` does, then downloads the result. Neither Ctrl-C nor a timeout stops the job.
+
+        If every site refuses the job, this raises :class:`Error` at once. The job stays queued, and a second call waits for the owners.
+        """
         watcher = Progress(progress, verbose, callbacks, on_event)
+        events = self._events(timeout, tells_waits=not (progress or verbose))
         try:
-            with sent_to(self._warnings.add), watcher.entered(), contextlib.closing(self.events(timeout)) as events:
+            with sent_to(self._warnings.add), watcher.entered(), contextlib.closing(events):
+                check_callbacks(callbacks)
                 for event in events:
                     watcher.event(event)
+                    self._check_refusal(event)
         except KeyboardInterrupt:
             watcher.message(f"Job {self.number} continues. Use service.job({self.number}) to wait for it or stop it.")
             raise
@@ -206,8 +245,33 @@ class RemoteJob:
     def __repr__(self) -> str:
         return f"<demofl.RemoteJob {self.number}>"
 
+    def _check_refusal(self, event: Event) -> None:
+        """Events are replayed from the job's start, so the job's record says whether a refusal still holds."""
+        if event.get("event") != "waiting" or not event.get("refused") or self._has_told_refusal:
+            return
+        if self.info()["waiting"] == event["reason"]:
+            self._has_told_refusal = True
+            raise Error(
+                f"Job {self.number} cannot begin: {event['reason']}. It stays queued in case the owners allow it. "
+                f"Wait for it again then, or end it with service.job({self.number}).stop().")
+
     def _ask(self, command: str, *arguments: str) -> Event:
         return self._client.ask("job", command, str(self.number), *arguments)[0]
+
+
+def _warn_for(trainer: Any, keys: Dict[str, Any], stored: Dict[str, str]) -> None:
+    """The warnings of the sites' trainers stay with their owners, so the analyst gets those that the trainer of ``start`` can foresee."""
+    can_list = stored.get("rule") == "mean" and stored.get("epsilon") == "0"
+    if can_list and stored.get("metrics") == "none" and "metrics" not in keys:
+        warn_of_unlisted(getattr(trainer, "_metric_names", tuple)())
+    unused = [key for key in getattr(trainer, "_unused_keys", tuple)() if key in keys]
+    if unused:
+        warn(f"The job sets {', '.join(unused)}, which this {type(trainer).__name__} does not use. Leave that out.")
+
+
+def _require_empty(folder: Optional[PathLike]) -> None:
+    if folder is not None and any(_settings.path_of(folder).glob("*")):
+        raise Error(f"{folder} is not empty. Name a new folder, or continue a service's job with service.job(NUMBER).resume().", 2)
 
 
 def _state_of(job: Event) -> str:

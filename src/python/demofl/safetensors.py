@@ -51,10 +51,11 @@ def save(
     """Writes the tensors as float32, in their order, by way of a temporary file beside it.
 
     In a start file, ``buffers`` names the tensors that skip the server optimiser, and ``variances`` the buffers that must not become
-    negative. By default both are recognised by their usual names, such as ``running_var``. ``metadata`` adds other entries.
+    negative. By default both are recognised by their usual names, such as ``running_var``. Among the further ``metadata``,
+    ``job.lr``, ``job.batch`` and ``job.momentum`` are the defaults of a job that starts from the file.
     """
     header: Dict[str, Dict[str, Any]] = {"__metadata__": {"format": "pt"}}  # without which transformers refuse the file
-    header["__metadata__"].update(metadata or {})
+    header["__metadata__"].update({key: str(value) for key, value in (metadata or {}).items()})
     for key, names in ((key, list(given)) for key, given in (("buffers", buffers), ("variances", variances)) if given is not None):
         if not set(names) <= set(tensors):
             raise ValueError(f"{key}= names '{min(set(names) - set(tensors))}', which is not among the tensors; give a list of their names")

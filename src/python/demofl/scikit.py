@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import warnings
 from typing import Any, Dict, Iterable, Optional, Sequence, Tuple
 
 import numpy as np
@@ -14,6 +13,7 @@ from ._frames import collected
 from ._scikit import averaged, estimators, local
 from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
 from ._scikit.pooled import TOTALS, PooledFit
+from ._warnings import warn
 from .trainer import Evaluation, Job, JobRefused, Parameters, Plan, Shape, Update
 
 _SHARES = "class_shares"
@@ -23,19 +23,20 @@ class SklearnTrainer:
     """Trains ``estimator`` on ``features`` (n x p) and ``labels`` (n). The columns of DataFrames match by name.
 
     ``LogisticRegression``, ``LinearRegression``, ``Ridge``, ``Lasso`` and ``ElasticNet`` converge to the fit on the pooled data, by one
-    Newton step in each round. The job's ``epochs``, ``lr`` and ``batch`` mean nothing to them.
+    Newton step in each round. They warn of a job that sets ``epochs``, ``lr`` or ``batch``.
 
     ``SGDClassifier``, ``SGDRegressor``, ``MLPClassifier`` and ``MLPRegressor`` make ``epochs`` passes at the job's ``lr``, and are
     averaged. The first two step after every example, so the job's ``batch`` must be 1.
 
-    The estimator's penalty and class weights apply. A ``weight-decay`` in the job replaces its ``alpha``; 0 does so only
-    as an argument of :func:`demofl.run`, because elsewhere it stands for the default.
+    The estimator's penalty and class weights apply. A ``weight-decay`` in the job replaces its ``alpha``, even if it is 0.
 
     classes
         For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.
     holdout
         Validation data, ``(features, labels)``. With it loss and accuracy are measured there, and the trainer answers evaluation rounds.
     """
+
+    _trains_a_clone = True
 
     def __init__(
         self, estimator: Any, features: np.ndarray, labels: np.ndarray, classes: Optional[Sequence] = None, *,
@@ -50,26 +51,30 @@ class SklearnTrainer:
         self._start = local.start_of(self._original, self._width, self._classes)
         self._is_convex = isinstance(estimator, estimators.CONVEX)
         self._is_balanced = not self._is_convex and getattr(estimator, "class_weight", None) == "balanced"
-        self._is_exact, self._names_decay = True, False
+        self._is_exact = True
+        self._keys: Optional[Tuple[str, ...]] = None
         self._state: Dict[str, Shape] = self._pooled().shapes if self._is_convex else {}
         if self._is_balanced:
             self._state = {_SHARES: self._data.shares.shape}
 
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The model's tensors and the solver's. Refuses other columns, and job keys under which the result would be wrong."""
+        self._keys = job.keys
         tensors = job.tensors or column_tensors(self._data.columns)
         try:
             self._order(tensors)
         except ValueError as error:
             raise JobRefused(str(error)) from None
         if self._data.columns and columns_of(tensors) is None:
-            warnings.warn("the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
+            warn("the start file names no columns, so they match by position; write it with a trainer that has a DataFrame")
         shapes = {**{name: values.shape for name, values in self._start.items()}, **column_tensors(columns_of(tensors))}
         if self._is_convex and job.tensors and TOTALS not in job.tensors:
             remedy = "write the start file with save_start(), and begin a new run"
             averaged.check(self.estimator, self._data, "the start file lacks the solver's tensors", remedy)
+            self._warn_of_ignored(is_pooled=False)
             return shapes
         self._check_averaging(job.averaging_keys)
+        self._warn_of_ignored(is_pooled=self._is_exact)
         return {**shapes, **self._state}
 
     def train(self, parameters: Parameters, plan: Plan) -> Update:
@@ -79,7 +84,7 @@ class SklearnTrainer:
             raise ValueError(f"scikit-learn's {name} has no FedProx term; remove proximal from the job")
         if plan.momentum and getattr(self.estimator, "solver", None) != "sgd":
             raise ValueError(f"this {name} has no momentum; remove momentum from the job")
-        decay = plan.weight_decay if plan.weight_decay or self._names_decay else None
+        decay = plan.weight_decay if plan.weight_decay or self._sets("weight-decay") else None
         self._set_alpha(decay)
         order = self._load(parameters)
         figures, is_of_result = self._measure(self._holdout or self._data), False
@@ -107,14 +112,15 @@ class SklearnTrainer:
         return self._measure(self._holdout)
 
     def save_start(self, path: str) -> None:
-        """Writes a job's ``start:`` file: the initial model, the solver's empty state, and the names and order of the columns."""
+        """Writes a job's ``start:`` file: the initial model, the solver's empty state, the columns, and :meth:`job_defaults`."""
         state = {name: np.zeros(shape) for name, shape in {**self._state, **column_tensors(self._data.columns)}.items()}
         if self._is_balanced:
             state[_SHARES] += 1 / len(state[_SHARES])
-        safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())])
+        defaults = {f"job.{key}": str(value) for key, value in self.job_defaults().items()}
+        safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())], metadata=defaults)
 
     def job_defaults(self) -> Dict[str, Any]:
-        """The estimator's own ``lr``, ``batch`` and ``momentum``. :func:`demofl.run` uses them unless given these keys or a job file."""
+        """The estimator's own ``lr``, ``batch`` and ``momentum``, which apply unless the job sets these keys."""
         return {} if self._is_convex else local.job_defaults(self._original)
 
     def load_result(self, parameters: Parameters) -> None:
@@ -128,13 +134,27 @@ class SklearnTrainer:
             model, shortfall = self._pooled().result(parameters)
             self._load({**parameters, **model})
             if shortfall:
-                warnings.warn(shortfall, ConvergenceWarning)
+                warn(shortfall, ConvergenceWarning)
         if self._data.has_feature_names:
             self.estimator.feature_names_in_ = np.array(self._data.columns, dtype=object)
 
-    def _take_keys(self, keys: Iterable[str]) -> None:
-        """Gets the job keys that the caller of :func:`demofl.run` has named. A plan cannot tell those from defaults."""
-        self._names_decay = "weight-decay" in keys
+    def _examples(self) -> Tuple[Any, ...]:
+        return tuple((data.features, data.targets) for data in (self._data, self._holdout) if data is not None)
+
+    def _sets(self, key: str) -> bool:
+        return key in (self._keys or ())
+
+    def _unused_keys(self, is_pooled: bool = False) -> Sequence[str]:
+        unused = ["lr", "batch"] if self._is_convex else []
+        if self._is_convex and is_pooled:
+            unused.append("epochs")
+        if type(self) is SklearnTrainer:  # a subclass may read it
+            unused.append("config")
+        return unused
+
+    def _warn_of_ignored(self, is_pooled: bool) -> None:
+        if ignored := list(filter(self._sets, self._unused_keys(is_pooled))):
+            warn(f"The job sets {', '.join(ignored)}, which scikit-learn's {type(self.estimator).__name__} does not use. Leave that out.")
 
     def _load_committed(self, parameters: Parameters, rounds: Optional[int]) -> None:
         """Replaces local training by the federation's model when a run ends without a result."""
@@ -158,7 +178,7 @@ class SklearnTrainer:
         inexact = [key for key in keys if key != "server-optimizer"]
         self._is_exact = not inexact
         if self._is_convex and "server-optimizer" in keys:
-            warnings.warn(f"server-optimizer has no effect on a {type(self.estimator).__name__}; remove it from the job")
+            warn(f"server-optimizer has no effect on a {type(self.estimator).__name__}; remove it from the job")
         if inexact and self._is_convex:
             other = "SGDRegressor()" if self._classes is None else "SGDClassifier(loss='log_loss')"
             cause = f"the job's '{inexact[0]}' rules out the exact mean over all parties"
@@ -174,7 +194,7 @@ class SklearnTrainer:
             if getattr(self.estimator, "learning_rate", None) == "optimal":
                 self.estimator.set_params(learning_rate="constant", eta0=1.0)  # that schedule divides by alpha; the job's lr replaces it
         elif weight_decay:
-            warnings.warn(f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
+            warn(f"weight-decay has no effect on a {type(self.estimator).__name__}, which has no alpha; remove it from the job")
 
     def _order(self, tensors: Iterable[str]) -> np.ndarray:
         """This party's index of each of the federation's columns."""
@@ -202,7 +222,7 @@ class SklearnTrainer:
         if self._is_balanced and self._classes is not None:
             weights = class_weights("balanced", self._classes, parameters[_SHARES])
             self.estimator.set_params(class_weight=dict(zip(self._classes.tolist(), weights)))
-        local.descend(self.estimator, self._original, self._data, plan)
+        local.descend(self.estimator, self._original, self._data, plan, self._keys)
         return {_SHARES: self._data.shares} if self._is_balanced else {}
 
     def _measure(self, data: Examples) -> Evaluation:

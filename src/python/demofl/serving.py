@@ -5,6 +5,8 @@ from __future__ import annotations
 import ipaddress
 import os
 import signal
+import stat
+import sys
 import threading
 import time
 from concurrent import futures
@@ -15,6 +17,7 @@ import grpc
 
 from ._service import TrainerService
 from ._strategy_service import StrategyService
+from ._warnings import warn
 from .strategy import Strategy
 from .trainer import Trainer
 
@@ -51,13 +54,31 @@ class Server:
         self.stop()
 
 
-def start(trainer: Union[Trainer, Strategy], address: str) -> Server:
+def start(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False) -> Server:
     """Serves in threads of its own and returns at once.
 
     ``address`` is ``unix:PATH``, a socket that only this user may open, or ``http://127.0.0.1:PORT``, where port 0 takes a free one. Raises
     :class:`AddressError` for any other: who can call a trainer can see what its data teach.
+
+    A trainer on a port, or in a folder that everyone can write to, gives a warning unless you ``trust_users`` of this machine.
     """
-    return _listen(StrategyService(trainer) if _is_strategy(trainer) else TrainerService(trainer), address)
+    if _is_strategy(trainer):
+        return _listen(StrategyService(trainer), address)
+    if not trust_users:
+        _warn_if_shared(_target(address))
+    return _listen(TrainerService(trainer), address)
+
+
+def _warn_if_shared(target: str) -> None:
+    if sys.platform == "win32":  # a port is the only choice there
+        return
+    remedy = "Listen on unix:PATH in a private folder. If you trust all users, pass trust_users=True or --trust-users."
+    if not target.startswith("unix:"):
+        warn(f"Every user of this machine can call a trainer on a port, and gets its unmasked updates. {remedy}")
+        return
+    folder = os.path.dirname(os.path.abspath(target[len("unix:"):]))
+    if os.path.isdir(folder) and os.stat(folder).st_mode & stat.S_IWOTH:
+        warn(f"Every user of this machine can write to {folder}, and so can take the trainer's place there. {remedy}")
 
 
 def _listen(service: Union[TrainerService, StrategyService], address: str, threads: Optional[int] = None) -> Server:
@@ -84,9 +105,9 @@ def _listen(service: Union[TrainerService, StrategyService], address: str, threa
     return Server(server, address if mask is not None else f"http://{target.rsplit(':', 1)[0]}:{port}")
 
 
-def serve(trainer: Union[Trainer, Strategy], address: str) -> None:
+def serve(trainer: Union[Trainer, Strategy], address: str, *, trust_users: bool = False) -> None:
     """Serves until SIGINT or SIGTERM; prints the address when ready. For the main thread; elsewhere use :func:`start`."""
-    server = start(trainer, address)
+    server = start(trainer, address, trust_users=trust_users)
     ended = threading.Event()
     earlier = {number: signal.signal(number, lambda *_: ended.set()) for number in (signal.SIGINT, signal.SIGTERM)}
     try:

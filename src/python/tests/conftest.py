@@ -71,7 +71,7 @@ def serve():
     opened = []
 
     def start(trainer, address="http://127.0.0.1:0"):
-        server = demofl.start(trainer, address)
+        server = demofl.start(trainer, address, trust_users=True)
         caller = Caller(server.address)
         opened.extend([caller.channel.close, server.stop])
         return caller

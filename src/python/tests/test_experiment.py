@@ -104,3 +104,13 @@ def test_waiting_for_the_turn_ends_if_its_trainer_has_failed():
         host.failures.append(("a", "training", ZeroDivisionError()))
         with pytest.raises(demofl.Error, match="trainer of a failed"), host.turn():
             pass
+
+
+@pytest.mark.parametrize("job, names_best_by, warned", [
+    ({"patience": "3"}, False, ["patience"]), ({"stop-accuracy": "0.9"}, False, ["stop_accuracy"]), ({}, True, ["best_by"]),
+    ({"best-by": "min:mae"}, False, ["best_by"]), ({"patience": "0"}, False, []), ({"patience": "3", "best-by": "loss"}, True, [])])
+def test_selection_that_seems_to_follow_the_function_warns(folder, job, names_best_by, warned, recwarn):
+    watcher = experiment(folder, evaluate=lambda model: {"accuracy": 1, "mae": 0})
+    watcher.event(ROUNDS[1])
+    watcher.warn_of_selection(job, names_best_by)
+    assert [str(caught.message).split()[0] for caught in recwarn] == warned

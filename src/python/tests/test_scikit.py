@@ -19,6 +19,7 @@ import demofl
 from demofl import safetensors
 from demofl._scikit import pooled
 from demofl.scikit import SklearnTrainer
+from test_local_only import Client
 
 
 def plan(**values):
@@ -284,3 +285,33 @@ def test_a_network_learns_a_numeric_target_and_names_a_setting_that_the_job_repl
 def test_job_defaults_are_the_perceptrons_own(solver, more):
     estimator = MLPClassifier((2,), solver=solver, learning_rate_init=0.02, batch_size=8, momentum=0.7)
     assert SklearnTrainer(estimator, np.eye(2), [0, 1], [0, 1]).job_defaults() == {"lr": 0.02, "batch": 8, **more}
+
+
+def job_with(*keys):
+    return demofl.Job("ada", "external", {}, keys=keys)
+
+
+def test_a_convex_estimator_warns_of_keys_that_it_does_not_use():
+    with pytest.warns(demofl.RunWarning, match="sets lr, epochs, which scikit-learn's Ridge does not use"):
+        SklearnTrainer(Ridge(), *DIABETES).describe(job_with("epochs", "lr", "rounds"))
+    with pytest.warns(demofl.RunWarning, match="sets lr, which this SklearnTrainer does not use"):
+        demofl.Service(Client()).submit(start=SklearnTrainer(Ridge(), *DIABETES), lr=0.1, rounds=2)
+
+
+def test_a_setting_is_replaced_without_a_warning_only_if_the_job_names_it(tmp_path, recwarn):
+    trainer = SklearnTrainer(MLPClassifier(2, solver="sgd", learning_rate_init=0.2), *data(2, 1), [0, 1])
+    trainer.describe(job_with("lr", "batch"))
+    federate([trainer], tmp_path, rounds=1, batch_size=60)
+    assert [str(caught.message).split(",")[0] for caught in recwarn] == ["The estimator has momentum=0.9"]
+
+
+def test_a_classifiers_constant_rate_is_the_jobs_default():
+    assert SklearnTrainer(SGDClassifier(learning_rate="constant", eta0=0.003), *data(2, 1), [0, 1]).job_defaults()["lr"] == 0.003
+
+
+def test_a_weight_decay_of_zero_holds_only_for_the_job_that_sets_it(tmp_path):
+    trainers = sorted_parties(Ridge(30), *DIABETES)
+    for job, reference in [(job_with("weight-decay"), LinearRegression()), (job_with(), Ridge(30))]:
+        for trainer in trainers:
+            trainer.describe(job)
+        assert_pooled(trainers[0], federate(trainers, tmp_path), reference, *DIABETES)

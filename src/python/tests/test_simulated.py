@@ -11,6 +11,7 @@ from conftest import Caller
 from own_loop import plan
 
 import demofl
+from demofl import _messages as wire
 from demofl._hosting import Host
 from demofl.arrays import FunctionTrainer
 
@@ -92,3 +93,14 @@ def test_wrong_arguments(parties, more, words, tmp_path):
     with pytest.raises((TypeError, ValueError), match=words):
         demofl.run(parties, folder=tmp_path / "run", **more)
     assert list(tmp_path.iterdir()) == []
+
+
+@pytest.mark.parametrize("job, warns", [({}, True), ({"given_keys": ["metrics"]}, False), ({"averaging_keys": ["epsilon"]}, False)])
+def test_a_local_run_warns_of_metrics_that_its_job_could_list(job, warns, recwarn):
+    trainer = FunctionTrainer(lambda parameters, plan: demofl.Update({"w": parameters["w"] + 1}, 1, 0, 0, 0, {"recall": (1, 2)}))
+    with Host(accept_failures=False) as host:
+        caller = Caller(host.offer(trainer, "ada").removeprefix("trainer:"))
+        with caller.channel:
+            caller._describe(wire.DescribeRequest(party="ada", knows_given_keys=True, **job))
+            caller.train(MODEL)
+    assert any("metrics=['recall']" in str(caught.message) for caught in recwarn) == warns

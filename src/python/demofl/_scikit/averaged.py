@@ -8,6 +8,7 @@ from typing import Any
 from sklearn.exceptions import ConvergenceWarning
 from sklearn.linear_model import LogisticRegression
 
+from .._warnings import warn
 from ..trainer import JobRefused, Plan
 from .data import Examples
 from .local import SEED_MASK
@@ -19,7 +20,7 @@ def check(estimator: Any, data: Examples, cause: str, remedy: str) -> None:
         raise JobRefused(f"a {type(estimator).__name__} cannot reach the pooled fit, because {cause}; {remedy}")
     if not data.shares.all():
         raise JobRefused(f"a LogisticRegression needs examples of every class when {cause}; {remedy}")
-    warnings.warn(
+    warn(
         f"the result is not the pooled fit, because {cause}. It is the mean of local fits, in which the penalty counts once for each "
         f"party and balanced class weights use local counts; {remedy}")
 

@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-import warnings
-from typing import Any, Dict, Optional
+from typing import Any, Collection, Dict, Optional
 
 import numpy as np
 from sklearn.base import is_classifier
 from sklearn.utils import check_random_state
 
+from .._warnings import warn
 from ..trainer import Parameters, Plan
 from .data import Examples
 from .estimators import MLP
 
 SEED_MASK = (1 << 32) - 1
-_DEFAULT_LR = 0.05
+# The job key that replaces each of an estimator's settings, and that key's default.
+_JOB_KEYS = {"learning_rate_init": ("lr", 0.05), "eta0": ("lr", 0.05), "batch_size": ("batch", 32), "momentum": ("momentum", 0)}
 _FIRST_STEP = {"class_weight": None, "batch_size": 1, "random_state": 0}
 
 
@@ -71,15 +72,16 @@ def model_of(estimator: Any) -> Parameters:
 
 
 def job_defaults(estimator: Any) -> Dict[str, Any]:
-    """The job keys that stand for the estimator's own settings. An SGDClassifier has no constant rate of its own."""
+    """The job keys that stand for the estimator's own settings. An SGDClassifier's default schedule has no rate of its own."""
     if isinstance(estimator, MLP):
         momentum = {"momentum": estimator.momentum} if estimator.solver == "sgd" else {}
         return {"lr": estimator.learning_rate_init, "batch": 200 if estimator.batch_size == "auto" else estimator.batch_size, **momentum}
-    return {"batch": 1} if is_classifier(estimator) else {"batch": 1, "lr": estimator.eta0}
+    has_no_rate = is_classifier(estimator) and (estimator.learning_rate == "optimal" or not estimator.eta0)
+    return {"batch": 1} if has_no_rate else {"batch": 1, "lr": estimator.eta0}
 
 
-def descend(estimator: Any, original: Any, data: Examples, plan: Plan) -> None:
-    """Makes the plan's epochs with its hyperparameters, in place of those of the user's ``original``."""
+def descend(estimator: Any, original: Any, data: Examples, plan: Plan, keys: Optional[Collection[str]]) -> None:
+    """Makes the plan's epochs with its hyperparameters, in place of those of the user's ``original``. ``keys`` are the job's."""
     settings: Dict[str, Any] = {"learning_rate": "constant"}
     if isinstance(estimator, MLP):
         settings.update(learning_rate_init=plan.learning_rate, batch_size=plan.batch_size)
@@ -90,9 +92,7 @@ def descend(estimator: Any, original: Any, data: Examples, plan: Plan) -> None:
     else:
         raise ValueError(
             f"an {type(estimator).__name__} steps after every example, and the job's batch is {plan.batch_size}; set batch to 1 in the job")
-    _warn_of_replaced(original, settings)
-    if plan.learning_rate > (own := job_defaults(original).get("lr", plan.learning_rate)) and plan.learning_rate == _DEFAULT_LR:
-        warnings.warn(f"the job's lr is {_DEFAULT_LR}, its default, and the estimator's own rate {own}; if it learns badly, set lr to that")
+    _warn_of_replaced(original, settings, keys)
     seed = plan.seed & SEED_MASK
     if isinstance(estimator, MLP):
         settings.update(batch_size=min(plan.batch_size, len(data)), warm_start=False, random_state=np.random.RandomState(seed))
@@ -104,10 +104,20 @@ def descend(estimator: Any, original: Any, data: Examples, plan: Plan) -> None:
         estimator.partial_fit(data.features, data.labels)
 
 
-def _warn_of_replaced(original: Any, settings: Dict[str, Any]) -> None:
-    defaults = (next(base for base in type(original).__mro__ if base.__module__.startswith("sklearn.")))().get_params()
-    for key, value in settings.items():
-        if getattr(original, key) not in (value, defaults[key]):
-            warnings.warn(
-                f"the estimator has {key}={getattr(original, key)!r}, but trains with {value!r}: the job's lr, batch and momentum apply, "
-                "at a constant rate; set them in the job")
+def _warn_of_replaced(original: Any, settings: Dict[str, Any], keys: Optional[Collection[str]]) -> None:
+    """Warns of settings that the job replaces without naming them, as when its start file lacks the estimator's."""
+    usual = (next(base for base in type(original).__mro__ if base.__module__.startswith("sklearn.")))().get_params()
+    if original.learning_rate not in ("constant", usual["learning_rate"]):
+        warn(f"The estimator has learning_rate={original.learning_rate!r}, but trains at a constant rate. Set it to 'constant'.")
+    own = job_defaults(original)
+    for name, (key, default) in _JOB_KEYS.items():
+        if name not in settings or key not in own or settings[name] == own[key]:
+            continue
+        if keys is None:  # an earlier node or server does not tell which keys the job sets
+            is_meant = settings[name] != default and getattr(original, name) == usual[name]
+        else:
+            is_meant = key in keys
+        if not is_meant:
+            warn(
+                f"The estimator has {name}={getattr(original, name)!r}, but trains with {settings[name]!r}. "
+                f"Set {key} in the job, or write its start file with this trainer's save_start().")

@@ -1,0 +1,68 @@
+"""A trainer's settings hold wherever a job begins."""
+
+from pathlib import Path
+
+import numpy as np
+import pytest
+
+import demofl
+from demofl import safetensors
+from demofl._program import Process, ask
+from parties import Stepper, leaves_nothing  # noqa: F401
+from test_connect import server  # noqa: F401
+
+PARTY = """
+import numpy as np
+from sklearn.neural_network import MLPRegressor
+from demofl.scikit import SklearnTrainer
+
+def trainer():
+    return SklearnTrainer(MLPRegressor(hidden_layer_sizes=2, solver="sgd", learning_rate_init=1e-5, batch_size=7), np.eye(2), [0, 1])
+"""
+
+
+@pytest.fixture
+def service(server):  # noqa: F811
+    return demofl.connect(server, token_file="service/admin.token")
+
+
+def test_an_estimators_settings_are_the_defaults_of_every_job(service):
+    pytest.importorskip("sklearn")
+    party = {}
+    exec(PARTY, party)
+    Path("party.py").write_text(PARTY)
+    Path("job.yaml").write_text("batch: 9\nrounds: 1\n")
+    ask("run", "job.yaml", "--trainer=party.py:trainer", "--folder=run")
+    first = demofl.Result("run").report["job"]
+    resumed = demofl.run([party["trainer"]() for _ in range(3)], "job.yaml", folder="run", resume=True, rounds=2)
+    jobs = [
+        service.submit(start=party["trainer"](), batch=9), service.submit("job.yaml", start=party["trainer"]()),
+        *(service.submit(start=file, batch=9) for file in ("run/start.safetensors", resumed.model_path))]
+
+    for job in [first, resumed.report["job"], *(job.info()["settings"] for job in jobs)]:
+        assert [float(job[key]) for key in ("lr", "batch", "momentum")] == [1e-5, 9, 0.9]
+    assert resumed.warnings == []
+
+
+def test_an_export_can_omit_the_solvers_sums():
+    linear = pytest.importorskip("sklearn.linear_model")
+    from demofl.scikit import SklearnTrainer
+    SklearnTrainer(linear.Ridge(), np.eye(2), [0, 1]).save_start("start")
+    safetensors.save("fit.safetensors", {**dict(reversed(safetensors.load("start").items())), "coef": [2, 3]})
+    for options, warnings in [([], 1), (["--solver=keep"], 0), (["--solver=omit"], 0)]:
+        said = []
+        with Process(["model", "export", "fit.safetensors", "--out=out.safetensors", *options], said.append) as process:
+            list(process.events())
+        assert len(said) == warnings
+    np.testing.assert_equal(safetensors.load("out.safetensors"), {"coef": [2, 3], "intercept": [0]})
+
+
+class Measuring(Stepper):
+    def _metric_names(self):
+        return ["recall"]
+
+
+def test_metrics_that_a_submitted_job_overlooks_warn(service, recwarn):
+    for metrics in (None, []):
+        service.submit(start=Measuring(0), metrics=metrics)
+        assert sum("metrics=['recall']" in str(caught.message) for caught in recwarn) == 1

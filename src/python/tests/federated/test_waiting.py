@@ -1,0 +1,44 @@
+"""A service says why a job does not begin."""
+
+import contextlib
+import threading
+
+import pytest
+
+import demofl
+from parties import Stepper, leaves_nothing  # noqa: F401
+from test_connect import server  # noqa: F401
+
+
+def await_reason(job, words):
+    with contextlib.closing(job.events(60)) as events:
+        return next(event["reason"] for event in events if event["event"] == "waiting" and words in event["reason"])
+
+
+def test_a_job_says_what_it_waits_for_and_that_every_site_refuses(server, capsys, monkeypatch):  # noqa: F811
+    service = demofl.connect(server, token_file="service/admin.token")
+    with contextlib.ExitStack() as stack:
+        release = threading.Event()
+        for name in "abc":
+            stack.enter_context(demofl.join(server, Stepper(0, lambda plan: release.wait()), name=name, stay=True, wait=False))
+        stack.callback(release.set)
+        with pytest.raises(demofl.Error, match="Job 1 cannot begin: every site refuses the job; a, b, c .*no dataset 'other'"):
+            service.run(start=Stepper(0), dataset="other", progress=False, timeout=60)
+        service.job(1).stop()
+
+        many = service.submit(start=Stepper(0))
+        assert await_reason(many, "with parties set to 3").startswith("3 of 10 parties joined")
+        many.stop()
+
+        service.submit(start=Stepper(0), parties=3, rounds=1)
+        last = service.submit(start=Stepper(0), parties=4, rounds=1)
+        assert await_reason(last, "job 3") == "queued behind job 3" == last.info()["waiting"]
+        release.set()
+        service.job(3).wait(timeout=60)
+        with pytest.warns(demofl.RunWarning, match="keep_model=True"):
+            demofl.join(server, Stepper(0), name="d")
+        capsys.readouterr()
+        monkeypatch.setattr(demofl.remote, "_QUIET_SECONDS", 0)
+        with pytest.raises(demofl.Error, match="stopped"):
+            many.wait(progress=False)
+        assert "Job 2 is waiting: 3 of 10" in capsys.readouterr().err
