@@ -15,6 +15,8 @@ parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--data", required=True, help="folder with FLamby's brca.csv and train_test_split.csv")
 folder = parser.parse_args().data
 table = pd.read_csv(f"{folder}/brca.csv").merge(pd.read_csv(f"{folder}/train_test_split.csv"), on="pid")
+# Beside columns of 0 and 1, age in years makes SGD swing. Public constants scale it without a query.
+table["age_at_index"] = (table["age_at_index"] - 60) / 15
 
 
 def dataset_of(rows: pd.DataFrame) -> TensorDataset:
@@ -47,4 +49,4 @@ for seed in range(42, 47):
         server_optimizer="yogi:0.9,0.999,1e-8", server_lr=0.1, seed=seed, evaluate=evaluate, progress=False)
     scores.append(result.history.c_index.iloc[-1])
     print(f"seed {seed}: C-index {scores[-1]:.3f}", flush=True)
-print(f"mean {sum(scores) / len(scores):.3f} ({min(scores):.3f} to {max(scores):.3f}); FLamby: 0.842 (0.821 to 0.862)")
+print(f"mean {sum(scores) / len(scores):.3f} ({min(scores):.3f} to {max(scores):.3f}); FLamby, with unscaled age: 0.842 (0.821 to 0.862)")

@@ -44,6 +44,7 @@ parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--data", required=True, help="folder with FLamby's brca.csv and train_test_split.csv")
 folder = parser.parse_args().data
 table = pd.read_csv(f"{folder}/brca.csv").merge(pd.read_csv(f"{folder}/train_test_split.csv"), on="pid")
+table["age_at_index"] = (table["age_at_index"] - 60) / 15
 centres, test = [rows_of(rows) for _, rows in table[table.fold == "train"].groupby("fold2")], rows_of(table[table.fold == "test"])
 scores = np.array([c_index(seed) for seed in range(100)])
 print(f"mean {scores.mean():.3f}, quartiles {np.percentile(scores, [25, 50, 75]).round(3)}, {(scores < 0.7).sum()} of 100 below 0.7")
