@@ -15,6 +15,12 @@ public sealed class FrameworkTests
     public async Task Lora_HuggingFaceTrainer_SendsOnlyAdaptersAndEqualsFedAvg() =>
         Assert.Contains("from a plain FedAvg loop", await RunAsync(InPackage("examples/lora.py")), StringComparison.Ordinal);
 
+    [FrameworkFact("pytest", "transformers", "peft")]
+    public Task Peft_ItsOwnTests_Pass() => PassAsync("tests/test_peft.py");
+
+    [FrameworkFact("pytest", "keras", "jax")]
+    public Task Recipes_OfTheManual_EqualPlainLoops() => PassAsync("tests/test_recipes.py");
+
     [FrameworkFact("pytest", "tensorboard", "mlflow")]
     public Task Tracking_ItsOwnTests_Pass() => PassAsync("tests/test_tracking.py");
 
