@@ -67,6 +67,8 @@ public sealed partial class TaskBoundaryTests
     [InlineData("job.Begin is { } begin")]
     [InlineData("(trainer as Node.TableTrainer)?.MinRows")]
     [InlineData("view.Plan is null ? [] : [StudyPlan.Name]")]
+    [InlineData("declared.IsTraining")]
+    [InlineData("declared != TrainingDeclarations.PrivateTrainer")]
     [InlineData("TreesFile.Read(path)")]
     public void Pattern_EachUseOfATasksType_IsRecognised(string line) => Assert.Matches(TaskType(), line);
 
@@ -95,6 +97,7 @@ public sealed partial class TaskBoundaryTests
     [GeneratedRegex(
         @"\b(Training|Tree|Plan|Study)State\b|\b(is|as|not|or|case) (Training|Table|\w*Tree|Study|Plan)Run\b"
             + @"|[jJ]ob\.(Parameters|Begin|About)\b|\bas (Node\.)?TableTrainer\b|\[StudyPlan\.Name\]|\bTreesFile\."
+            + @"|\bIsTraining\b|[=!]= \w*Declarations\.\w+\b(?!\()"
     )]
     private static partial Regex TaskType();
 

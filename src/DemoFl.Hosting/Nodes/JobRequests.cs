@@ -22,7 +22,7 @@ internal static class JobRequests
         }
 
         // The filter that the node enforces, whatever the server's description says.
-        if (offer.Terms.Filter is not null || offer.Declaration.IsTraining)
+        if (offer.Terms.Filter is not null || offer.Declaration.TrainsWeights)
         {
             texts[CohortKeys.Where] = offer.Terms.Filter ?? QueryKey.None;
         }
@@ -45,7 +45,7 @@ internal static class JobRequests
 
     private static IEnumerable<Declaration> DeclarationsOf(JobOffer offer)
     {
-        if (offer.Declaration != TrainingDeclarations.Averaging)
+        if (!offer.Declaration.HasVariants)
         {
             return [offer.Declaration];
         }

@@ -29,7 +29,7 @@ internal static class JobFileFacts
             UploadDeadline = job.UploadDeadline,
             Cost = cost,
         };
-        return declared.IsTraining
+        return declared.TrainsWeights
             ? facts with
             {
                 Model = job.Model,

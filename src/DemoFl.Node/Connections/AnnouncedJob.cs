@@ -18,7 +18,7 @@ internal static class AnnouncedJob
         order.Noise != job.Noise ? "the round's noise parameters differ from those of the job that this node joined"
         : job.Noise is not null && Declarations.Of(order).Protection != Protection.Dp
             ? $"the round's task is {order.Terms.Subject}, without the job's differential privacy noise"
-        : Declarations.Of(order).Task != job.Declaration.Task || (Declarations.Of(order).IsTraining && !Trains(job, order))
+        : Declarations.Of(order).Task != job.Declaration.Task || (Declarations.Of(order).TrainsWeights && !Trains(job, order))
             ? $"the round's task is {order.Terms.Subject}, but this node joined a job for {job.Label}"
         : job.HasWeights ? null
         : order.Length > job.Dimension ? $"the round asks for {order.Length} values, but the job that this node joined allows {job.Dimension} at most"

@@ -55,7 +55,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         var (declared, facts) = (job.Declaration, FactsOf(job));
 
         // A query's level is refused in its first round, so that the analyst hears the cause and does not wait for parties.
-        var refusals = declared.IsTraining ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
+        var refusals = declared.TrainsWeights ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
         return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals])
             ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
             ?? Downgrade(declared)
@@ -89,7 +89,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             }
 
             // Otherwise the round would be charged for an amplification that does not happen.
-            if (noise.SampleRate < 1 && (declared != TrainingDeclarations.PrivateTrainer || noise.Unit != PrivacyUnit.Record))
+            if (noise.SampleRate < 1 && (!declared.SamplesRows || noise.Unit != PrivacyUnit.Record))
             {
                 return "the round has a sampling rate, but its task does not sample rows";
             }
@@ -189,7 +189,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     private JobFacts FactsOf(JobTerms job) => JobFacts.Of(job) with { Dataset = Dataset };
 
     private PartyRefusal? NotAllowed(Declaration declared) =>
-        declared.IsTraining || Allowed.ContainsKey(declared.Subject)
+        declared.IsAllowedByDefault || Allowed.ContainsKey(declared.Subject)
             ? null
             : new PartyRefusal(
                 $"the job's task is {declared.Task}, which the owner has not allowed; start the node with --allow {declared.Task} to "
@@ -199,7 +199,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>Every other exact task already needs the owner's consent by name.</summary>
     private PartyRefusal? Downgrade(Declaration declared) =>
-        declared is { IsTraining: true, Protection: not Protection.Dp } && !AllowsExactTraining && Latch.IsSet(Dataset)
+        declared is { TrainsWeights: true, Protection: not Protection.Dp } && !AllowsExactTraining && Latch.IsSet(Dataset)
             ? new PartyRefusal(
                 "this node joined a job with an epsilon, and the server now trains without noise; start the node with --allow training "
                     + "to accept that",

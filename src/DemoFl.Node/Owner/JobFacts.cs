@@ -52,7 +52,7 @@ public sealed record JobFacts
     /// <summary>The facts that follow from a declaration.</summary>
     internal static JobFacts Of(Declaration declared, Layout layout) => new()
     {
-        Subject = declared.IsTraining ? null : declared.Task, Layout = layout, Protection = declared.Protection,
+        Subject = declared.IsAllowedByDefault ? null : declared.Task, Layout = layout, Protection = declared.Protection,
         Standardizes = declared.Standardizes, HasNoise = declared.Protection == Protection.Dp,
     };
 

@@ -73,8 +73,17 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
             _ => null,
         };
 
-    /// <summary>Whether the round belongs to a training job, which needs no <c>--allow</c>.</summary>
-    public bool IsTraining => Task == Declarations.Training;
+    /// <summary>Whether nodes answer without <c>--allow</c>.</summary>
+    public bool IsAllowedByDefault => Task == Declarations.Training;
+
+    /// <summary>Whether the round's job trains a vector of weights, so that the policy's limits on models and epochs apply.</summary>
+    public bool TrainsWeights => Task == Declarations.Training;
+
+    /// <summary>Whether a party can answer from a random sample of its rows, which costs less of its privacy budget.</summary>
+    public bool SamplesRows { get; init; }
+
+    /// <summary>Whether other kinds of round are announced in the same way, so that only the job's brief tells them apart.</summary>
+    public bool HasVariants { get; init; }
 
     /// <summary>Whether an answer should have been entered in the disclosure log, and was not.</summary>
     public bool LacksEntry(PartyAnswer answer)

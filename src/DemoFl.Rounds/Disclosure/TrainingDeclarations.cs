@@ -13,6 +13,7 @@ internal static class TrainingDeclarations
         Caveat =
             "Updates have no disclosure control: a weight that only one row affects, as for a rare category or an outlier, "
             + "can reveal that row's value and outcome.",
+        HasVariants = true,
     };
 
     public static readonly Declaration Linear = new("training-lbfgs", Declarations.Training, Protection.Training)
@@ -47,6 +48,7 @@ internal static class TrainingDeclarations
         Server = "noisy sums of clipped gradients and the total number of rows, or with unit owner only noisy sums of clipped updates",
         Result = "a differentially private model",
         Caveat = "Epsilon covers neither a trainer's running time nor its failures. Per record, the trainer itself samples and clips.",
+        SamplesRows = true,
     };
 
     public static readonly Declaration Standardisation = new("training-standardize", Declarations.Training, Protection.Release2)

@@ -19,7 +19,7 @@ public sealed class DeclarationTests : FolderTests
     {
         var unread = new PartyDataset(_ => [], () => throw new NoAnswerException("unread"), MinRows: 10, KeepsBook: false);
         var handlers = TaskRegistry.HandlersFor(TaskRegistry.Consents, unread);
-        Assert.All(Declarations.All.Where(d => d is { IsTraining: false, OwnLayout: null }), d =>
+        Assert.All(Declarations.All.Where(d => d is { IsAllowedByDefault: false, OwnLayout: null }), d =>
             Assert.Equal(d.SumsStaySecret, handlers[d.Subject] is IJointSubject)
         );
     }
@@ -31,7 +31,7 @@ public sealed class DeclarationTests : FolderTests
             .GetFields(BindingFlags.Static | BindingFlags.Public)
             .Select(f => f.GetValue(null))
             .OfType<string>();
-        Assert.All([.. constants, RollCall.Subject, PrivateTraining.Subject], name => Assert.True(Declarations.Find(name)?.IsTraining));
+        Assert.All([.. constants, RollCall.Subject, PrivateTraining.Subject], name => Assert.True(Declarations.Find(name)?.TrainsWeights));
     }
 
     [Theory]

@@ -26,8 +26,8 @@ public sealed class PolicyMatrixTests : FolderTests
     {
         ["servers"] = _ => "another",
         ["runs"] = _ => new string('0', 32),
-        ["models"] = d => d.IsTraining ? "cnn" : null,
-        ["subjects"] = d => d.IsTraining || d.Protection == Protection.Approved ? null : "another",
+        ["models"] = d => d.TrainsWeights ? "cnn" : null,
+        ["subjects"] = d => d.IsAllowedByDefault || d.Protection == Protection.Approved ? null : "another",
         ["plans"] = d => d.Protection == Protection.Approved ? "false" : null,
         ["level"] = d =>
             d.Protection is Protection.Dp ? null
@@ -137,7 +137,7 @@ public sealed class PolicyMatrixTests : FolderTests
     {
         var rules = Rules.Of(Willing, rounds: 1, declared.SumsStaySecret ? Layout.Rotating : Layout.Masked);
         rules = rules with { Noise = declared.Protection == Protection.Dp ? Noise : null, Training = rules.Training with { Epochs = 2 } };
-        return declared.IsTraining
+        return declared.TrainsWeights
             ? Rules.JobOf(rules)
             : Job.Of(declared.Subject, new OneRound(declared.Subject, rules.Noise), new SubjectState(new byte[1]), 1, rules);
     }
