@@ -13,6 +13,7 @@ public sealed partial class TaskBoundaryTests
         "/JobValues.",
         "DemoFl.Coordinator/Job.cs",
         "DemoFl.Coordinator/Definitions/TrainingDefinition.cs",
+        "DemoFl.Coordinator/Checks/", // Training's own: only its definition creates them.
         "DemoFl.Node/ITrainer.cs",
         "/JobEntry.cs",
         "/Compatibility/",
@@ -97,7 +98,7 @@ public sealed partial class TaskBoundaryTests
     [GeneratedRegex(
         @"\b(Training|Tree|Plan|Study)State\b|\b(is|as|not|or|case) (Training|Table|\w*Tree|Study|Plan)Run\b"
             + @"|[jJ]ob\.(Parameters|Begin|About)\b|\bas (Node\.)?TableTrainer\b|\[StudyPlan\.Name\]|\bTreesFile\."
-            + @"|\bIsTraining\b|[=!]= \w*Declarations\.\w+\b(?!\()"
+            + @"|\bnew TrainingChecks\b|\bIsTraining\b|[=!]= \w*Declarations\.\w+\b(?!\()"
     )]
     private static partial Regex TaskType();
 

@@ -1,6 +1,8 @@
+using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
+using DemoFl.Relay;
 using DemoFl.V1;
 using DemoFl.Wire;
 
@@ -48,6 +50,9 @@ internal abstract class RunDefinition
 
     /// <summary>The task's coordinator side, which issues round requests and processes the aggregates.</summary>
     public abstract IRoundSubject CreateRounds();
+
+    /// <summary>The checks that warn the analyst during the run; null if the task puts its warnings into its result.</summary>
+    public virtual TrainingChecks? CreateChecks(IRunObserver observer, Func<NodeId, string> nameOf) => null;
 
     public abstract ModelSnapshot InitialState();
 

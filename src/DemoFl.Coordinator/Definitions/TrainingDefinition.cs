@@ -1,6 +1,8 @@
+using DemoFl.Coordinator.Checks;
 using DemoFl.Coordinator.Compatibility;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Learning;
+using DemoFl.Relay;
 using DemoFl.Sharing;
 using DemoFl.Wire;
 
@@ -61,6 +63,9 @@ internal sealed class TrainingDefinition(Job job) : RunDefinition
             : new TrainingRun(Rules, job.Model, job.HeldOut) { Strategy = job.Strategy, Tensors = job.Parameters };
         return job.Rule is { } rule ? rule(averaging) : averaging;
     }
+
+    public override TrainingChecks CreateChecks(IRunObserver observer, Func<NodeId, string> nameOf) =>
+        new(job, CreateRounds(), observer, nameOf);
 
     public override ModelSnapshot InitialState()
     {
