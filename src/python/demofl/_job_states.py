@@ -10,7 +10,7 @@ import contextlib
 import enum
 import weakref
 from dataclasses import dataclass, field
-from typing import Any, Dict, Optional, Set
+from typing import Any, ContextManager, Dict, Optional, Set
 
 from ._snapshots import Attributes, copy_of, same
 from ._vectors import sha256_of
@@ -88,7 +88,7 @@ class JobStates:
     def remember_offered(self, trainer: Any) -> None:
         """Copies the state unless that is done. This follows the first ``describe``, in which a trainer may create its state."""
         if not self._has_offered:
-            self._offered = _state_of(trainer)
+            self._offered = _state_of(trainer, self._offered)
             self._has_offered = True
             self._has_local_tensors = self._offered is not None and bool(getattr(trainer, "local_tensors", dict)())
 
@@ -111,6 +111,12 @@ class JobStates:
         run.result = model if plan.stage == "evaluation" else ""
         run.indexes[plan.party] = plan.index if _trains(plan) else run.indexes.get(plan.party, 0)
 
+    def watching(self, trainer: Any) -> ContextManager[None]:
+        """Surrounds a round's call of the trainer."""
+        if isinstance(self._offered, Attributes):
+            return self._offered.watching(lambda: _holder_of(trainer))
+        return contextlib.nullcontext()
+
     def note_commit(self, run: str, model: str) -> None:
         """Notes the hash of a run's last committed model."""
         known = self._current if self.is_in(run) else self._runs.get(run)
@@ -124,14 +130,12 @@ class JobStates:
         run = self._current
         run.result = result or run.result
         self._leave(trainer)
-        self._released = run.state if run.indexes else _state_of(trainer)
+        self._released = run.state if run.indexes else _state_of(trainer, self._offered)
         self._is_released = True
-        if isinstance(self._offered, Attributes) and not hasattr(trainer, "_job_state"):
-            self._offered.forget_unchanged(trainer)
 
     def offer(self, trainer: Any) -> None:
         """Takes the trainer from its owner. If the owner has changed its state since the last run, jobs begin from the new one."""
-        if self._is_released and not same(self._released, _state_of(trainer)):
+        if self._is_released and not same(self._released, _state_of(trainer, self._offered)):
             self._offered = None
             self._has_offered = False
             self._is_set_by_owner = True
@@ -140,7 +144,7 @@ class JobStates:
     def _leave(self, trainer: Any) -> None:
         run = self._current
         if run is not None and run.indexes:
-            run.state = _state_of(trainer)
+            run.state = _state_of(trainer, self._offered)
             self._runs[run.name] = run
         self._current = None
 
@@ -172,15 +176,22 @@ def _lifetime(trainer: Any) -> Lifetime:
     return getattr(trainer, "_state_lifetime", Lifetime.MODEL)
 
 
-def _state_of(trainer: Any) -> Any:
+def _holder_of(trainer: Any) -> Any:
+    """Flower makes new clients for each run, so a client object's attributes are its trainer's state."""
+    client = getattr(trainer, "_client_object", None)
+    return trainer if client is None else client
+
+
+def _state_of(trainer: Any, offered: Any) -> Any:
     """A copy, or None if there is nothing to put back."""
     if hasattr(trainer, "_job_state"):
         return trainer._job_state()
     if _lifetime(trainer) is Lifetime.FILE or not (hasattr(trainer, "party_state") and hasattr(trainer, "load_party_state")):
         return None
     state = trainer.party_state()
-    if state is None and not trainer.party_state.__module__.startswith("demofl."):
-        return Attributes(trainer)  # it may have a state later, and load_party_state need not take None
+    if state is None and (_holder_of(trainer) is not trainer or not trainer.party_state.__module__.startswith("demofl.")):
+        # A user's class may have a state later, and its load_party_state need not take None.
+        return Attributes(_holder_of(trainer), offered if isinstance(offered, Attributes) else None)
     return copy_of(state)
 
 
@@ -190,6 +201,6 @@ def _load(trainer: Any, state: Any) -> None:
     if hasattr(trainer, "_load_job_state"):
         trainer._load_job_state(state)
     elif isinstance(state, Attributes):
-        state.restore(trainer)
+        state.restore(_holder_of(trainer))
     else:
         trainer.load_party_state(copy_of(state))

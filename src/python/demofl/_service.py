@@ -151,7 +151,8 @@ class TrainerService:
         with self._turn_of(context):
             try:
                 self._prepare(parameters, header, plan)
-                evaluation = self._trainer.evaluate(parameters, plan)
+                with self._states.watching(self._stateful):
+                    evaluation = self._trainer.evaluate(parameters, plan)
                 if not isinstance(evaluation, Evaluation):
                     raise TypeError(f"evaluate() must return a demofl.Evaluation, not {type(evaluation).__name__}")
                 return self._checked({}, summary_of(evaluation))
@@ -166,7 +167,8 @@ class TrainerService:
             try:
                 self._prepare(parameters, header, plan)
                 if plan.stage == "gradients":
-                    summed = self._trainer.clipped_gradients(parameters, plan)
+                    with self._states.watching(self._stateful):
+                        summed = self._trainer.clipped_gradients(parameters, plan)
                     if not isinstance(summed, GradientSum):
                         raise TypeError(f"clipped_gradients() must return a demofl.GradientSum, not {type(summed).__name__}")
                     summary = wire.TrainSummary(sample_count=summed.dataset_size, per_example=True)
@@ -174,7 +176,8 @@ class TrainerService:
                     lost = {} if summed.not_finite is None else {summed.not_finite: math.nan}
                     return self._checked({**summed.gradients, **lost}, summary), pieces
                 self._change.before(parameters, plan)
-                update = self._update(parameters, plan)
+                with self._states.watching(self._stateful):
+                    update = self._update(parameters, plan)
                 if not isinstance(update, Update):
                     raise TypeError(f"train() must return a demofl.Update, not {type(update).__name__}")
                 pieces = _vectors.pack(update.parameters, shapes)

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import pickle
 import sys
-from typing import Any, Mapping, NamedTuple
+from typing import Any, Callable, Dict, Iterator, Mapping, NamedTuple, Optional, Set
 
 import numpy as np
 
@@ -16,30 +17,38 @@ _MAX_DEPTH = 3
 
 
 class Attributes:
-    """An object's attributes, with the contents of its lists, dicts, arrays, and PyTorch modules, optimisers and schedulers."""
+    """An object's attributes, with the contents of its lists, dicts, arrays, and PyTorch modules, optimisers and schedulers.
 
-    def __init__(self, owner: Any) -> None:
-        self._saved = {name: _save(value) for name, value in _attributes_of(owner).items()}
-        self._is_complete = True
+    Only those that a round has changed are restored. The others, such as the data, are the owner's to change at any time.
+    """
 
-    def restore(self, owner: Any) -> None:
+    def __init__(self, holder: Any, offered: Optional[Attributes] = None) -> None:
+        """A later copy shares all that no round has changed with the first one, ``offered``."""
+        self._changed: Set[str] = offered._changed if offered else set()
+        self._saved: Dict[str, _Saved] = dict(offered._saved) if offered else {}
+        for name in self._changed if offered else _attributes_of(holder):
+            self._saved[name] = _save_attribute(holder, name)
+
+    @contextlib.contextmanager
+    def watching(self, holder: Callable[[], Any]) -> Iterator[None]:
+        """Notes the attributes that a round changes. ``holder`` gives the object, which an executor replaces by a copy."""
+        before = {name: _save_attribute(holder(), name) for name in _attributes_of(holder()).keys() - self._changed}
+        try:
+            yield
+        finally:
+            for name in {*before, *_attributes_of(holder())} - self._changed:
+                if not same(before.get(name, _ABSENT), _save_attribute(holder(), name)):
+                    self._changed.add(name)
+
+    def restore(self, holder: Any) -> None:
         """Restores contents in place, because other objects may refer to them."""
-        attributes = _attributes_of(owner)
-        if self._is_complete:
-            attributes.clear()
-        for name, saved in self._saved.items():
+        attributes = _attributes_of(holder)
+        for name in self._changed:
+            saved = self._saved.get(name, _ABSENT)
             if saved is _ABSENT:
                 attributes.pop(name, None)
             else:
                 attributes[name] = _restore(saved)
-
-    def forget_unchanged(self, owner: Any) -> None:
-        """Leaves the attributes that have not changed so far to the user, who may set them before the next run."""
-        if self._is_complete:
-            now = Attributes(owner)._saved
-            before = {**dict.fromkeys(now, _ABSENT), **self._saved}
-            self._saved = {name: saved for name, saved in before.items() if not same(saved, now.get(name))}
-            self._is_complete = False
 
 
 def copy_of(state: Any) -> Any:
@@ -81,8 +90,19 @@ class _Saved(NamedTuple):
 _ABSENT = _Saved(object())
 
 
-def _attributes_of(owner: Any) -> Any:
-    return getattr(owner, "__dict__", {})
+def _attributes_of(holder: Any) -> Any:
+    return getattr(holder, "__dict__", {})
+
+
+def _save_attribute(holder: Any, name: str) -> _Saved:
+    attributes = _attributes_of(holder)
+    return _save(attributes[name]) if name in attributes else _ABSENT
+
+
+def _is_of_optimization(value: Any) -> bool:
+    """Whether it is an optimiser, a scheduler or a gradient scaler. A privacy accountant also has a state_dict, and must never go back."""
+    modules = ("torch.optim.", "torch.amp.", "torch.cuda.amp.")
+    return hasattr(type(value), "load_state_dict") and any(kind.__module__.startswith(modules) for kind in type(value).__mro__)
 
 
 def _save(value: Any, depth: int = 0) -> _Saved:
@@ -97,7 +117,7 @@ def _save(value: Any, depth: int = 0) -> _Saved:
             name: tensor.detach().to("cpu", copy=True) for name, tensor in value.state_dict(keep_vars=True).items()
             if torch.is_tensor(tensor) and id(tensor) not in frozen and not torch.nn.parameter.is_lazy(tensor)}
         return _Saved(value, tensors)
-    if hasattr(type(value), "state_dict") and hasattr(type(value), "load_state_dict"):
+    if _is_of_optimization(value):
         return _Saved(value, copy.deepcopy(value.state_dict()))
     if isinstance(value, (list, dict)) and len(value) <= _MAX_ITEMS and depth < _MAX_DEPTH:
         items = value.items() if isinstance(value, dict) else enumerate(value)
@@ -116,7 +136,7 @@ def _restore(saved: _Saved) -> Any:
             target[...] = content
     elif torch and isinstance(value, torch.nn.Module):
         value.load_state_dict(content, strict=False)
-    elif hasattr(value, "load_state_dict"):
+    elif _is_of_optimization(value):
         value.load_state_dict(copy.deepcopy(content))
     elif isinstance(value, list):
         value[:] = map(_restore, content.values())

@@ -17,7 +17,6 @@ from ._flower_buffers import buffers_of, unrecognised
 from ._flower_clients import AppCaller, Reply, caller_of, is_a, warn_if_untested
 from ._flower_values import MetricNames, for_client, from_client, named_arrays, shapes_of
 from ._job_states import Lifetime
-from ._snapshots import Attributes, copy_of
 from ._vectors import sha256_of
 from ._warnings import warn
 from .trainer import Evaluation, Job, Parameters, Plan, Shape, Update
@@ -117,16 +116,6 @@ class FlowerTrainer:
                 "The start model is the one that an earlier run left in the Flower client. To compare settings, make new clients for "
                 "each run. To continue training, pass the earlier result's model as start=.")
         safetensors.save(path, {name: self._initial[name] for name in shapes_of(self._initial)}, **self._buffers)
-
-    def _job_state(self) -> Any:
-        """Flower makes new clients for each run, so a client object's attributes are state too."""
-        return Attributes(self._client_object) if self._has_client_object else copy_of(self.party_state())
-
-    def _load_job_state(self, state: Any) -> None:
-        if self._has_client_object:
-            state.restore(self._client_object)
-        else:
-            self.load_party_state(copy_of(state))
 
 
 def load(

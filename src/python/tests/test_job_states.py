@@ -146,3 +146,45 @@ def test_an_estimator_forgets_a_job_and_ends_with_the_last_global_model():
         node = StayingNode(host.offer(trainer, "ada"))
         first, _, again = (node.job(start, [1], batch_size=1, weight_decay=decay) for decay in (0, 0.5, 0))
     assert values(first) == values(again) and trainer.estimator.coef_.tolist() == [1, 1]
+
+
+def test_the_next_job_keeps_the_owners_changes_to_a_clients_data(stay):
+    client = CountingClient()
+    client.patients, client.table = ["kept", "withdrawn"], "may.csv"
+    node = stay(FlowerTrainer(client))
+    node.job(START)
+    client.patients.remove("withdrawn")
+    client.table = "june.csv"
+    assert node.job(START)["w"][0] == 1 + 2
+    assert (client.patients, client.table) == (["kept"], "june.csv")
+
+
+def test_a_changed_setting_does_not_make_a_clients_state_continue():
+    client = CountingClient()
+    trainer = FlowerTrainer(client)
+    for client.rate in (0.1, 0.2):
+        with Host() as host:
+            assert StayingNode(host.offer(trainer, "ada")).job(START)["w"][0] == 1 + 2
+
+
+def test_a_clients_privacy_accountant_never_goes_back(stay):
+    class Accountant:
+        steps = 0
+
+        def state_dict(self):
+            return {"steps": self.steps}
+
+        def load_state_dict(self, state):
+            self.steps = state["steps"]
+
+    class Private(CountingClient):
+        def fit(self, parameters, config):
+            self.accountant.steps += 1
+            return super().fit(parameters, config)
+
+    client = Private()
+    client.accountant = Accountant()
+    node = stay(FlowerTrainer(client))
+    node.job(START)
+    node.job(START)
+    assert client.accountant.steps == 4
