@@ -60,8 +60,8 @@ class Watcher:
     def event(self, event: Event) -> None:
         kind = event.get("event")
         text = f"block {event['block']} by {event['writer']}" if kind == "block" else event.get("text")
-        if text and kind in ("warning", "preparationLimited"):
-            self._warn(text)
+        if text and kind in ("warning", "preparationLimited", "sgdFallback", "statisticsClipped", "legacyNodes"):
+            self._warn(event, text)
         elif self._progress and text and kind != "waitingForNodes":
             self._show(event, text)
         if self._on_event is not None:
@@ -74,7 +74,7 @@ class Watcher:
         """Warnings are shown even without progress."""
         print(line, file=sys.stderr, flush=True)
 
-    def _warn(self, text: str) -> None:
+    def _warn(self, event: Event, text: str) -> None:
         self.message(text)
 
     def _show(self, event: Event, text: str) -> None:

@@ -24,8 +24,9 @@ class Progress(Watcher):
         self._verbose, self._began = verbose, time.monotonic()
         self._done, self._total, self._unit, self._printed = 0, 0, "round", 0
 
-    def _warn(self, text: str) -> None:
-        warn(text.removeprefix("WARNING: "))
+    def _warn(self, event: Event, text: str) -> None:
+        """Uses the report's wording, so that the result does not warn again."""
+        warn(f"{event['reason']}." if "reason" in event else text.removeprefix("WARNING: "))
 
     def _show(self, event: Event, text: str) -> None:
         if self._verbose or not (event.get("event") in _ROUTINE or event.get("overflow")):

@@ -14,6 +14,7 @@ import pytest
 import demofl
 from demofl import _messages as wire
 from demofl._ignored_keys import TrackedPlan
+from demofl._progress import Progress
 from demofl._simulated import Shipped
 from demofl._warnings import JobWarnings, sent_to, warn
 from demofl.arrays import FunctionTrainer
@@ -85,3 +86,16 @@ def test_result_issues_each_warning_once_and_keeps_those_of_python(tmp_path):
 
     assert [warning.filename for warning in caught] == [__file__] * 4
     assert demofl.Result(tmp_path).warnings == ["Shown during the run.", "Only in the report.", "Of a trainer.", "Of the query."]
+
+
+@pytest.mark.parametrize("kind, fields", [
+    ("preparationLimited", {"reason": "few rows"}), ("sgdFallback", {"reason": "few rows"}), ("statisticsClipped", {})])
+def test_an_event_that_warns_does_so_once(tmp_path, capsys, kind, fields):
+    (tmp_path / "report.json").write_text(json.dumps({"warnings": ["few rows."] if fields else []}))
+    issued = JobWarnings()
+
+    with pytest.warns(demofl.RunWarning) as caught, sent_to(issued.add):
+        Progress(True, False, (), None).event({"event": kind, "text": "WARNING: few rows. See docs/README.md.", **fields})
+        result = demofl.Result(tmp_path)._with_warnings(issued)
+
+    assert len(caught) == len(result.warnings) == 1 and capsys.readouterr().out == ""
