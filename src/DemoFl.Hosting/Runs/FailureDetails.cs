@@ -24,7 +24,7 @@ internal sealed class FailureDetails(Action<RunLine> say)
     private readonly List<string> _warnings = [];
     private int _serverFailures;
 
-    /// <summary>The nodes' warnings about their tables.</summary>
+    /// <summary>The nodes' warnings about their tables, and the trainers' warnings.</summary>
     public string[] Warnings
     {
         get
@@ -66,7 +66,8 @@ internal sealed class FailureDetails(Action<RunLine> say)
     public void OnDropped(RunLine.Dropped dropped) =>
         Note(dropped.Name, detail: null, hasFailed: dropped.Cause is DroppedRow.Failed or DroppedRow.NotFinite);
 
-    private void Warn(string warning)
+    /// <summary>Shows and keeps a warning, unless it is known.</summary>
+    public void Warn(string warning)
     {
         lock (_gate)
         {

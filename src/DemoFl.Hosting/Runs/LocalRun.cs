@@ -45,7 +45,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             Say(new RunLine.Preparing(job.Parties));
         }
 
-        await using var trainers = new LocalTrainers(options, Console.Error);
+        await using var trainers = new LocalTrainers(options, Console.Error, Failures.Warn);
         string? start = !options.Resume && job.Start == LocalParties.StartIn(options.Folder) ? job.Start : null;
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
         job = StartDefaults.Apply(job);

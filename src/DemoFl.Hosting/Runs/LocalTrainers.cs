@@ -7,10 +7,11 @@ using DemoFl.Hosting.Processes;
 namespace DemoFl.Hosting.Runs;
 
 /// <summary>The Python processes of a local run's trainers, one per party. Their side is <c>demofl/_party.py</c>.</summary>
-internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : IAsyncDisposable
+internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Action<string> warn) : IAsyncDisposable
 {
     private const string Ready = "demofl trainer at ";
     private const string Failed = "demofl trainer failed ";
+    private const string Warns = "demofl trainer warns: ";
 
     private readonly List<ChildProcess> _processes = [];
     private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -106,6 +107,10 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages) : I
                 {
                     _reporter = party.Name;
                 }
+            }
+            else if (line.StartsWith(Warns, StringComparison.Ordinal))
+            {
+                warn(line[Warns.Length..]);
             }
             else if (line.Length > 0)
             {

@@ -14,6 +14,7 @@ import sys
 import threading
 import time
 import traceback
+import warnings
 from pathlib import Path
 from typing import Any
 
@@ -21,6 +22,7 @@ from .__main__ import _load
 from ._failures import is_ours
 from ._hosting import Host, as_trainer
 from ._program import POLL_SECONDS
+from ._warnings import JobWarnings
 from .errors import Error
 
 _EXIT_SECONDS = 8
@@ -56,6 +58,19 @@ def _watch_input(lifeline: int, loaded: threading.Event, closed: threading.Event
     os._exit(0)
 
 
+def _forward(issued: JobWarnings) -> None:
+    """Leaves the job's warnings to the run, which shows each once for all parties, and puts it into the report."""
+    show = warnings.showwarning
+
+    def forward(message: Any, *details: Any, **named: Any) -> None:
+        if str(message) in issued.texts:
+            os.write(1, f"\ndemofl trainer warns: {message}\n".encode())
+        else:
+            show(message, *details, **named)
+
+    warnings.showwarning = forward
+
+
 def main(spec: str, start: str) -> None:
     index, count = int(os.environ["DEMOFL_PARTY"]), int(os.environ["DEMOFL_PARTIES"])
     loaded, closed = threading.Event(), threading.Event()
@@ -69,7 +84,9 @@ def main(spec: str, start: str) -> None:
     if start and not hasattr(trainer, "save_start"):
         raise Error(f"a {type(trainer).__name__} has no save_start(). Set start to a safetensors file.")
     loaded.set()
-    with Host(parallel=False, accept_failures=False) as host:
+    issued = JobWarnings()
+    _forward(issued)
+    with Host(parallel=False, accept_failures=False, warnings=issued) as host:
         address = host.offer(trainer, spec, index, count).removeprefix("trainer:")
         if (state := os.environ.get("DEMOFL_PARTY_STATE")) and hasattr(trainer, "keep_state"):
             trainer.keep_state(state, os.environ.get("DEMOFL_PARTY_RESUMES") == "1")

@@ -160,3 +160,15 @@ def test_resumed_run_waits_for_a_party_that_joins_late():
 
     assert {event["needed"] for event in events if event["event"] == "waitingForNodes"} == {4}
     assert result.model["w"] == pytest.approx([2 * (1 + 4 + 9 + 16) / 10] * 2, abs=1e-5)
+
+
+def test_the_command_reports_its_trainers_warning_once():
+    Path("party.py").write_text(
+        "import demofl.arrays\n"
+        "trainer = demofl.arrays.FunctionTrainer(lambda model, plan: demofl.Update({'w': model['w'] + 1}, 1, 0, 0, 1))")
+    demofl.safetensors.save("start.safetensors", {"w": np.zeros(2)})
+
+    _program.ask("run", "--trainer=party.py", "--folder=run", "--set=start=start.safetensors", "--set=rounds=1", "--set=lr=0.3")
+
+    (warning,) = demofl.Result("run").warnings
+    assert warning.startswith("The job sets lr")
