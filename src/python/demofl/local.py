@@ -28,6 +28,8 @@ from .errors import Error
 from .results import Result
 from .strategy import Strategy
 
+_DEFAULT_LR = "0.05"
+
 
 def run(
     parties: Union[Iterable[Any], Mapping[str, Any], int, None] = None, job: JobLike = None, *, folder: Optional[PathLike] = None,
@@ -105,13 +107,17 @@ def run(
         with sent_to(issued.add), contextlib.ExitStack() as afterwards, host:
             watcher = Experiment(progress, verbose, callbacks, on_event, evaluator, place, host.turn)
             afterwards.enter_context(watcher.entered())
-            maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"])), place)
+            maker = None if trainer is None else host.maker(functools.partial(_make, trainer, int(keys["parties"]), list(keys)), place)
             arguments = _offer_made(host, maker, int(keys["parties"])) if maker else _offer(host, named)
             _require_separate(host.trainers, parallel and executor is None)
             if bool(resume) == _has_begun(place):  # otherwise the program refuses the folder
                 _keep_states([name for name in named if not is_table(named[name])], host.trainers, place, resume, afterwards)
+            for own in host.trainers if maker is None else ():
+                if hasattr(own, "_take_keys"):
+                    own._take_keys(keys)
+                    afterwards.callback(own._take_keys, ())
             if host.trainers:
-                keys = _settings.with_defaults(host.trainers[0], job, keys)
+                keys = _with_defaults(host.trainers[0], job, keys, place)
             if "data" in keys:
                 keys["data"] = host.table(keys["data"])
             if not isinstance(keys.get("strategy", ""), str):
@@ -192,10 +198,13 @@ def _require_trainers(named: Mapping[str, Any], keys: Mapping[str, Any], make: A
         raise ValueError("executor= runs Python trainers, and this run has none; leave it out")
 
 
-def _make(function: Callable[[int], Any], count: int, index: int) -> Any:
+def _make(function: Callable[[int], Any], count: int, keys: List[str], index: int) -> Any:
     if is_table(party := function(index)):
         raise TypeError("the function of trainer= must return a trainer; give tables as a list of parties")
-    return as_trainer(party, index, count)
+    trainer = as_trainer(party, index, count)
+    if hasattr(trainer, "_take_keys"):
+        trainer._take_keys(keys)
+    return trainer
 
 
 def _offer(host: Host, named: Mapping[str, Any]) -> List[str]:
@@ -229,6 +238,15 @@ def _keep_states(names: List[str], trainers: List[Any], folder: Path, resume: bo
             if resume:
                 JobStates.of(trainer).expect_file(trainer)
             trainer.keep_state(str(folder / "local" / f"{name}.pt"), resume)
+
+
+def _with_defaults(trainer: Any, job: JobLike, keys: Dict[str, Any], folder: Path) -> Dict[str, Any]:
+    """A stored run keeps the default ``lr``, because release 4 did not take an SGDClassifier's own. The trainer then warns."""
+    complete = _settings.with_defaults(trainer, job, keys)
+    if "lr" in complete and "lr" not in keys and (folder / "report.json").exists():
+        if Result(folder).report.get("job", {}).get("lr") == _DEFAULT_LR:
+            del complete["lr"]
+    return complete
 
 
 def _save_default_start(trainer: Any, job: JobLike, folder: Path) -> None:

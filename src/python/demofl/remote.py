@@ -264,6 +264,8 @@ def _warn_for(trainer: Any, keys: Dict[str, Any], stored: Dict[str, str]) -> Non
     can_list = stored.get("rule") == "mean" and stored.get("epsilon") == "0"
     if can_list and stored.get("metrics") == "none" and "metrics" not in keys:
         warn_of_unlisted(getattr(trainer, "_metric_names", tuple)())
+    if keys.get("weight-decay") == 0 and hasattr(trainer, "_warn_of_kept_penalty"):
+        trainer._warn_of_kept_penalty()
     unused = [key for key in getattr(trainer, "_unused_keys", tuple)() if key in keys]
     if unused:
         warn(f"The job sets {', '.join(unused)}, which this {type(trainer).__name__} does not use. Leave that out.")

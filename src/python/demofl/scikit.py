@@ -28,7 +28,8 @@ class SklearnTrainer:
     ``SGDClassifier``, ``SGDRegressor``, ``MLPClassifier`` and ``MLPRegressor`` make ``epochs`` passes at the job's ``lr``, and are
     averaged. The first two step after every example, so the job's ``batch`` must be 1.
 
-    The estimator's penalty and class weights apply. A ``weight-decay`` in the job replaces its ``alpha``, even if it is 0.
+    The estimator's penalty and class weights apply. A ``weight-decay`` in the job replaces its ``alpha``; 0 does so only
+    as an argument of :func:`demofl.run`. Elsewhere it stands for the default, and gives a warning.
 
     classes
         For a classifier, all classes of the federation, the same at every party. A party need not have examples of each.
@@ -52,6 +53,7 @@ class SklearnTrainer:
         self._is_convex = isinstance(estimator, estimators.CONVEX)
         self._is_balanced = not self._is_convex and getattr(estimator, "class_weight", None) == "balanced"
         self._is_exact = True
+        self._names_decay = False
         self._keys: Optional[Tuple[str, ...]] = None
         self._state: Dict[str, Shape] = self._pooled().shapes if self._is_convex else {}
         if self._is_balanced:
@@ -84,7 +86,9 @@ class SklearnTrainer:
             raise ValueError(f"scikit-learn's {name} has no FedProx term; remove proximal from the job")
         if plan.momentum and getattr(self.estimator, "solver", None) != "sgd":
             raise ValueError(f"this {name} has no momentum; remove momentum from the job")
-        decay = plan.weight_decay if plan.weight_decay or self._sets("weight-decay") else None
+        decay = plan.weight_decay if plan.weight_decay or self._names_decay else None
+        if decay is None and self._sets("weight-decay"):
+            self._warn_of_kept_penalty()
         self._set_alpha(decay)
         order = self._load(parameters)
         figures, is_of_result = self._measure(self._holdout or self._data), False
@@ -137,6 +141,16 @@ class SklearnTrainer:
                 warn(shortfall, ConvergenceWarning)
         if self._data.has_feature_names:
             self.estimator.feature_names_in_ = np.array(self._data.columns, dtype=object)
+
+    def _take_keys(self, keys: Iterable[str]) -> None:
+        """Gets the job keys that the caller of :func:`demofl.run` has named. A job file, such as a run's own copy, may list defaults."""
+        self._names_decay = "weight-decay" in keys
+
+    def _warn_of_kept_penalty(self) -> None:
+        if getattr(self._original, "alpha", 0) and getattr(self._original, "penalty", True):
+            warn(
+                "A weight-decay of 0 stands for the default here, so the estimator keeps its alpha. Leave the key out, and to train "
+                "without a penalty, set alpha=0 in each party's estimator.")
 
     def _examples(self) -> Tuple[Any, ...]:
         return tuple((data.features, data.targets) for data in (self._data, self._holdout) if data is not None)

@@ -309,9 +309,12 @@ def test_a_classifiers_constant_rate_is_the_jobs_default():
     assert SklearnTrainer(SGDClassifier(learning_rate="constant", eta0=0.003), *data(2, 1), [0, 1]).job_defaults()["lr"] == 0.003
 
 
-def test_a_weight_decay_of_zero_holds_only_for_the_job_that_sets_it(tmp_path):
+def test_a_job_files_weight_decay_of_zero_keeps_the_penalty_and_warns(tmp_path):
     trainers = sorted_parties(Ridge(30), *DIABETES)
-    for job, reference in [(job_with("weight-decay"), LinearRegression()), (job_with(), Ridge(30))]:
-        for trainer in trainers:
-            trainer.describe(job)
-        assert_pooled(trainers[0], federate(trainers, tmp_path), reference, *DIABETES)
+    for trainer in trainers:
+        trainer.describe(job_with("weight-decay"))
+    with pytest.warns(demofl.RunWarning, match="keeps its alpha"):
+        model = federate(trainers, tmp_path)
+    assert_pooled(trainers[0], model, Ridge(30), *DIABETES)
+    with pytest.warns(demofl.RunWarning, match="keeps its alpha"):
+        demofl.Service(Client()).submit(start=trainers[0], weight_decay=0)

@@ -66,3 +66,16 @@ def test_metrics_that_a_submitted_job_overlooks_warn(service, recwarn):
     for metrics in (None, []):
         service.submit(start=Measuring(0), metrics=metrics)
         assert sum("metrics=['recall']" in str(caught.message) for caught in recwarn) == 1
+
+
+def test_a_run_that_began_without_its_classifiers_rate_resumes(monkeypatch):
+    linear = pytest.importorskip("sklearn.linear_model")
+    from demofl.scikit import SklearnTrainer
+    estimator = linear.SGDClassifier(learning_rate="constant", eta0=0.003)
+    trainers = [SklearnTrainer(estimator, np.eye(2), [0, 1], [0, 1]) for _ in range(3)]
+    with monkeypatch.context() as release_4, pytest.warns(demofl.RunWarning):
+        release_4.setattr(SklearnTrainer, "job_defaults", lambda _: {"batch": 1})
+        demofl.run(trainers, rounds=1, folder="run")
+
+    with pytest.warns(demofl.RunWarning, match="eta0=0.003, but trains with 0.05"):
+        assert demofl.run(trainers, rounds=2, folder="run", resume=True).report["job"]["lr"] == "0.05"
