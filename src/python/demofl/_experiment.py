@@ -37,6 +37,8 @@ class Experiment(Progress):
         self._needs_models = evaluate is not None or bool(self._model_callbacks)
         self._older: Optional[int] = None
         self._own_names: Set[str] = set()
+        self.keys: Mapping[str, Any] = {}
+        """The job's keys, unless a job file has some. They allow a warning after the first round."""
 
     def options(self, given: Mapping[str, Any]) -> Dict[str, Any]:
         """The program's options. The server does not wait for this process, which therefore deletes the checkpoints that it has read."""
@@ -55,11 +57,11 @@ class Experiment(Progress):
                 if step > 0 and step not in tested:
                     self._test(self._evaluate, step, checkpoint)
 
-    def warn_of_selection(self, job: Mapping[str, str], names_best_by: bool) -> None:
+    def warn_of_selection(self, job: Mapping[str, Any], names_best_by: bool) -> None:
         """Warns if the job's settings seem to select a model by the results of ``evaluate``, which the server never sees."""
         if self._evaluate is None:
             return
-        metric = job.get("best-by", "accuracy").removeprefix("min:")
+        metric = job.get("best-by", "accuracy").rpartition(":")[2]
         if names_best_by or metric != "accuracy":
             keys = ["best_by"] if metric in self._own_names else []
         else:
@@ -77,6 +79,7 @@ class Experiment(Progress):
         checkpoint = self._folder / checkpoint_of(event) if self._advance(event) else None
         if checkpoint is not None and self._evaluate is not None and (tested := self._test(self._evaluate, self._done, checkpoint)):
             added.setdefault(self._done, {}).update(tested)
+            self.warn_of_selection(self.keys, "best-by" in self.keys)
         self._draw(event, added, checkpoint is not None)
         self._call([callback for callback in self._callbacks if not any(callback is other for other in self._model_callbacks)], added)
         if checkpoint is not None:

@@ -124,6 +124,7 @@ def run(
                 keys["strategy"] = host.offer_strategy(keys["strategy"])
             if host.trainers and "start" not in keys and keys.get("model", "external") == "external" and not _has_begun(place):
                 _save_default_start(host.trainers[0], job, place)
+            watcher.keys = {} if _settings.is_path(job) else keys
             if resume:
                 watcher.catch_up()
             arguments += _settings.flags({**watcher.options(options or {}), "folder": place, "resume": bool(resume)})

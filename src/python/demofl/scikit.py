@@ -10,7 +10,7 @@ from sklearn.exceptions import ConvergenceWarning
 
 from . import safetensors
 from ._frames import collected
-from ._scikit import averaged, estimators, local
+from ._scikit import averaged, estimators, fingerprint, local
 from ._scikit.data import Examples, class_weights, column_tensors, columns_of, positions
 from ._scikit.pooled import TOTALS, PooledFit
 from ._warnings import warn
@@ -62,6 +62,7 @@ class SklearnTrainer:
     def describe(self, job: Job) -> Dict[str, Shape]:
         """The model's tensors and the solver's. Refuses other columns, and job keys under which the result would be wrong."""
         self._keys = job.keys
+        fingerprint.compare(self._original, job)
         tensors = job.tensors or column_tensors(self._data.columns)
         try:
             self._order(tensors)
@@ -120,8 +121,9 @@ class SklearnTrainer:
         state = {name: np.zeros(shape) for name, shape in {**self._state, **column_tensors(self._data.columns)}.items()}
         if self._is_balanced:
             state[_SHARES] += 1 / len(state[_SHARES])
-        defaults = {f"job.{key}": str(value) for key, value in self.job_defaults().items()}
-        safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())], metadata=defaults)
+        metadata = {f"job.{key}": str(value) for key, value in self.job_defaults().items()}
+        metadata["frozen_fingerprint"] = fingerprint.text_of(self._original)
+        safetensors.save(path, {**self._start, **state}, buffers=[*state, *(self._start if self._is_convex else ())], metadata=metadata)
 
     def job_defaults(self) -> Dict[str, Any]:
         """The estimator's own ``lr``, ``batch`` and ``momentum``, which apply unless the job sets these keys."""

@@ -26,14 +26,14 @@ class Augmented(data.TensorDataset):
         return X[row] + torch.randn(3), Y[row]
 
 
-def warnings_of(keys, dataset=PAIRS, **options):
+def warnings_of(keys, dataset=PAIRS, decay=0.1, **options):
     """Three rounds, each with a new trainer, as under trainer=."""
     issued, model = JobWarnings(), nn.Linear(3, 2)
     issued.begin(demofl.Job("a", "external", {}, keys=keys))
     with sent_to(issued.add), warnings.catch_warnings(record=True):
         for number in (1, 2, 3):
             trainer = pytorch.PyTorchTrainer(model, dataset, F.cross_entropy, **options)
-            trainer.train(pytorch.tensors_of(model), plan(round=number, batch_size=3, learning_rate=0.05, weight_decay=0.1))
+            trainer.train(pytorch.tensors_of(model), plan(round=number, batch_size=3, learning_rate=0.05, weight_decay=decay))
     return issued.texts
 
 
@@ -44,6 +44,7 @@ def warnings_of(keys, dataset=PAIRS, **options):
     (("lr",), {"optimizer": lambda weights, given: Adam(weights)}, "sets lr"),
     (("lr",), {"schedule": lambda given: 0.1 / given.index}, "sets lr"),
     (("lr", "weight-decay"), {"optimizer": lambda weights, given: Adam(weights, given.learning_rate)}, "sets weight-decay"),
+    (("lr", "weight-decay"), {"optimizer": torch.optim.AdamW, "decay": 0}, "AdamW keeps its own 0.01"),
     (("epochs",), {"steps": 2}, "sets epochs"),
     (("batch",), {"dataset": data.DataLoader(PAIRS, 4)}, "sets batch"),
     ((), {"dataset": data.DataLoader(PAIRS, 3), "steps": 2}, "same first batches"),
@@ -60,6 +61,7 @@ def test_slip_warns_once(keys, options, words):
 @pytest.mark.parametrize("keys, options", [
     ((), {"optimizer": torch.optim.SGD}),
     (("lr", "epochs", "batch", "weight-decay"), {"optimizer": Adam}),
+    (("lr", "weight-decay"), {"optimizer": Adam, "decay": 0}),
     (None, {"optimizer": Adam, "steps": 2}),
     ((), {"optimizer": functools.partial(Adam, lr=1e-3)}),
     ((), {"optimizer": Adam, "schedule": lambda given: 0.05}),

@@ -1,5 +1,6 @@
 """Rounds of scikit-learn's linear models learn, and a plan that they cannot follow is refused."""
 
+import json
 import warnings
 
 import numpy as np
@@ -318,3 +319,13 @@ def test_a_job_files_weight_decay_of_zero_keeps_the_penalty_and_warns(tmp_path):
     assert_pooled(trainers[0], model, Ridge(30), *DIABETES)
     with pytest.warns(demofl.RunWarning, match="keeps its alpha"):
         demofl.Service(Client()).submit(start=trainers[0], weight_decay=0)
+
+
+@pytest.mark.parametrize("own, warned", [(LogisticRegression(C=2), 1), (LogisticRegression(C=np.float32(1), max_iter=7), 0)])
+def test_a_party_with_another_objective_than_the_start_file_warns(tmp_path, recwarn, own, warned):
+    SklearnTrainer(LogisticRegression(), *data(2, 1), [0, 1]).save_start(tmp_path / "start")
+    content = (tmp_path / "start").read_bytes()
+    metadata = json.loads(content[8:8 + int.from_bytes(content[:8], "little")])["__metadata__"]
+    job = demofl.Job("ada", "external", {}, frozen_fingerprint=metadata.get("frozen_fingerprint", ""))
+    SklearnTrainer(own, *data(2, 1), [0, 1]).describe(job)
+    assert [str(caught.message).split(",")[0] for caught in recwarn] == ["The start file was written with C=1.0"] * warned

@@ -40,6 +40,12 @@ def _of_class(
         wanted = getattr(plan, FIELDS[key])
         if given.get(key.replace("-", "_"), wanted) != wanted:
             warn_if_set(key, f"The job sets {key}, but optimizer= has its own value, which takes precedence. Leave one of them out.")
+    decay = getattr(inspect.signature(kind).parameters.get("weight_decay"), "default", 0)
+    if decay and not plan.weight_decay and "weight_decay" not in given:
+        warn_if_set(
+            "weight-decay",
+            f"A weight-decay of 0 stands for the default, so {kind.__name__} keeps its own {decay}. Leave the key out, and to train "
+            f"without decay, pass optimizer=functools.partial({kind.__name__}, weight_decay=0).")
     if "lr" not in given and not is_scheduled:
         _warn_of_default_rate(kind, plan)
     return optimizer(parameters, **_settings(kind, given, plan))
