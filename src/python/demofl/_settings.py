@@ -49,7 +49,7 @@ def with_defaults(trainer: Any, job: JobLike, keys: Mapping[str, Any]) -> Dict[s
     return {**keys_of(None, defaults), **keys}
 
 
-def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[str]:
+def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path, trainer: Any = None) -> List[str]:
     """Writes a schema or start model that is given as an object to ``folder``. A run that is there keeps its own."""
     keys, is_new = dict(keys), not (folder / "journal").exists()
     if isinstance(keys.get("schema"), Mapping):
@@ -59,7 +59,7 @@ def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[s
     if not is_path(keys.get("start", "")):
         start, keys["start"] = keys["start"], folder / START
         if is_new:
-            save_start(start, folder)
+            save_start(start, folder, trainer)
     if hasattr(keys.get("fitted"), "fitted"):
         keys["fitted"] = keys["fitted"].fitted()
     file = [] if job is None or isinstance(job, Mapping) else [str(path_of(job))]
@@ -67,9 +67,12 @@ def job_arguments(job: JobLike, keys: Mapping[str, Any], folder: Path) -> List[s
         f"--set={key}={_json([_text(item) for item in value]) if _is_list(value) else _text(value)}" for key, value in keys.items()]
 
 
-def save_start(start: Any, folder: Path) -> None:
+def save_start(start: Any, folder: Path, trainer: Any = None) -> None:
+    """Arrays get the fingerprint of the frozen weights of ``trainer``, so that the parties still compare theirs."""
     if isinstance(start, BRANCHES):
-        safetensors.save(str(folder / START), flatten(start))
+        arrays = flatten(start)
+        metadata = trainer._start_metadata(arrays) if hasattr(trainer, "_start_metadata") else {}
+        safetensors.save(str(folder / START), arrays, metadata=metadata)
     elif hasattr(start, "save_start"):
         start.save_start(str(folder / START))
     else:

@@ -128,7 +128,7 @@ def run(
             if resume:
                 watcher.catch_up()
             arguments += _settings.flags({**watcher.options(options or {}), "folder": place, "resume": bool(resume)})
-            arguments = [*_settings.job_arguments(job, keys, place), *arguments]
+            arguments = [*_settings.job_arguments(job, keys, place, host.trainers[0] if host.trainers else None), *arguments]
             _watch_model(host, keys.get("start"), place)
             _follow(["run", *arguments, *FOLLOW], host, watcher, place, accept_failures)
             result = Result(place)

@@ -248,6 +248,11 @@ class PyTorchTrainer:
             self._local.roll_back(rounds)
             self._load(parameters)
 
+    def _start_metadata(self, arrays: Parameters) -> Dict[str, str]:
+        """For a start file that is written from the user's arrays."""
+        with self._modes.training():
+            return self._selection().start_metadata(spelling(arrays, self.model)) if self._checks_frozen else {}
+
     def _checksums(self, names: Iterable[str]) -> Dict[str, int]:
         """Tells later whether the module still holds a run's result."""
         with self._modes.training():

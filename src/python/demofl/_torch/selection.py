@@ -48,11 +48,14 @@ class Selection:
     def save_start(self, path: str, checks_frozen: bool) -> None:
         """Writes the tensors of :meth:`default`, says which of them are buffers, and adds the fingerprint of the frozen parameters."""
         names = self.default()
-        values = self._owners_values()
-        frozen = {name: values[name] for name in self.absent(names) if name in self.state.parameters}
-        text = fingerprint.text_of(frozen) if checks_frozen else ""
         buffers = [name for name in names if name not in self.state.parameters]
-        safetensors.save(path, self.state.read(names), buffers=buffers, metadata={"frozen_fingerprint": text} if text else {})
+        safetensors.save(path, self.state.read(names), buffers=buffers, metadata=self.start_metadata(names) if checks_frozen else {})
+
+    def start_metadata(self, names: Collection[str]) -> Dict[str, str]:
+        """The fingerprint of the parameters that a start file with these tensors leaves out."""
+        values = self._owners_values()
+        text = fingerprint.text_of({name: values[name] for name in self.absent(names) if name in self.state.parameters})
+        return {"frozen_fingerprint": text} if text else {}
 
     def load(self, arrays: Parameters) -> None:
         """Loads a job's model. Tensors that it leaves out get the owner's values back, if an earlier job has overwritten them."""

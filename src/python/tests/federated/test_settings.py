@@ -79,3 +79,13 @@ def test_a_run_that_began_without_its_classifiers_rate_resumes(monkeypatch):
 
     with pytest.warns(demofl.RunWarning, match="eta0=0.003, but trains with 0.05"):
         assert demofl.run(trainers, rounds=2, folder="run", resume=True).report["job"]["lr"] == "0.05"
+
+
+def test_frozen_weights_are_compared_in_a_run_that_starts_from_arrays():
+    torch = pytest.importorskip("torch")
+    from demofl.pytorch import PyTorchTrainer
+    data = torch.utils.data.TensorDataset(torch.ones(4, 8), torch.ones(4, 1))
+    models = [torch.nn.Sequential(torch.nn.Linear(8, 8).requires_grad_(False), torch.nn.Linear(8, 1, bias=False)) for _ in range(3)]
+
+    with pytest.raises(demofl.Error, match="frozen weights '0.weight' differ"):
+        demofl.run([PyTorchTrainer(model, data, torch.nn.MSELoss()) for model in models], start={"1.weight": np.ones((1, 8))}, rounds=1)
