@@ -10,10 +10,10 @@ namespace DemoFl.Learning;
 /// </summary>
 internal sealed partial class ModelBuffers
 {
-    /// <summary>Keys of a safetensors file's metadata. Each holds a JSON array of tensor names.</summary>
     /// <summary>Begins the metadata keys of a trainer's own hyperparameters, which checkpoints repeat too.</summary>
     public const string JobKeyPrefix = "job.";
 
+    /// <summary>Keys of a safetensors file's metadata. Each holds a JSON array of tensor names.</summary>
     private const string BuffersKey = "buffers",
         VariancesKey = "variances";
 
