@@ -195,6 +195,7 @@ class Result:
         stored = self.warnings
         if added:
             self.report["warnings"] = [*self.report.get("warnings", []), *added]
+            self.report.pop("checksum", None)  # the program refuses an edited file that has one
             temporary = self.folder / "report.json.tmp"
             temporary.write_text(json.dumps(self.report, indent=2) + "\n", encoding="utf-8")
             temporary.replace(self.folder / "report.json")
