@@ -4,7 +4,8 @@ namespace DemoFl.Protocol;
 /// Recognises the reasons of nodes and programs up to release 4, which state no cause. The texts here are those of the releases, and never
 /// change. Each is matched from the reason's first character, so a column's name inside a refusal cannot match.
 /// </summary>
-internal static class EarlierReasons
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class EarlierReasons
 {
     private const string TrainerFailed = "its trainer failed";
     private const string Unrecorded = "this node cannot record what it sends";

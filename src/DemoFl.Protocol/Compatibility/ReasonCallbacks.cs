@@ -4,7 +4,8 @@ namespace DemoFl.Protocol;
 /// Release 4 lets a program classify declines with functions of their text, and those are still called. DemoFl's own hosts pass the two
 /// functions here, which tell the state machine to use the cause instead.
 /// </summary>
-internal static class ReasonCallbacks
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static class ReasonCallbacks
 {
     /// <summary>For <see cref="BackoffRules.KindOf"/>.</summary>
     public static readonly Func<string, DeclineKind> KindByCause = reason => EarlierReasons.Read(reason).Kind;
@@ -12,10 +13,10 @@ internal static class ReasonCallbacks
     /// <summary>For <see cref="CoordinatorRules.IsFinalRefusal"/>.</summary>
     public static readonly Func<string, bool> FinalByCause = reason => EarlierReasons.Read(reason).IsFinal;
 
-    public static DeclineKind Classify(this BackoffRules rules, Decline decline) =>
+    internal static DeclineKind Classify(this BackoffRules rules, Decline decline) =>
         rules.KindOf == KindByCause ? decline.Kind : rules.KindOf(decline.Reason);
 
-    public static bool IsFinal(this CoordinatorRules rules, Decline decline)
+    internal static bool IsFinal(this CoordinatorRules rules, Decline decline)
     {
         if (rules.IsFinalRefusal == FinalByCause)
         {

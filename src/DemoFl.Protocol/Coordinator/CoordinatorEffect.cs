@@ -55,8 +55,8 @@ public abstract record CoordinatorEffect
     /// <summary>The run is over, or stopped on request: then it can go on later.</summary>
     public sealed record Finish(bool Succeeded, string Reason) : CoordinatorEffect
     {
-        /// <inheritdoc cref="NextStep.End.QuotedRefusals"/>
-        internal ImmutableArray<string> QuotedRefusals { get; init; } = [];
+        /// <summary>The nodes' reasons that <see cref="Reason"/> quotes, in its order.</summary>
+        public ImmutableArray<string> QuotedRefusals { get; init; } = [];
     }
 }
 
@@ -119,7 +119,7 @@ public abstract partial record CoordinatorEvent
         public bool IsFinal { get; init; }
 
         /// <inheritdoc cref="NodeMessage.Declined.Cause"/>
-        internal DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
+        public DeclineCause Cause { get; init; } = EarlierReasons.Read(Reason).Cause;
     }
 
     /// <summary>
@@ -133,7 +133,7 @@ public abstract partial record CoordinatorEvent
         public bool IsRepeat { get; init; }
 
         /// <summary>The party's own cause, for <see cref="OutCause.Declined"/>.</summary>
-        internal DeclineCause DeclineCause { get; init; } = EarlierReasons.Read(Reason).Cause;
+        public DeclineCause DeclineCause { get; init; } = EarlierReasons.Read(Reason).Cause;
     }
 
     /// <summary>The next round waits for these parties: it needs exactly them, or they were in the last round and may return.</summary>

@@ -3,8 +3,10 @@ namespace DemoFl.Protocol;
 /// <summary>A party's statement of why it sits a round out.</summary>
 /// <param name="Cause">The cause, for decisions.</param>
 /// <param name="Reason">The reason, for people. It may quote names that users have chosen.</param>
-internal sealed record Decline(DeclineCause Cause, string Reason)
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed record Decline(DeclineCause Cause, string Reason)
 {
+    /// <summary>The statement of a node that would take the next round.</summary>
     public static readonly Decline NoKeysYet = new(DeclineCause.NoKeys, "this node has no keys with the leaders yet");
 
     /// <summary>The prospect that the party takes part in a later round.</summary>
@@ -19,15 +21,17 @@ internal sealed record Decline(DeclineCause Cause, string Reason)
     /// <summary>Whether no retry changes it, because it is neither a fault nor a missed deadline.</summary>
     public bool IsFinal => Cause == DeclineCause.Refused;
 
+    /// <summary>The input for the node's state machine.</summary>
     public NodeInput.UpdateFailed ToInput(Round round) => new(round, Reason) { Cause = Cause };
 
+    /// <summary>The message to the coordinator.</summary>
     public NodeMessage.Declined ToMessage(Round round) => new(round, Reason) { Cause = Cause };
 
-    public CoordinatorEvent.Refused ToEvent(Round round, NodeId node) => new(round, node, Reason) { Cause = Cause };
+    internal CoordinatorEvent.Refused ToEvent(Round round, NodeId node) => new(round, node, Reason) { Cause = Cause };
 }
 
 /// <summary>The cause of a <see cref="Decline"/>. The numbers are those of <c>DropCause</c> on the wire.</summary>
-internal enum DeclineCause
+public enum DeclineCause
 {
     /// <summary>Its owner's policy or its data rules the round out.</summary>
     Refused = 1,
@@ -35,8 +39,10 @@ internal enum DeclineCause
     /// <summary>It has no keys with the leaders yet, and would take the next round.</summary>
     NoKeys = 2,
 
+    /// <summary>It has no examples to train on.</summary>
     NoExamples = 3,
 
+    /// <summary>Its trainer missed the deadline.</summary>
     TooSlow = 4,
 
     /// <summary>Its update or a metric is NaN or infinite.</summary>
@@ -45,8 +51,10 @@ internal enum DeclineCause
     /// <summary>Any other failure. With differential privacy, also every failure that depends on the data.</summary>
     Failed = 6,
 
+    /// <summary>Its trainer raised an error or gave an invalid answer.</summary>
     TrainerFailed = 7,
 
+    /// <summary>Its trainer cannot be reached.</summary>
     TrainerUnreachable = 8,
 
     /// <summary>It cannot write its logs or its count of rounds.</summary>
