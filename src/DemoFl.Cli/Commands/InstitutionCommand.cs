@@ -218,7 +218,27 @@ internal static class InstitutionCommand
             : values.Parties != members ? $"parties is {values.Parties}, and the peers file has {members} institutions. Leave it out."
             : values is { Election: ElectionMode.Appointed, Sofl: false } ? "election is appointed, and without a server leaders are elected by votes. Leave it out."
             : null;
-        return objection is null ? values : throw new CliException(objection);
+        if (objection is not null)
+        {
+            throw new CliException(objection);
+        }
+
+        RequireElectionTimeout(values);
+        return values;
+    }
+
+    /// <summary>The job's heartbeats also time the coordinator's election, and <see cref="ConsensusRules"/> has narrower bounds.</summary>
+    private static void RequireElectionTimeout(JobValues values)
+    {
+        if (values.MissedBeats < 2)
+        {
+            throw new CliException("missed-beats is 1, and without a server it must be at least 2. Raise it.");
+        }
+
+        if (values.Heartbeat * values.MissedBeats > TimeSpan.FromMinutes(1))
+        {
+            throw new CliException("heartbeat times missed-beats is above 60 s, the limit without a server. Lower either.");
+        }
     }
 
     /// <summary>Where to listen.</summary>

@@ -22,6 +22,10 @@ internal static class SharedOptions
             {
                 result.AddError($"There is no option {text}.");
             }
+            else if (result.Tokens is [{ Value: "" }])
+            {
+                result.AddError("The job file's path is empty. Name a file, or leave the argument out.");
+            }
         });
         return argument;
     }

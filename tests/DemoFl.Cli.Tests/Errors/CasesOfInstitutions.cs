@@ -49,6 +49,10 @@ internal static class CasesOfInstitutions
             f => Ledger(f, "--set", "stop-accuracy=0.9"),
         ["garbage and liars simulate Byzantine parties and work only with demofl run. Remove them."] = f => Ledger(f, "--set", "garbage=1"),
         ["parties is {n}, and the peers file has {n} institutions. Leave it out."] = f => Run(f, "--name", "a", "--set", "parties=8"),
+        ["missed-beats is 1, and without a server it must be at least 2. Raise it."] =
+            f => Run(f, "--name", "a", "--set", "missed-beats=1"),
+        ["heartbeat times missed-beats is above 60 s, the limit without a server. Lower either."] =
+            f => Run(f, "--name", "a", "--set", "heartbeat=30s"),
         ["sites is set, and without a server the peers file names the parties. Leave it out."] =
             f => Run(f, "--name", "a", "--set", "sites=a,b,c"),
         ["election is appointed, and without a server leaders are elected by votes. Leave it out."] = f => Run(f, "--name", "a", "--set", "election=appointed"),

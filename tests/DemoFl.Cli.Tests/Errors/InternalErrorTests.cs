@@ -41,6 +41,13 @@ public sealed class InternalErrorTests : FolderTests
         Assert.Equal(ExitCode.Usage, exitCode);
     }
 
+    [Fact]
+    public async Task Command_EmptyJobPath_IsTheUsersMistake()
+    {
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(["run", ""]);
+        ErrorTable.AssertSays("The job file's path is empty. Name a file, or leave the argument out.", exitCode, error.Split('\r', '\n')[0]);
+    }
+
     [LinuxFact]
     public async Task Command_FileSizeLimit_IsNoBug()
     {
