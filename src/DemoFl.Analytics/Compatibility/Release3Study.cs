@@ -42,9 +42,12 @@ internal static class Release3Study
         PoolsEventMinimum = false,
         SupportsPropensityAndPhTest = false,
         SupportsValidation = false,
+        RefusesSmallStrata = false,
+        CountsEmptyFollowUp = false,
+        SkipsWeightedPhSums = false,
     };
 
-    public static StudyRules RulesOf(int format) => format == Format ? Rules : StudyRules.Current;
+    public static StudyRules RulesOf(StudyState state) => state.Format == Format ? Rules : Release4Study.RulesOf(state);
 
     public static SubjectQuestion Offer(SubjectQuestion dryRun, string drawback) =>
         dryRun with

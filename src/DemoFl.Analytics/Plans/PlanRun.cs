@@ -28,7 +28,13 @@ internal sealed class PlanRun : IRoundSubject
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var (before, parties, words) = (PlanState.In(state.Content), QueryLevels.PartiesOf(order, sum), sum.Integers());
-        var after = before.Parties is [] ? before with { Parties = InOrderOfSites(before.Plan, parties, words) } : Advance(before, words);
+        var after = before.Parties is []
+            ? before with
+            {
+                Parties = InOrderOfSites(before.Plan, parties, words),
+                Revision = StudyState.CurrentRevision,
+            }
+            : Advance(before, words);
         return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));
     }
 

@@ -13,6 +13,10 @@ namespace DemoFl.Analytics.Plans;
 /// <param name="Sums">The aggregates of the current question.</param>
 internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, FinishedQuestion[] Finished, double[][] Sums)
 {
+    /// <summary>The <see cref="StudyState.Revision"/> of the questions, set by the roll call.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Revision { get; init; }
+
     /// <summary>The question that the next round belongs to; null after the last.</summary>
     [JsonIgnore]
     public PlannedQuestion? Current => Plan.Questions.ElementAtOrDefault(Finished.Length);
@@ -40,6 +44,7 @@ internal sealed record PlanState(int Format, StudyPlan Plan, string[] Parties, F
         var parties = Plan.Sites is [] ? Parties : planned.Sites.Select(site => Parties[Array.IndexOf(Plan.Sites, site)]);
         return new StudyState(Format, Plan.QuestionOf(planned), [.. parties.Order(StringComparer.Ordinal)], sums)
         {
+            Revision = Revision,
             Notes = Plan.Notes,
             MinSites = Plan.NamedKMin,
         };

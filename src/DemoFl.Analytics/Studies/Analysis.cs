@@ -52,8 +52,8 @@ internal abstract class Analysis
     /// <summary>What the method multiplies with what, for the linear test. By default, every variable with every other.</summary>
     public virtual IEnumerable<Products> Weights => [new([.. Variables.Select(variable => new[] { variable })], [.. Variables])];
 
-    /// <summary>A site sorts its rows by this variable, descending; null to keep their order.</summary>
-    public virtual RowExpression? SortedBy => null;
+    /// <summary>The outcome, if it is a survival time.</summary>
+    public virtual SurvivalOutcome? Survival => null;
 
     /// <summary>Whether the method screens, counts and reports its rows itself. Otherwise <see cref="Study"/> does.</summary>
     public virtual bool CountsOwnRows => false;

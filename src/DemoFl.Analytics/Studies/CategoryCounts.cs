@@ -12,6 +12,9 @@ internal sealed class CategoryCounts(Study study, long[][] cells)
 
     public long RowsOf(int level) => cells[level].Sum();
 
+    /// <summary>Whether a category alone has enough rows in some group.</summary>
+    public bool IsFrequent(int level) => Array.Exists(cells[level], count => study.IsEnough(count));
+
     /// <summary>Whether these categories together have enough rows in every group, or are known to have none there.</summary>
     /// <remarks>Counts of patients do not add up, because one patient can have rows in several categories. One must then suffice.</remarks>
     public bool IsSafe(List<int> levels) =>

@@ -17,9 +17,10 @@ internal sealed class Cohort
         var question = analysis.Question;
         var listed = question.Complete is { } list ? analysis.ListOf(list) : [];
         Filter = question.Where is { } where ? analysis.Scope.Bind(where).RequireCondition() : null;
-        SortedBy = analysis.SortedBy;
+        SortedBy = analysis.Survival?.Time;
         Required = question.IsStrict ? [.. listed, .. analysis.Scope.Derived, .. analysis.Variables] : [.. listed, .. analysis.Required];
         Required = [.. Required, .. analysis.Propensity?.Model.Variables ?? []];
+        Selecting = analysis.Survival?.FollowUp is { } followUp ? [.. Required, followUp] : Required;
         Unit = analysis.Unit;
         Fields = [.. Required.Concat(analysis.Variables).SelectMany(v => v.Fields).Union(Filter?.Fields ?? []).Order()];
         if (question.IsStrict)
@@ -30,13 +31,16 @@ internal sealed class Cohort
 
     public RowExpression? Filter { get; }
 
-    /// <inheritdoc cref="Analysis.SortedBy"/>
+    /// <summary>A site sorts its rows by this variable, descending; null to keep their order.</summary>
     public RowExpression? SortedBy { get; }
 
     /// <inheritdoc cref="Analysis.Unit"/>
     public RowExpression? Unit { get; }
 
     public RowExpression[] Required { get; }
+
+    /// <summary>The variables without which a row is left out: the required ones, and with delayed entry the follow-up.</summary>
+    public RowExpression[] Selecting { get; }
 
     /// <summary>The schema fields to read.</summary>
     public ImmutableArray<int> Fields { get; }

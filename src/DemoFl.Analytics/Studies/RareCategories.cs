@@ -6,7 +6,7 @@ namespace DemoFl.Analytics.Studies;
 /// <summary>Cell suppression by merging. A hidden cell could be recovered from the totals; a merged one cannot.</summary>
 internal static class RareCategories
 {
-    /// <summary>The label of merged categories that have no order.</summary>
+    /// <summary>The label of merged categories that have no order, unless one of them is frequent.</summary>
     public const string Other = "other";
 
     /// <summary>Merges the rare categories of variables that are compared. Numeric variables are returned as they are.</summary>
@@ -60,16 +60,27 @@ internal static class RareCategories
         };
     }
 
-    /// <summary>Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped.</summary>
+    /// <summary>Whether merging has left one category, which holds every row and so describes none.</summary>
+    public static bool AreAllMerged(RowExpression factor) => factor.Levels.Length == 1 && factor.Codes?.Count(code => code == 0) > 1;
+
+    /// <summary>
+    /// Replaces each category's counts by the number of the category that it becomes, from 1; by 0 if it is dropped. The last number
+    /// exceeds the count of categories if a frequent one has joined the rare ones. It does not say which.
+    /// </summary>
     public static long[] FatesOf(Study study, RowExpression factor, CategoryCounts counts)
     {
-        var groups = study.Labels.IsOrdered(factor)
-            ? counts.JoinNeighbours()
-            : counts.JoinInOther(factor.Levels.IndexOf(Other, 0, StringComparer.OrdinalIgnoreCase));
+        bool isOrdered = study.Labels.IsOrdered(factor);
+        int other = factor.Levels.IndexOf(Other, 0, StringComparer.OrdinalIgnoreCase);
+        var groups = isOrdered ? counts.JoinNeighbours() : counts.JoinInOther(other);
         long[] fates = new long[counts.Levels];
         foreach (var (index, group) in groups.Index())
         {
             group.ForEach(level => fates[level] = index + 1);
+        }
+
+        if (!isOrdered && groups is [_, .., { Count: > 1 } merged] && merged.Exists(level => level != other && counts.IsFrequent(level)))
+        {
+            merged.ForEach(level => fates[level] = counts.Levels + 1);
         }
 
         return fates;
@@ -86,8 +97,11 @@ internal static class RareCategories
     {
         int[][] groups = study.Rules.CategoryGroups(fates);
         var codes = groups.SelectMany((group, code) => group.Select(level => (level, code))).ToDictionary();
+        bool isOrdered = study.Labels.IsOrdered(factor) && study.Rules.NamesMergedCategories;
+        bool hasOther = !isOrdered && study.Rules.NamesMergedCategories && groups is [_, .., { Length: > 1 }];
+        bool holdsFrequent = Array.Exists(fates, fate => fate > fates.Length);
         string[] labels = Array.ConvertAll(groups, group => LabelOf(Array.ConvertAll(group, level => factor.Levels[level])));
-        var merged = Recode(factor, level => codes.GetValueOrDefault(level, -1), labels);
+        var merged = Recode(factor, level => codes.GetValueOrDefault(level, -1), labels) with { OtherLabel = hasOther ? labels[^1] : null };
         study.Categories[factor.Source] = merged.Codes!;
         return groups is [] ? null : merged;
 
@@ -98,9 +112,14 @@ internal static class RareCategories
                 return only;
             }
 
-            bool isOrdered = study.Labels.IsOrdered(factor) && study.Rules.NamesMergedCategories;
             string listed = isOrdered ? StudyLabels.Join(parts) : string.Join(" + ", parts);
-            string label = isOrdered || !study.Rules.NamesMergedCategories || groups.Length == 1 ? listed : Other;
+            if (groups.Length == 1)
+            {
+                // The caller refuses or suppresses the variable.
+                return listed;
+            }
+
+            string label = hasOther && !holdsFrequent ? Other : listed;
             study.Labels.AddMerged(factor, label, parts);
             study.Warnings.Add(
                 $"The categories {listed} of '{factor.Name}' are merged{(label == listed ? "" : $" into '{label}'")}, "

@@ -60,7 +60,7 @@ internal sealed class Study
     /// <summary>The longest answer of any round, in 64-bit words.</summary>
     public int MaxWords { get; }
 
-    public StudyRules Rules => Release3Study.RulesOf(State.Format);
+    public StudyRules Rules => Release3Study.RulesOf(State);
 
     /// <summary>Exactly one of the next round, the result and the refusal is not null.</summary>
     public StudyRound? Next { get; private set; }
@@ -113,7 +113,7 @@ internal sealed class Study
         var sets = Analysis
             .Weights.Concat(Analysis.Propensity?.Model.Weights ?? [])
             .Select(set => new WeightSet(
-                [.. Cohort.Required.Concat(set.Complete).Select(variable => variable.Source).Where(text => text is not "").Distinct()],
+                [.. Cohort.Selecting.Concat(set.Complete).Select(variable => variable.Source).Where(text => text is not "").Distinct()],
                 [
                     .. set.Terms.Select(term =>
                         Array.ConvertAll(term, v => new WeightVariable(
@@ -257,20 +257,18 @@ internal sealed class Study
             throw new StudyRefusal($"too few rows pass the filter and are complete ({Minimum}); widen the filter or use fewer columns");
         }
 
-        double[] sizes = await AskAsync(
-            new StudyRound.Counts(3, IsExact: true, rows =>
-                [rows.Count, IsStrict ? rows.NoisyMissing : rows.Missing, Math.Sign(rows.Count)]
-            )
-        );
-        var (missing, sites) = (new RowCount(Math.Max(0, (long)sizes[1]), !IsStrict), State.Parties.Length);
-        Rows = (long)sizes[0];
-        if (sizes[2] < Math.Min(2, sites))
+        var sizes = await CohortSizes.OfAsync(this);
+        var missing = new RowCount(sizes.Missing, !IsStrict);
+        int sites = State.Parties.Length;
+        Rows = sizes.Rows;
+        if (sizes.Sites < Math.Min(2, sites))
         {
             throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
         }
 
         Missing = missing;
         Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
+        EmptyFollowUp.Warn(this, sizes.WithoutFollowUp);
         await UndefinedRows.WarnAsync(this);
         string[] weighting = Analysis.Propensity is { } propensity ? [await propensity.FitAsync(this)] : [];
         var result = await Analysis.RunAsync(this);

@@ -40,9 +40,18 @@ internal sealed class StudyLabels(TableSchema schema, ColumnNotes[]? notes)
     public string Of(RowExpression factor, int level)
     {
         string category = factor.Levels[level];
-        return !_merged.TryGetValue((factor.Name, category), out string[]? parts) ? LabelOf(category)
-            : category == Join(parts) ? Join(Array.ConvertAll(parts, LabelOf))
-            : category;
+        if (!_merged.TryGetValue((factor.Name, category), out string[]? parts))
+        {
+            return LabelOf(category);
+        }
+
+        if (category == RareCategories.Other)
+        {
+            return category;
+        }
+
+        string[] labels = Array.ConvertAll(parts, LabelOf);
+        return category == Join(parts) ? Join(labels) : string.Join(" + ", labels);
 
         string LabelOf(string value) =>
             NotesOf(factor)?.Labels?.ElementAtOrDefault(schema.Fields[factor.Fields.Min].Levels.IndexOf(value)) ?? value;

@@ -23,7 +23,7 @@ internal sealed class StudyRows
         }
 
         int eligible = Count;
-        foreach (var variable in cohort.Required.Append(cohort.Filter).OfType<RowExpression>().DistinctBy(v => v.Key))
+        foreach (var variable in cohort.Selecting.Append(cohort.Filter).OfType<RowExpression>().DistinctBy(v => v.Key))
         {
             Keep(variable, value => !double.IsNaN(value));
         }
@@ -107,9 +107,10 @@ internal sealed class StudyRows
     }
 
     /// <summary>
-    /// The table's rows that the filter does not reject, and in which a variable is missing although none of its cells is.
+    /// The table's rows that the filter does not reject, and in which a variable is missing although none of its cells is. The label
+    /// keys the noise, so that counts of different kinds over the same columns do not share it.
     /// </summary>
-    public long CountUndefined(RowExpression variable, RowExpression? filter, bool withNoise)
+    public long CountUndefined(RowExpression variable, RowExpression? filter, bool withNoise, string label = "undefined")
     {
         var (valueAt, passes, tally) = (TableReaderOf(variable), TableReaderOf(filter ?? RowExpression.One), default(CellTally));
         for (int row = 0; row < Table.Rows; row++)
@@ -120,7 +121,7 @@ internal sealed class StudyRows
             }
         }
 
-        return tally.Count + (withNoise ? Noise.Of(DigestOf("undefined", variable.Fields) - Digest, 0, tally.Rows) : 0);
+        return tally.Count + (withNoise ? Noise.Of(DigestOf(label, variable.Fields) - Digest, 0, tally.Rows) : 0);
     }
 
     /// <summary>The table's row indices in each category.</summary>

@@ -4,7 +4,7 @@ namespace DemoFl.Analytics.Studies;
 
 /// <summary>
 /// The rules of a study that differ between releases. Parties replay a question, so all must follow the same rules, which
-/// <see cref="StudyState.Format"/> selects. Those of earlier releases are in the folder Compatibility.
+/// <see cref="StudyState.Format"/> and <see cref="StudyState.Revision"/> select. Earlier ones are in the folder Compatibility.
 /// </summary>
 internal sealed record StudyRules
 {
@@ -29,6 +29,9 @@ internal sealed record StudyRules
         PoolsEventMinimum = true,
         SupportsPropensityAndPhTest = true,
         SupportsValidation = true,
+        RefusesSmallStrata = true,
+        CountsEmptyFollowUp = true,
+        SkipsWeightedPhSums = true,
     };
 
     /// <summary>Whether level strict tests that a model's columns single out no row and no event.</summary>
@@ -87,4 +90,13 @@ internal sealed record StudyRules
 
     /// <summary>Whether every party knows the task validate.</summary>
     public required bool SupportsValidation { get; init; }
+
+    /// <summary>Whether a logistic model with very small strata is refused. Otherwise its result has a warning.</summary>
+    public required bool RefusesSmallStrata { get; init; }
+
+    /// <summary>Whether sites count the rows whose entry equals their exit, apart from the other missing ones.</summary>
+    public required bool CountsEmptyFollowUp { get; init; }
+
+    /// <summary>Whether a weighted Cox model ends before the sums of the test of proportional hazards, which is not shown.</summary>
+    public required bool SkipsWeightedPhSums { get; init; }
 }

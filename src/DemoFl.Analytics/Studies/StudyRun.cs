@@ -37,6 +37,7 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
         var after = before with
         {
             Format = before.Sums is [] ? Release3Study.FormatOf(order) : before.Format,
+            Revision = before.Sums is [] ? StudyState.CurrentRevision : before.Revision,
             Notes = before.Notes ?? notes,
             MinSites = before.MinSites ?? minSites,
             Parties = QueryLevels.PartiesOf(order, sum),

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Studies;
@@ -11,6 +12,15 @@ namespace DemoFl.Analytics.Studies;
 internal sealed record StudyState(int Format, StudyQuestion Question, string[] Parties, double[][] Sums)
 {
     public const int Current = 2;
+
+    public const int CurrentRevision = 1;
+
+    /// <summary>
+    /// The version of the coordinator's rules within the format, set by the first round. Nodes of release 4 ignore it, so a revision may
+    /// end a question earlier, but their answers to its rounds must stay right.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Revision { get; init; }
 
     /// <summary>
     /// What the schema file says beyond its canonical form, by field. Null in the first state, whose hash is in the job's text.

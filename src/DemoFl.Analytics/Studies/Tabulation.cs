@@ -97,10 +97,11 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
     private static string NameOf(RowExpression factor) => factor.Column is null ? factor.Name : $"\0{factor.Fields.Min}\0";
 
     /// <summary>A column's categories may have been reordered or merged since it was read.</summary>
-    private static string LabelOf(RowExpression factor, int level) =>
-        factor.Column?.Levels.IndexOf(factor.Levels[level]) is >= 0 and int index
-            ? $"\0{factor.Fields.Min}:{index}\0"
-            : factor.Levels[level];
+    private static string LabelOf(RowExpression factor, int level)
+    {
+        string label = factor.Levels[level] == factor.OtherLabel ? RareCategories.Other : factor.Levels[level];
+        return factor.Column?.Levels.IndexOf(label) is >= 0 and int index ? $"\0{factor.Fields.Min}:{index}\0" : label;
+    }
 
     [GeneratedRegex(@"\x00(?<field>[0-9]+)(:(?<level>[0-9]+))?\x00", RegexOptions.ExplicitCapture)]
     private static partial Regex Placeholder();

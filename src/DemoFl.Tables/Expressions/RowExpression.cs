@@ -21,6 +21,9 @@ internal sealed record RowExpression(FieldType Type, Func<double[], double> Eval
     /// <summary>After a recoding, the category of each of the source's, or -1 for none; otherwise null.</summary>
     public int[]? Codes { get; init; }
 
+    /// <summary>After rare categories without an order have been merged, the one of <see cref="Levels"/> that holds them.</summary>
+    public string? OtherLabel { get; init; }
+
     /// <summary>After a standardisation, the mean that was subtracted and the standard deviation; otherwise null.</summary>
     public (double Center, double Scale)? Scaling { get; init; }
 

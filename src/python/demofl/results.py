@@ -163,6 +163,7 @@ class Result:
         """Predicts the rows of a DataFrame or a file with a built-in model, trees, or a fitted formula such as a plan's ``question``.
 
         A number beyond the schema's bounds is used as it is, and an unknown category counts as missing. Both give a warning.
+        A Cox model predicts no risk, but the hazard relative to a row of zeros and reference categories.
         """
         model = self.fitted(question)
         with Host() as host:

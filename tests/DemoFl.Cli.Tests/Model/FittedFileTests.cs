@@ -32,6 +32,26 @@ public sealed class FittedFileTests : FolderTests
         Assert.Contains("\"predicted\":0.5,\"linearPredictor\":0,\"error\":3", one, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Predict_CoxModel_NamesTheReferenceOfItsHazards()
+    {
+        string schema = """{"fields": [{"name": "dose", "type": "number"}]}""";
+        string model = Folder.Write(
+            "result-model.json",
+            $$"""
+            {"formulaModel": 1, "family": "cox", "formula": "Surv(dose, dose > 1) ~ dose", "variables": [{"name": "dose"}],
+             "coefficients": [{"term": "dose", "value": 0.5}],
+             "outcome": {"name": "dose > 1"}, "schema": {{JsonSerializer.Serialize(schema)}} }
+            """
+        );
+
+        var (output, _) = await ModelCommand
+            .Create()
+            .RunAsync(["predict", model, "--data", Folder.Write("t.csv", "dose\n2\n"), "--index", "0"]);
+
+        Assert.Contains("not a risk, but the hazard relative to a row of zeros", output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -24,6 +24,9 @@ public sealed class DifferentialTests
     public Task Studies_SeededDraws_EqualR() =>
         PassInHostAsync("studies.py", ["--first=3", "--draws=1", .. Enumerable.Range(0, 6).Select(number => $"--question={number}")]);
 
+    [RFact]
+    public Task Studies_BrokenAssumptions_AreRightRefusedOrWarnedOf() => PassInHostAsync("studies.py", "--assumptions", "--draws=1");
+
     private static async Task PassInHostAsync(string name, params string[] options)
     {
         string script = Path.Combine(Interpreter.Package, "tests", "differential", name);

@@ -165,7 +165,7 @@ public sealed class GroupedModelTests : FolderTests
             "regression | formula=pain ~ drug + cluster(patient) | level=audited"
         );
 
-        Assert.Equal("""{"drug":{"other":["oral","patch","spray"]}}""", result.Details["merged"]!.ToJsonString());
+        Assert.Equal("""["oral","patch","spray"]""", result.Details["merged"]!["drug"]!["oral + patch + spray"]!.ToJsonString());
     }
 
     [Fact]

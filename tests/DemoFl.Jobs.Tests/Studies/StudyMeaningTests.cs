@@ -32,13 +32,13 @@ public sealed class StudyMeaningTests : FolderTests
 
     [Theory]
     [InlineData("columns=grade", "none", "slight", "marked + worst")]
-    [InlineData("columns=job", "clerk", "nurse", "other")]
-    public async Task TableOne_ARareCategory_JoinsItsNeighbourOrOther(string columns, params string[] expected) =>
+    [InlineData("columns=job", "clerk", "nurse", "actor + cook")]
+    public async Task TableOne_ARareCategory_JoinsItsNeighbourOrTheSmallest(string columns, params string[] expected) =>
         Assert.Equal(expected, Texts((await AskAsync($"table-one | {columns}")).Tables.Single(table => table.Name == "categories"), 1));
 
     [Theory]
-    [InlineData("job", "job[T.nurse]", "job[T.other]")]
-    [InlineData("relevel(job, ref = 'actor')", "job[T.nurse]", "job[T.other]")]
+    [InlineData("job", "job[T.nurse]", "job[T.actor + cook]")]
+    [InlineData("relevel(job, ref = 'actor')", "job[T.nurse]", "job[T.actor + cook]")]
     [InlineData("relevel(grade, ref = 'worst')", "grade[T.none]", "grade[T.slight]")]
     [InlineData("relevel(grade, ref = 'slight')", "grade[T.none]", "grade[T.marked + worst]")]
     public async Task Regression_ARareCategory_IsTheReferenceOnlyOnAScale(string term, params string[] expected) =>

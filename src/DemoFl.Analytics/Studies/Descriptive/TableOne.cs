@@ -83,8 +83,9 @@ internal sealed class TableOne : Analysis
         var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
         foreach (var (asked, column) in _columns.Zip(shown))
         {
-            if (column is null)
+            if (column is null || RareCategories.AreAllMerged(column))
             {
+                table.AddSuppressed(asked);
                 study.Warnings.Add(
                     $"'{asked.Name}' is suppressed: in some group, too few rows have a value or differ from the rest ({study.Minimum})."
                 );

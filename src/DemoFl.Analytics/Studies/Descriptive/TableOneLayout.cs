@@ -73,6 +73,8 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         AddMissing([.. all.Select(counts => counts.Sum())]);
     }
 
+    public void AddSuppressed(RowExpression variable) => AddLine(study.Labels.Of(variable), _groups.Select(_ => "suppressed"));
+
     public TaskResult ToResult()
     {
         var headings = _groups.Select((group, i) => $"{(i == 0 ? group.Name : study.Labels.Of(by!, i - 1))} (n = {group.Rows})");

@@ -21,6 +21,11 @@ internal static class WeightedBalance
         foreach (var column in columns)
         {
             GroupMoments[][] parts = [.. Enumerable.Range(0, Math.Max(1, column.Levels.Length)).Select(_ => moments.Dequeue())];
+            if (RareCategories.AreAllMerged(column))
+            {
+                continue;
+            }
+
             double smd = column.HasLevels
                 ? Inference.Smd([.. by.Levels.Select((_, group) => Array.ConvertAll(parts, level => level[group].Mean))])
                 : Inference.Smd(parts[0]);

@@ -218,6 +218,11 @@ internal sealed class DesignMatrix
 
         RowExpression WithReference(RowExpression merged, string? reference)
         {
+            if (reference == RareCategories.Other)
+            {
+                reference = merged.OtherLabel ?? reference;
+            }
+
             if (reference is null || merged.Levels.Contains(reference))
             {
                 return ModelFormula.Releveled(merged, reference);

@@ -8,6 +8,12 @@ internal sealed class FormulaGroups(ExpressionScope scope)
 {
     private const string Site = "site";
 
+    /// <summary>Whether the groups named site are taken for the owners although the schema has such a column.</summary>
+    private bool _ignoresSiteColumn;
+
+    /// <summary>Whether the groups are written <c>site:x</c>, which says that each lies within one site.</summary>
+    private bool _areLocal;
+
     /// <summary>The strata; null if the formula names none. Every stratum lies within a site.</summary>
     public SiteStrata? Strata { get; private set; }
 
@@ -19,9 +25,6 @@ internal sealed class FormulaGroups(ExpressionScope scope)
 
     /// <summary>The groups within sites, if any.</summary>
     public RowExpression? Unit => (Random ?? Cluster) is { Fields.IsEmpty: false } group ? group : null;
-
-    /// <summary>Whether the groups named site are taken for the owners although the schema has such a column.</summary>
-    public bool IgnoresSiteColumn { get; private set; }
 
     public bool IsEmpty => (Strata, Random, Cluster) is (null, null, null);
 
@@ -64,6 +67,23 @@ internal sealed class FormulaGroups(ExpressionScope scope)
         return Random is null || Strata is null ? true : throw syntax.Error("a model takes strata or a random intercept, but not both");
     }
 
+    /// <summary>The doubts about what the groups mean. They depend only on the formula and the schema.</summary>
+    public IEnumerable<string> Warnings()
+    {
+        if (_ignoresSiteColumn)
+        {
+            yield return "In this formula, site stands for the data owners, and not for the column of that name. To use the column, give "
+                + "it another name in derive.";
+        }
+
+        if (Unit is { HasLevels: true, Name: var name } && !_areLocal)
+        {
+            string local = Cluster is null ? $"(1 | site:{name})" : $"cluster(site:{name})";
+            yield return $"All sites share the categories of '{name}', so a group may span sites. It then counts as a separate group at "
+                + $"each, and the standard errors can be much too small. If every group lies within one site, write {local}.";
+        }
+    }
+
     private static bool IsSite(Syntax syntax) => syntax is { Kind: SyntaxKind.Name, Value: Site };
 
     /// <summary>A bar between two conditions is their disjunction, as it is everywhere else.</summary>
@@ -81,12 +101,18 @@ internal sealed class FormulaGroups(ExpressionScope scope)
 
     private RowExpression GroupOf(Syntax term, Syntax group)
     {
+        if (group is { Kind: SyntaxKind.Operator, Value: ":", Operands: [var left, var right] } && IsSite(left) != IsSite(right))
+        {
+            _areLocal = true;
+            group = IsSite(left) ? right : left;
+        }
+
         if (Random is not null || Cluster is not null || group.Kind != SyntaxKind.Name)
         {
             throw term.Error("a model takes one column as its groups; nested and crossed groups are not supported");
         }
 
-        IgnoresSiteColumn |= IsSite(group) && scope.Has(Site);
+        _ignoresSiteColumn = IsSite(group) && scope.Has(Site);
         return IsSite(group) ? RowExpression.One with { Name = Site } : scope.BindGroup(group.Value);
     }
 }

@@ -88,6 +88,10 @@ internal sealed class GlmAnalysis : ModelAnalysis
             _strata = await Strata.CountAsync(study, design.Columns.Length, rows =>
                 stratum => SiteStrata.IsInformative(_family, rows[outcome], stratum)
             );
+            if (_family == RegressionFamily.Binomial)
+            {
+                SmallStrata.Check(study, Strata, _strata);
+            }
         }
 
         double[] totals = await Dominance.SumAsync(study, [4], rows => [TotalsOf(rows, outcome)]);

@@ -73,6 +73,8 @@ internal abstract class ModelAnalysis : Analysis
     /// <summary>The variables apart from the outcome.</summary>
     protected IEnumerable<RowExpression> Predictors => [.. Formula.Variables, .. Multipliers, .. Formula.Groups.Variables];
 
+    protected bool IsWeighted => _weights is not null || Propensity is not null;
+
     protected bool IsRobust => Question.Robust || Propensity is not null || Formula.Groups.Cluster is not null;
 
     /// <summary>Whether terms are tested by refitting. Correlated rows and estimated weights need Wald tests instead.</summary>
@@ -131,14 +133,7 @@ internal abstract class ModelAnalysis : Analysis
             await RequireHiddenRowsAsync(study, design);
         }
 
-        if (Formula.Groups.IgnoresSiteColumn)
-        {
-            study.Warnings.Add(
-                "In this formula, site stands for the data owners, and not for the column of that name. To use the column, give "
-                    + "it another name in derive."
-            );
-        }
-
+        study.Warnings.AddRange(Formula.Groups.Warnings());
         await study.DeclareWeightsAsync();
         return new DesignMatrix(Formula, await ScaledVariables.ScaleAsync(study, Formula, design.Variables), hasBaseline);
     }
@@ -196,6 +191,11 @@ internal abstract class ModelAnalysis : Analysis
             long clusters = await CountGroupsAsync(study, cluster);
             covariance *= AdjustsForClusters ? clusters / (clusters - 1.0) : 1;
             remarks = [$"Standard errors are clustered by {cluster.Name} ({clusters:N0} clusters)."];
+        }
+
+        if (Unit is { } unit)
+        {
+            remarks = [.. remarks, $"Equal values of {unit.Name} at different sites count as different groups."];
         }
 
         return new FittedModel(study, design, full, full.Basis?.Original(covariance.ToRowArrays()) ?? covariance.ToRowArrays(), reduced)

@@ -25,7 +25,7 @@ internal sealed class CoxAnalysis : ModelAnalysis
 
     public override IEnumerable<RowExpression> Variables => [.. _outcome.Variables, .. Predictors];
 
-    public override RowExpression SortedBy => _outcome.Time;
+    public override SurvivalOutcome Survival => _outcome;
 
     /// <summary>Risks are compared only within a site's risk sets.</summary>
     public override bool PoolsWeights => false;
@@ -44,7 +44,13 @@ internal sealed class CoxAnalysis : ModelAnalysis
         model = await WithHeterogeneityAsync(model, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
         if (Question.PhTest is { } transform)
         {
-            model = await ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
+            model = await WithHazardsTestAsync(model, transform, outcome);
+        }
+
+        if (outcome.Start is not null)
+        {
+            // At level strict, noise hides a few such rows from the warning.
+            model = model with { Remarks = [.. model.Remarks, "Any row whose entry equals its exit counts as missing."] };
         }
 
         return (model with { Ratio = "hazard ratio", Event = BinaryOutcome.EventOf(outcome.Event) }).ToResult(
@@ -52,6 +58,28 @@ internal sealed class CoxAnalysis : ModelAnalysis
             new JsonObject { ["events"] = events },
             $"{events:N0} events. Stratified by {Strata.Name}, with Efron's method for ties."
         );
+    }
+
+    /// <summary>The test's variance takes a weight of w as w independent rows, so that its statistic grows with the weights.</summary>
+    private async Task<FittedModel> WithHazardsTestAsync(FittedModel model, string transform, SurvivalOutcome outcome)
+    {
+        if (!IsWeighted)
+        {
+            return await TestAsync();
+        }
+
+        if (!model.Study.Rules.SkipsWeightedPhSums)
+        {
+            await TestAsync();
+        }
+
+        model.Study.Warnings.Add(
+            "The test of proportional hazards is not shown, because it is not valid with weights. Set ph-test in the unweighted model."
+        );
+        return model;
+
+        Task<FittedModel> TestAsync() =>
+            ProportionalHazards.AddAsync(model, transform, outcome, (rows, g) => SumsOf(rows, outcome, model.Fit, false, g));
     }
 
     private async Task<(FittedModel Model, SurvivalOutcome Outcome, long Events)> FitAsync(Study study, bool withTests)

@@ -50,7 +50,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         return [.. edges.Zip(exits, (kept, counts) => new SurvivalCurve(kept, counts, study.MinRows, isNoisy: true))];
     }
 
-    private static bool IsEdge(double[] edges, double time) => Rounding.Search(edges, time, TimeGrid.Error) >= 0;
+    private static bool IsEdge(double[] edges, double time) => Rounding.Search(edges, time, TiedTimes.Tolerance) >= 0;
 
     /// <summary>Moves events to the interval's end. Within the noise of none or all, it is none or all.</summary>
     private Exits Split(Exits exits, long noisy)
@@ -67,7 +67,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     private double[] Merged(long[] noisy, long total, double[] chosen)
     {
         var ends = Enumerable.Range(1, grid.Edges.Length);
-        var preferred = Keep(ends.Where(end => IsEdge(chosen, grid.Edges[end - 1])), []);
+        var preferred = Keep(ends.Where(end => Rounding.Search(chosen, grid.Edges[end - 1], TimeGrid.Error) >= 0), []);
         return [.. Keep(ends, preferred).Select(end => grid.Edges[end - 1])];
 
         List<int> Keep(IEnumerable<int> candidates, List<int> required)
@@ -151,7 +151,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         var all = new Tabulation([outcome.Time], [.. edges.Select(edge => $"{edge}"), "later"], rows =>
         {
             double[] times = outcome.ValuesOf(rows).Times;
-            return row => Rounding.Search(edges, times[row], TimeGrid.Error) is var found && found < 0 ? ~found : found;
+            return row => Rounding.Search(edges, times[row], TiedTimes.Tolerance) is var found && found < 0 ? ~found : found;
         });
         return by is null ? all : all.InGroup(by, group);
     }

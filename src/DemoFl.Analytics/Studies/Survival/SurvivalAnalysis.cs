@@ -40,7 +40,7 @@ internal sealed class SurvivalAnalysis : Analysis
 
     public override IEnumerable<RowExpression> Variables => [_outcome.Time, _outcome.Event, .. _by];
 
-    public override RowExpression SortedBy => _outcome.Time;
+    public override SurvivalOutcome Survival => _outcome;
 
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
@@ -80,6 +80,10 @@ internal sealed class SurvivalAnalysis : Analysis
         }
 
         var test = by is [] || Propensity is not null ? null : await LogRankTest.RunAsync(study, outcome, by[0]);
-        return new SurvivalLayout(study, outcome, by.SingleOrDefault(), curves, grid).ToResult(events, _times, test);
+        var result = new SurvivalLayout(study, outcome, by.SingleOrDefault(), curves, grid).ToResult(events, _times, test);
+        string competing =
+            $"Rows with any outcome but {outcome.Event.Name} count as censored. If one of those precludes the event (a competing risk), "
+            + "one minus the curve overstates the risk.";
+        return outcome.MayHaveCompetingEvents(Schema) ? result with { Notes = [competing, .. result.Notes] } : result;
     }
 }

@@ -1,4 +1,5 @@
 using DemoFl.Learning;
+using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Analytics.Studies;
@@ -9,6 +10,9 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     /// <summary>The time of entry in <c>Surv(start, time, event)</c>; null if every row is at risk from 0.</summary>
     public RowExpression? Start { get; init; }
 
+    /// <summary>With delayed entry, a variable that is missing in the rows of <see cref="EmptyFollowUp"/>; otherwise null.</summary>
+    public RowExpression? FollowUp { get; init; }
+
     public IEnumerable<RowExpression> Variables => new[] { Time, Event, Start }.OfType<RowExpression>();
 
     /// <exception cref="ExpressionException">The response has another form.</exception>
@@ -17,6 +21,7 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             ? new SurvivalOutcome(scope.Bind(time).RequireNumber(), BinaryOutcome.Require(scope.Bind(happened)))
             {
                 Start = start is [var entry] ? scope.Bind(entry).RequireNumber() : null,
+                FollowUp = start is [] ? null : EmptyFollowUp.Bind(scope, start[0], time),
             }
             : throw response.Error("write the outcome as Surv(time, event), or for delayed entry Surv(start, time, event)");
 
@@ -24,7 +29,7 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     /// <exception cref="NoAnswerException">A row ends before it begins.</exception>
     public double[]? StartsOf(StudyRows rows) =>
         Start is null ? null
-        : rows[Start].Zip(rows[Time]).All(row => row.First < row.Second) ? rows[Start]
+        : rows[Start].Zip(rows[Time]).All(row => row.First < row.Second) ? TiedTimes.OfEntries(rows[Start], TiedTimes.OfExits(rows[Time]))
         : throw new NoAnswerException($"'{Start.Name}' is not always before '{Time.Name}'; exclude such rows with a filter");
 
     public Tabulation EventsOf(Tabulation cells) => cells.Where(Event, "event", happened => happened != 0);
@@ -64,7 +69,7 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
     /// <exception cref="NoAnswerException">They are not survival data.</exception>
     public (double[] Times, double[] Events) ValuesOf(StudyRows rows) =>
         Array.TrueForAll(rows[Time], time => time >= 0)
-            ? (rows[Time], BinaryOutcome.ValuesOf(rows, Event))
+            ? (TiedTimes.OfExits(rows[Time]), BinaryOutcome.ValuesOf(rows, Event))
             : throw new NoAnswerException($"'{Time.Name}' has negative values; exclude them with a filter");
 
     /// <summary>
@@ -90,6 +95,38 @@ internal sealed record SurvivalOutcome(RowExpression Time, RowExpression Event)
             };
             yield return (stratum, likelihood);
         }
+    }
+
+    /// <summary>
+    /// Whether the event is one of several outcomes that a column can hold, as in <c>status == "cancer"</c>, so that rows with another may
+    /// count as censored. It depends only on the schema.
+    /// </summary>
+    public bool MayHaveCompetingEvents(TableSchema schema)
+    {
+        if (Event.Column is not null)
+        {
+            return false;
+        }
+
+        if (Event.Fields is not [int index])
+        {
+            return Event.Fields.Any(read => schema.Fields[read] is { HasLevels: true, Levels.Length: > 2 });
+        }
+
+        // The codes of a numeric column are taken to be single digits.
+        var column = schema.Fields[index];
+        var codes = column.HasLevels
+            ? Enumerable.Range(0, column.Levels.Length)
+            : Enumerable.Range(0, 10).Where(code => !column.IsBelow(code) && !column.IsAbove(code));
+        double[] row = new double[schema.Fields.Length];
+        int censored = 0;
+        foreach (int code in codes)
+        {
+            row[index] = code;
+            censored += Event.Evaluate(row) == 0 ? 1 : 0;
+        }
+
+        return censored > 1;
     }
 
     /// <summary>The ranges of equal values in sorted times.</summary>

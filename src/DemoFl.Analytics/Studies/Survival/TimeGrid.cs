@@ -83,8 +83,11 @@ internal sealed record TimeGrid(double Step, double[] Edges)
         var tests = units.SelectMany(unit =>
             new (Tabulation, Func<long, bool>)[]
             {
-                (Tabulation.Of().Where(time, $"off {unit}", t => !Rounding.AreEqual(t, Math.Round(t / unit) * unit, Error / 4)), n =>
-                    !study.IsSome(n)
+                (
+                    Tabulation
+                        .Of()
+                        .Where(time, $"off {unit}", t => !Rounding.AreEqual(t, Math.Round(t / unit) * unit, TiedTimes.Tolerance / 4)),
+                    n => !study.IsSome(n)
                 ),
                 (Tabulation.Of().Where(time, $"beyond {unit}", t => t > unit * MaxExactIntervals), n => n < study.MinRows),
             }

@@ -32,10 +32,10 @@ internal sealed class ValidationAnalysis : Analysis
 
     public override RowExpression? Unit => _source.Unit;
 
-    public override RowExpression? SortedBy => _source.Outcome.Times?.Time;
+    public override SurvivalOutcome? Survival => _source.Outcome.Times;
 
     /// <summary>Risks are compared only within a site's risk sets.</summary>
-    public override bool PoolsWeights => SortedBy is null;
+    public override bool PoolsWeights => Survival is null;
 
     public override long MaxValues => (ScoreBins.MaxCounts / Learning.ExactSum.Words) + 1 + _source.MaxValues;
 

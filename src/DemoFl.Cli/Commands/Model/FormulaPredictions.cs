@@ -9,6 +9,9 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl model predict</c> for a fitted formula: every row of a table, in its order.</summary>
 internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, string file, string data)
 {
+    private const string RelativeHazard =
+        "'predicted' is not a risk, but the hazard relative to a row of zeros and reference categories (R's reference = \"zero\").";
+
     private static readonly string[] Numbers = ["predicted", "linear predictor", "std. error"];
 
     private readonly FormulaPredictor _model = new(FormulaModel.Parse(File.ReadAllText(file)));
@@ -37,7 +40,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
             string text =
                 $"example {index} of the rows of {data} (line {rows.Line}): {string.Join(", ", known.DefaultIfEmpty("undefined"))}";
-            Facts.Write(parsed, json, facts, output => output.WriteLine(TextTable.Printable(text)));
+            Report(facts, text);
             return;
         }
 
@@ -71,11 +74,19 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
             ["count"] = count,
             ["warnings"] = Warn(rows, undefined),
         };
-        Facts.Write(parsed, json, facts, output =>
-            output.WriteLine(
-                TextTable.Printable($"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.")
-            )
-        );
+        Report(facts, $"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.");
+    }
+
+    private void Report(JsonObject facts, string text)
+    {
+        List<string> lines = [TextTable.Printable(text)];
+        if (_model.Times is not null)
+        {
+            facts["note"] = RelativeHazard;
+            lines.Add(RelativeHazard);
+        }
+
+        Facts.Write(parsed, json, facts, output => lines.ForEach(output.WriteLine));
     }
 
     /// <summary>The field that identifies rows, if the table has its column.</summary>

@@ -13,6 +13,7 @@ from pathlib import Path
 import numpy as np
 
 from command_host import CommandHost
+from study_assumptions import check_assumptions
 from study_questions import Draw, Question, cox, regression, statistics, survival, table_one
 from study_reference import Reference, has_r
 from study_site_questions import SiteDraw, journal_cox, random_intercept, site_effects, weighted_description, weighted_model
@@ -41,6 +42,7 @@ SMALL_CELLS = {
 REASONS = {
     **SMALL_CELLS,
     "few sites": "the outcome varies at fewer than 3 sites|all events are at one site",
+    "small strata": "such small strata",
     "many coefficients": r"the model has \d+ coefficients",
     "collinear": "is collinear with|does not vary among the rows|is constant within each site",
     "separation": "separates the outcome|did not converge",
@@ -147,17 +149,22 @@ def main(arguments=None):
     parser.add_argument("--draws", type=int, default=10, help=f"the number of tables, each with {len(KINDS)} questions")
     parser.add_argument("--question", type=int, choices=range(len(KINDS)), action="append", help="ask only this question of each table")
     parser.add_argument("--refusals", action="store_true", help="also show the questions that are refused for a true reason")
+    parser.add_argument("--assumptions", action="store_true", help="instead draw data that break the assumptions of a model")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the tables, schemas and runs here")
     options = parser.parse_args(arguments)
     numbers = options.question or range(len(KINDS))
-    if not has_r(*["lme4" for number in numbers if KINDS[number][1] is random_intercept]):
+    if not has_r(*["lme4" for number in numbers if KINDS[number][1] is random_intercept and not options.assumptions]):
         print("Skipped: this test needs Rscript with survival, sandwich and lme4. Run scripts/test-deps --r-mixed.")
         return 0
+    seeds = range(options.first, options.first + options.draws)
+    if options.assumptions:
+        with tempfile.TemporaryDirectory(prefix="demofl-") as temporary, Reference() as reference, CommandHost(options.host) as host:
+            return int(not check_assumptions(host, reference, seeds, (options.keep or Path(temporary)).absolute()))
     if not HAS_PARQUET:
         print("This Python lacks pyarrow, so the sites that would have Parquet files have CSV files.")
     outcomes = []
     with Reference() as reference, CommandHost(options.host) as host:
-        for seed in range(options.first, options.first + options.draws):
+        for seed in seeds:
             with tempfile.TemporaryDirectory(prefix="demofl-") as temporary:
                 folder = (options.keep or Path(temporary)).absolute() / str(seed)
                 for outcome in check_table(host, reference, seed, numbers, folder):

@@ -166,5 +166,7 @@ expect_cox <- function(question, result, merged) {
   cohort <- answered_cohort(question, result, merged)
   model <- expect_model(question, cohort, result, "hazard ratio")
   expect("events", model$fit$nevent)
-  if (!is.null(question$transform)) expect_proportional_hazards(question, cohort, model)
+  if (is.null(question$transform)) return()
+  if (is.null(cohort$rows$weights)) return(expect_proportional_hazards(question, cohort, model))
+  check(any(grepl("not valid with weights", result$warnings)), "no warning says why proportional hazards are not tested")
 }

@@ -81,21 +81,27 @@ merged_as <- function(x, variable, merged, groups = rep(1, length(x)), units = s
   before <- count_units(units, x, groups)
   is_rare <- apply(is_small(before), 1, any)
   labels <- levels(x)
+  last <- "other"
   for (label in names(merged)) {
     members <- which(levels(x) %in% merged[[label]])
     what <- paste0("'", variable$name, "' merges ", toString(merged[[label]]), " into '", label, "', but ")
     check(any(is_rare[members]), what, "none of them is rare")
     check(sum(apply(before[members, , drop = FALSE] >= MIN_ROWS, 1, all)) <= 1, what, "two of them are frequent")
+    has_frequent <- any(before[members[tolower(levels(x)[members]) != "other"], ] >= MIN_ROWS)
+    check(length(members) < nlevels(x), what, "that leaves one category")
     if (label == "other") {
+      check(!has_frequent, what, "that renames a frequent one")
       check(!isTRUE(variable$is_ordered), what, "its categories are ordered")
-    } else if (length(members) < nlevels(x)) {
-      check(!isFALSE(variable$is_ordered), what, "its categories have no order")
+    } else if (isFALSE(variable$is_ordered)) {
+      check(has_frequent && label == paste(merged[[label]], collapse = " + "), what, "its categories have no order")
+      last <- label
+    } else {
       check(diff(members) == 1, what, "they are not neighbours")
     }
     labels[members] <- label
   }
   reference <- labels[match(variable$reference, levels(x))]
-  x <- factor(labels[x], unique(c(setdiff(c(na.omit(reference), labels), "other"), intersect(labels, "other"))))
+  x <- factor(labels[x], unique(c(setdiff(c(na.omit(reference), labels), last), intersect(labels, last))))
   check(!is_small(count_units(units, x, groups)), "'", variable$name, "' keeps a category with fewer than ", MIN_ROWS, " rows or patients")
   x
 }
@@ -119,7 +125,7 @@ answered_cohort <- function(question, result, merged, compared = names(question$
 
 answer <- function(kind, question, result, merged) get(paste0("expect_", kind))(question, result, merged)
 
-for (part in c("descriptive", "models", "site_effects", "survival", "refusals", "validation"))
+for (part in c("descriptive", "models", "site_effects", "survival", "refusals", "validation", "assumptions"))
   source(paste0(commandArgs(TRUE), "/study_", part, ".R"))
 input <- file("stdin", "r")
 while (length(line <- readLines(input, 1))) {

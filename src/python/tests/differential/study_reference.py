@@ -48,6 +48,10 @@ class Reference(contextlib.ExitStack):
         """Whether a refusal's reason is true, and whether R answers the question."""
         return self._call("judge", question.terms, reason, subject)[-1][1]
 
+    def evaluate(self, path, call):
+        """The numbers that an R call gives on the rows of a CSV file."""
+        return self._call("statistician", str(path), call)[-1][1]
+
     def _call(self, function, *arguments):
         print(f"{function}({', '.join(map(_literal, arguments))})", file=self._process.stdin, flush=True)
         lines = [json.loads(line) for line in iter(lambda: self._process.stdout.readline().strip(), "")]

@@ -35,6 +35,7 @@ REASONS <- list(
     any(count_units(units_of(cohort$rows), pieces) < MIN_ROWS)
   },
   "few sites" = function(question, cohort, name) length(unique(cohort$rows$site[is_informative(cohort$rows, question)])) < 3,
+  "small strata" = function(question, cohort, name) question$family == "binomial" && mean(table(strata_of(cohort$rows))) < 10,
   "many coefficients" = function(question, cohort, name) ncol(unmerged_model(question, cohort)$x) > min(100, nrow(cohort$rows) / 10),
   "collinear" = function(question, cohort, name) anyNA(unmerged_model(question, cohort)$coefficients),
   "separation" = function(question, cohort, name) !unmerged_model(question, cohort)$converged,

@@ -42,7 +42,9 @@ internal sealed class FittedScore : ScoreSource
         else
         {
             var own = new ValidatedOutcome(family, _modelled) { Times = _formula?.Times };
-            var times = own.Times is { } t ? new SurvivalOutcome(_columns.Adapt(t.Time), _modelled) { Start = Adapted(t.Start) } : null;
+            var times = own.Times is { } t
+                ? new SurvivalOutcome(_columns.Adapt(t.Time), _modelled) { Start = Adapted(t.Start), FollowUp = Adapted(t.FollowUp) }
+                : null;
             Outcome = (own with { Times = times }).With(_columns.Adapt(_modelled));
 
             // Survival times are only ranked, so their unit does not matter.

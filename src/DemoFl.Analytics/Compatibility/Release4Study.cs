@@ -1,0 +1,14 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The study rules of release 4, for its stored runs and its servers. Its nodes can answer today's rounds.</summary>
+internal static class Release4Study
+{
+    private static readonly StudyRules Rules = StudyRules.Current with
+    {
+        RefusesSmallStrata = false,
+        CountsEmptyFollowUp = false,
+        SkipsWeightedPhSums = false,
+    };
+
+    public static StudyRules RulesOf(StudyState state) => state.Revision == 0 ? Rules : StudyRules.Current;
+}
