@@ -32,7 +32,9 @@ class WeightedLoss(TorchFunctionMode):
     def within(self, model: torch.nn.Module) -> ContextManager[Any]:
         """For a module that computes its own loss. A compiled one is not observed, because that would compile it again."""
         is_compiled = any(hasattr(part, "_orig_mod") or getattr(part, "_compiled_call_impl", None) for part in model.modules())
-        return contextlib.nullcontext() if is_compiled else self
+        if is_compiled:
+            return contextlib.nullcontext()
+        return self
 
     def add(self, loss: Optional[float], size: int) -> None:
         """Ends a batch of ``size`` examples."""
