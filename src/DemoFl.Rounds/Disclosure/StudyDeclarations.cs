@@ -9,7 +9,7 @@ internal static class StudyDeclarations
         "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
         + "that two categories share (at level strict, only if they are enough)";
 
-    private const string Rows = "the numbers of rows used and left out, and of sites with rows";
+    private const string Rows = "the numbers of rows used and left out, of those without follow-up, and of sites with rows";
 
     private const string Sizes = $"{Rows}, and the sums of a propensity model if there is one";
 
@@ -79,7 +79,7 @@ internal static class StudyDeclarations
             {
                 Title = title,
                 Server = $"exact cell sizes, which it does not store, then exact {sums}; also {Sizes}",
-                Parties = "the same without the cell sizes",
+                Parties = "the same without the cell sizes, but whether a merged category has a frequent part",
                 Result = task == "survival" ? $"{result}, down to single events" : result,
                 Caveat = AnalyticsDeclarations.Differencing,
             },
