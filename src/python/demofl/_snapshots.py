@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import contextlib
 import copy
+import inspect
 import pickle
 import sys
-from typing import Any, Callable, Dict, Iterator, Mapping, NamedTuple, Optional, Set
+from typing import Any, Callable, Dict, Iterator, List, Mapping, NamedTuple, Optional, Set
 
 import numpy as np
 
@@ -87,6 +88,10 @@ class _Saved(NamedTuple):
     content: Any = None
 
 
+class _Parts(NamedTuple):
+    saved: List[_Saved]
+
+
 _ABSENT = _Saved(object())
 
 
@@ -122,7 +127,19 @@ def _save(value: Any, depth: int = 0) -> _Saved:
     if isinstance(value, (list, dict)) and len(value) <= _MAX_ITEMS and depth < _MAX_DEPTH:
         items = value.items() if isinstance(value, dict) else enumerate(value)
         return _Saved(value, {key: _save(item, depth + 1) for key, item in items})
-    return _Saved(value)
+    parts = [_save(part) for part in _trained_parts(value, depth)] if torch else []
+    return _Saved(value, _Parts(parts) if parts else None)
+
+
+def _trained_parts(holder: Any, depth: int) -> Iterator[Any]:
+    """The PyTorch modules and optimisers within a user's object, such as a learner that a Flower client delegates to."""
+    if depth >= _MAX_DEPTH or inspect.ismodule(holder) or inspect.isclass(holder):
+        return
+    for value in list(_attributes_of(holder).values()):
+        if isinstance(value, sys.modules["torch"].nn.Module) or _is_of_optimization(value):
+            yield value
+        else:
+            yield from _trained_parts(value, depth + 1)
 
 
 def _restore(saved: _Saved) -> Any:
@@ -130,7 +147,10 @@ def _restore(saved: _Saved) -> Any:
     torch = sys.modules.get("torch")
     if content is None:
         return value
-    if isinstance(value, np.ndarray) or (torch and isinstance(value, torch.Tensor)):
+    if isinstance(content, _Parts):
+        for part in content.saved:
+            _restore(part)
+    elif isinstance(value, np.ndarray) or (torch and isinstance(value, torch.Tensor)):
         target = value if isinstance(value, np.ndarray) else value.detach()
         if not same(target, content):
             target[...] = content

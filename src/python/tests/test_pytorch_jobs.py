@@ -90,6 +90,16 @@ def test_a_flower_clients_personal_layers_and_optimiser_start_afresh(stay):
     start, node = {"0": pytorch.tensors_of(normed())["0.weight"]}, stay(Personal())
     assert values(node.job(start)) == values(node.job(start))
 
+    class Delegating(NumPyClient):
+        def __init__(self):
+            self.learner = Personal()
+
+        def fit(self, parameters, config):
+            return self.learner.fit(parameters, config)
+
+    node = stay(Delegating())
+    assert values(node.job(start)) == values(node.job(start))
+
 
 def test_a_job_with_its_own_base_does_not_leave_it_to_the_next(stay, tmp_path):
     trainer = trainer_of(based())
