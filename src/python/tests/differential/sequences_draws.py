@@ -9,7 +9,6 @@ import warnings
 import numpy as np
 import pandas as pd
 from owners import LR, MODULES, NETWORKS, PARTIES, TRAINERS, Setup, keys_of, start_of, trainer_of
-from training_run import flat
 
 import demofl
 from demofl._program import Process
@@ -106,5 +105,6 @@ def _require_refusal(job):
 def _require_equal(result, alone, what):
     model, history = alone
     assert list(result.model) == list(model), f"{what} has other tensors than alone"
-    np.testing.assert_allclose(flat(result.model), flat(model), rtol=2e-5, atol=2e-5, err_msg=f"the model of {what}")
+    for name in model.keys() - {"solver.totals"}:  # a convex estimator counts the examples in random slots of that tensor
+        np.testing.assert_allclose(result.model[name], model[name], rtol=2e-5, atol=2e-5, err_msg=f"{name} of {what}")
     pd.testing.assert_frame_equal(result.history, history, check_like=True, rtol=2e-5, atol=2e-5, obj=f"the history of {what}")
