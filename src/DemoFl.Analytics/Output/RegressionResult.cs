@@ -8,7 +8,7 @@ internal static class RegressionResult
 {
     public static TaskResult Of(Regression regression, RegressionPlan plan, Protection level, int sites)
     {
-        var warnings = OpenQuestions.WarningsFor(plan.Schema, plan.Fields);
+        var warnings = OpenQuestions.WarningsFor(plan.Schema, plan.Fields).Concat(RegressionText.Warnings(regression));
         string dropped =
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
             + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question.";

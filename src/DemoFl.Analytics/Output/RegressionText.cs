@@ -41,16 +41,19 @@ internal static class RegressionText
         return new ResultTable("coefficients", "Coefficients", columns, [.. rows]);
     }
 
+    public static IEnumerable<string> Warnings(Regression regression)
+    {
+        if (regression.Family == RegressionFamily.Poisson && regression.Deviance > MuchDeviance * regression.Freedom)
+        {
+            yield return "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small.";
+        }
+    }
+
     public static IEnumerable<string> Notes(Regression regression)
     {
         yield return $"Deviance {Text(regression.Deviance)} with {regression.Freedom} degrees of freedom, "
             + $"{Text(regression.NullDeviance)} for the null model; AIC {Text(regression.Aic)}"
             + (regression.Family == RegressionFamily.Gaussian ? $"; dispersion {Text(regression.Dispersion)}." : ".");
-
-        if (regression.Family == RegressionFamily.Poisson && regression.Deviance > MuchDeviance * regression.Freedom)
-        {
-            yield return "Overdispersion: the counts vary more than a Poisson model allows, so standard errors and p-values are too small.";
-        }
 
         yield return Analytics.Studies.SiteStrata.Unadjusted;
         if (regression.Factors.Length > 0)

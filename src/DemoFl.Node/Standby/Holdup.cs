@@ -14,7 +14,9 @@ internal sealed record Holdup(string Told, HoldKind Kind = HoldKind.Refused)
         MayPass = true,
     };
 
-    public static readonly Holdup Unfit = new("its data or trainer does not fit the job's model; its own output has the details")
+    public static readonly Holdup Unfit = new(
+        "its data or trainer does not fit the job's model, as with other columns, tensors or frozen weights; its own output has the details"
+    )
     {
         MayPass = true,
     };

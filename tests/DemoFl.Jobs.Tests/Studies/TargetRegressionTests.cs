@@ -125,6 +125,17 @@ public sealed class TargetRegressionTests : FolderTests
         Assert.Contains(reason, await sites.RefusalAsync(JobOf("poisson", "audited", "far")), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Ask_WithOverdispersedCounts_Warns()
+    {
+        var sites = SitesOf("poisson");
+        sites.Rows[1].AddRange(Enumerable.Range(0, 60).Select(far => $"{1_000_000_000 + far},cook,1,1,2020-01-01,40"));
+
+        var result = await sites.AskAsync(JobOf("poisson", "audited", "far"));
+
+        Assert.StartsWith("Overdispersion", Assert.Single(result.Warnings), StringComparison.Ordinal);
+    }
+
     private static string PathOf(string file) => Path.Combine(Repository.Root, "tests", "DemoFl.Jobs.Tests", "Studies", "Release3", file);
 
     private static JsonNode Expected(string question) => JsonNode.Parse(File.ReadAllText(PathOf("outcomes.json")))![question]!;
