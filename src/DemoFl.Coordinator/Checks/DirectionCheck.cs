@@ -29,7 +29,7 @@ internal sealed class DirectionCheck(TrainingOptions? options)
         bool hasFallen = _first is { } first && _previous.Score < first.Score && !(_previous.Loss > first.Loss);
         return hasFallen && 2 * _likeAnError > _changes && (_changes >= Changes || round.IsLast)
             ? $"best-by maximises '{name}', but it falls as training proceeds, so the best model may be the worst one. "
-                + $"Set best-by to min:{name} if lower is better, or else to max:{name}"
+                + $"Set best-by to min:{name} if lower is better"
             : null;
     }
 

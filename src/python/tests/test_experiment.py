@@ -118,6 +118,6 @@ def test_selection_that_seems_to_follow_the_function_warns(folder, job, names_be
 
 def test_selection_by_an_argument_warns_after_the_first_round(folder):
     watcher = experiment(folder, evaluate=lambda model: {"auc": 1})
-    watcher.keys = {"best-by": "max:auc"}
+    watcher.keys = {"best-by": "min:auc"}
     with pytest.warns(demofl.RunWarning, match="^best_by and result.best"):
         watcher.event(ROUNDS[1])

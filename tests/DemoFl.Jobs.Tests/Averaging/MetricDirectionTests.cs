@@ -19,9 +19,9 @@ public sealed class MetricDirectionTests
 
     [Theory]
     [InlineData("mae", -1, 3, false)]
-    [InlineData("max:mae", -1, 1, false)]
+    [InlineData("mae_reward", -1, 1, false)]
     [InlineData("min:gap", -1, 3, false)]
-    [InlineData("max:gap", -1, 1, false)]
+    [InlineData("gap_reward", -1, 1, false)]
     [InlineData("recall", -1, 1, false)]
     [InlineData("gap", 1, 3, false)]
     [InlineData("gap", -1, 1, true)]

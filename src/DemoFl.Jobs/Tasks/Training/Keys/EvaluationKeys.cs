@@ -10,8 +10,7 @@ internal static class EvaluationKeys
 {
     private const string None = "none",
         Accuracy = "accuracy",
-        Lowest = "min:",
-        Highest = "max:";
+        Lowest = "min:";
     private const string Name = "[A-Za-z][A-Za-z0-9_.-]{0,31}";
 
     public static readonly JobSetting<bool> Evaluate = Flag(
@@ -51,9 +50,9 @@ internal static class EvaluationKeys
     public static readonly JobSetting<string> BestBy = Patterned<string>(
         "best-by",
         Accuracy,
-        "accuracy, loss, NAME, min:NAME, max:NAME",
-        $"^({Lowest}|{Highest})?{Name}$",
-        "the metric that selects best.safetensors and drives patience; without min: or max:, an error such as mae is minimised and"
+        "accuracy, loss, NAME, min:NAME",
+        $"^({Lowest})?{Name}$",
+        "the metric that selects best.safetensors and drives patience; without min:, an error such as mae is minimised and"
             + " any other name maximised; the loss decides ties, and wherever there is no accuracy",
         text => text is Accuracy or "loss" || MetricSum.IsValidName(MetricOf(text)) ? (text, text) : null
     );
@@ -144,7 +143,7 @@ internal static class EvaluationKeys
     private static bool IsErrorName(string bestBy) =>
         MetricSum.IsValidName(bestBy) && MetricNames.DirectionOf(bestBy) == MetricDirection.Lower;
 
-    private static string MetricOf(string bestBy) => bestBy.Split(':') is ["min" or "max", var name] ? name : bestBy;
+    private static string MetricOf(string bestBy) => bestBy.Split(':') is ["min", var name] ? name : bestBy;
 
     private static (string[] Value, string Canonical)? ParseNames(string text)
     {
