@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Events;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Hosting.Processes;
 
@@ -11,7 +12,6 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
 {
     private const string Ready = "demofl trainer at ";
     private const string Failed = "demofl trainer failed ";
-    private const string Warns = "demofl trainer warns: ";
 
     private readonly List<ChildProcess> _processes = [];
     private readonly TaskCompletionSource<CliException> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -108,9 +108,9 @@ internal sealed class LocalTrainers(RunOptions options, TextWriter messages, Act
                     _reporter = party.Name;
                 }
             }
-            else if (line.StartsWith(Warns, StringComparison.Ordinal))
+            else if (line.StartsWith('{') && RunLine.Parse(line) is RunLine.Warning { Reason: { } warning })
             {
-                warn(line[Warns.Length..]);
+                warn(warning);
             }
             else if (line.Length > 0)
             {

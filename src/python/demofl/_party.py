@@ -64,7 +64,8 @@ def _forward(issued: JobWarnings) -> None:
 
     def forward(message: Any, *details: Any, **named: Any) -> None:
         if str(message) in issued.texts:
-            os.write(1, f"\ndemofl trainer warns: {message}\n".encode())
+            event = json.dumps({"event": "warning", "reason": str(message)})
+            os.write(1, f"\n{event}\n".encode())
         else:
             show(message, *details, **named)
 
