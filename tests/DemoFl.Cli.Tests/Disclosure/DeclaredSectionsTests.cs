@@ -127,6 +127,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         var askers = new Dictionary<string, (string Subjects, string Words)>
         {
             ["Study"] = (All, "sites with rows"),
+            ["CohortSizes"] = (All, "without follow-up"),
             ["UndefinedRows"] = (All, "left out"),
             ["RareCategories"] = (All, "cell sizes"),
             ["TableOne"] = ("table-one", "counts"),
