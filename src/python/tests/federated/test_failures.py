@@ -41,7 +41,7 @@ def test_accepted_failures_have_one_warning_for_each_party_and_reason(capsys, ca
         raise KeyError("patient 17")
 
     good = {f"good-{i}": Stepper(i) for i in range(3)}
-    failing = {"nan": Answering(np.nan), "metric": Answering(metric=np.nan), "empty": Answering(np.nan, 0), "raises": Stepper(0, secret)}
+    failing = {"nan": Answering(np.nan), "metric": Answering(1, metric=np.nan), "empty": Answering(np.nan, 0), "raises": Stepper(0, secret)}
     with pytest.warns(demofl.RunWarning) as issued:
         result = demofl.run({**good, **failing}, rounds=2, metrics=[], accept_failures=True, progress=False)
 
@@ -92,5 +92,6 @@ def test_warnings_about_the_tables_reach_the_result_without_progress(recwarn):
         [table[i::3] for i in range(3)], schema={"fields": fields, "target": "y"}, model="trees", rounds=1, max_depth=1, progress=False)
 
     issued = [str(warning.message) for warning in recwarn]
-    for warning in ("float32 cannot hold the thresholds", "too few bins for 'fine'"):
-        assert sum(warning in text for text in issued) == 1 and any(warning in line for line in demofl.Result(result.folder).warnings)
+    assert sorted(issued) == sorted(demofl.Result(result.folder).warnings)
+    assert sum("float32 cannot hold the thresholds" in text for text in issued) == 1
+    assert sorted(text.split(":")[0] for text in issued if "too few bins for 'fine'" in text) == ["node-001", "node-002", "node-003"]
