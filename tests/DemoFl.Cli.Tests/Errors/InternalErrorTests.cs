@@ -45,7 +45,11 @@ public sealed class InternalErrorTests : FolderTests
     public async Task Command_EmptyJobPath_IsTheUsersMistake()
     {
         var (exitCode, _, error) = await ConsoleRun.InvokeAsync(["run", ""]);
-        ErrorTable.AssertSays("The job file's path is empty. Name a file, or leave the argument out.", exitCode, error.Split('\r', '\n')[0]);
+        ErrorTable.AssertSays(
+            "The job file's path is empty. Name a file, or leave the argument out.",
+            exitCode,
+            error.Split('\r', '\n')[0]
+        );
     }
 
     [LinuxFact]
