@@ -57,6 +57,8 @@ def check(draw):
         return "warned"
     assert setup.slip not in _NEVER_RIGHT, f"nothing names the slip; the warnings are {result.warnings}"
     assert setup.slip == "interrupt" or not result.warnings, f"a right run warns: {result.warnings}"
+    ours = [str(warning.message) for warning in caught if issubclass(warning.category, demofl.RunWarning)]
+    assert setup.slip == "interrupt" or not ours, f"a right run issues warnings: {ours}"
     _require_right(setup, trainers, result)
     return "equal"
 
