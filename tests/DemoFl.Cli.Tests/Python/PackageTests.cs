@@ -12,15 +12,12 @@ public sealed class PackageTests
     [PythonFact("pytest", "grpc", "google.protobuf", "sklearn")]
     public Task Sklearn_ItsOwnTests_Pass() => PassAsync("test_scikit.py");
 
-    [PythonFact("pytest", "grpc", "google.protobuf", "pandas")]
-    public async Task Federation_ItsOwnTests_Pass()
-    {
-        // Each file starts many federations, and has its own time limit.
-        foreach (string file in Directory.GetFiles(Path.Combine(Interpreter.Package, "tests", "federated"), "test_*.py"))
-        {
-            await PassAsync(file);
-        }
-    }
+    public static TheoryData<string> FederatedFiles => [.. Files(Path.Combine("federated", "test_*.py"))];
+
+    // Each file starts many federations, and has its own time limit.
+    [PythonTheory("pytest", "grpc", "google.protobuf", "pandas")]
+    [MemberData(nameof(FederatedFiles))]
+    public Task Federation_ItsOwnTests_Pass(string file) => PassAsync(Path.Combine("federated", file));
 
     private static string[] Files(string pattern) =>
         [.. new DirectoryInfo(Path.Combine(Interpreter.Package, "tests")).GetFiles(pattern).Select(file => file.Name)];
