@@ -32,6 +32,7 @@ internal static class DisclosurePreview
         var studies = questions.Select(question => new Study(StudyState.Of(question.Question))).ToArray();
         int[] fields = [.. studies.SelectMany(study => study.Cohort.Fields).Distinct().Order()];
         using var rows = source.Open(studies[0].Analysis.Schema, fields);
+        rows.TrackPersons(source.Person);
         var table = OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
         var asked = studies.Zip(questions, (study, question) =>
             study.Weights() with

@@ -46,6 +46,7 @@ internal sealed class QueryLog(OwnerTableSource source)
             new TableAdmission(source, order.Run, text).Admit(rows, fields, asksOwner, filter: null, cancellation);
         }
 
+        rows.TrackPersons(source.Person);
         return OwnerTable.Read(rows, fields, source.Path, Book.Salt, row => row % source.Parts == source.Part, cancellation, UseKeys);
 
         void UseKeys(Action<ReadingPins> use)

@@ -24,6 +24,9 @@ internal sealed class OwnerTable
     /// <summary>The number of rows.</summary>
     public int Rows { get; }
 
+    /// <summary>The person of each row; null if each row is a different person.</summary>
+    public Persons? Persons { get; private set; }
+
     /// <summary>The indices of all rows.</summary>
     public int[] All => field ??= [.. Enumerable.Range(0, Rows)];
 
@@ -96,6 +99,11 @@ internal sealed class OwnerTable
             }
         });
         var (table, columns) = (new OwnerTable(own.Count, salt), own.ToColumns());
+        if (rows.FindPersons() is { } persons)
+        {
+            table.Persons = persons.Rows == own.Count ? persons : persons.Among(Enumerable.Range(0, persons.Rows).Where(row => isOwn(row)));
+        }
+
         foreach (var (index, field) in fields.Index())
         {
             table.Take(field, keyed[index], rows.ColumnOf(field), columns[index]);

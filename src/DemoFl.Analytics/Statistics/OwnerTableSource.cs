@@ -41,6 +41,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Shows the owner a line that never leaves the site.</summary>
     internal Action<string> Tell { get; init; } = _ => { };
 
+    /// <summary>The owner's statement of which column identifies a person, read afresh.</summary>
+    internal PersonChoice Person => PersonFile.Read(Path, KeepsBook && System.IO.Path.Exists(Path) ? Book : null);
+
     /// <summary>The requests that wait for the owner, and the decisions.</summary>
     internal Approvals Approvals => Approvals.OfDataset(Book, OnRequest);
 

@@ -17,4 +17,5 @@ namespace DemoFl.Analytics.Studies;
 [JsonSerializable(typeof(PlanState))]
 [JsonSerializable(typeof(QuestionWeights))]
 [JsonSerializable(typeof(ReadingPins))]
+[JsonSerializable(typeof(PersonFile))]
 internal sealed partial class StudyJson : JsonSerializerContext;

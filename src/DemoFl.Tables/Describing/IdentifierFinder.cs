@@ -37,22 +37,6 @@ internal static class IdentifierFinder
         "name",
     ];
 
-    private static readonly string[] Persons =
-    [
-        "patient",
-        "pat",
-        "customer",
-        "person",
-        "subject",
-        "student",
-        "member",
-        "client",
-        "participant",
-        "user",
-        "case",
-    ];
-    private static readonly string[] Keys = ["", "id", "identifier", "uuid", "guid", "key", "nr", "no", "number", "code"];
-
     /// <summary>Whether a column identifies persons, some of whom have several rows.</summary>
     public static bool IsRepeated(ColumnTally column) => IsNamedForPersons(column) && column.Cells.Any(c => c.Count > 1);
 
@@ -80,11 +64,7 @@ internal static class IdentifierFinder
     }
 
     private static bool IsNamedForPersons(ColumnTally column) =>
-        NameWords.Joined(column.Name) is var name
-        && (
-            name is "id" or "pid" or "mrn" or "uuid" or "usubjid" or "subjid" or "recordid"
-            || Persons.Any(p => name.StartsWith(p, StringComparison.Ordinal) && Keys.Contains(name[p.Length..]))
-        )
+        PersonNames.IsLikely(column.Name)
         && column.Cells.Count > FewRows
         && column.Kinds.Fractions == 0
         && column.Cells.Any(c => c.Text.Any(char.IsDigit));

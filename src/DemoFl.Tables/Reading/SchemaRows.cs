@@ -14,6 +14,7 @@ public sealed class SchemaRows : IDisposable
     private readonly FieldCells?[] _cells;
     private readonly int[] _columns;
     private readonly double[] _values;
+    private PersonReader? _persons;
     private bool _hasBegun;
 
     private SchemaRows(TableReader table, TableSchema schema, TableMapping mapping, TableOptions options, ImmutableArray<int> fields)
@@ -161,6 +162,16 @@ public sealed class SchemaRows : IDisposable
         _table.Dispose();
     }
 
+    /// <summary>Notes the person of each row, which takes memory for each. Call it before reading a row.</summary>
+    /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
+    internal void TrackPersons(PersonChoice choice) => _persons = new PersonReader(_table, choice);
+
+    /// <summary>
+    /// The persons of all rows read. Null if each row is a different person, without <see cref="TrackPersons"/>, and with
+    /// <see cref="Clamps"/>.
+    /// </summary>
+    internal Persons? FindPersons() => _persons?.FindForJob(hasEpsilon: Clamps);
+
     /// <summary>Refuses a file that lacks a column. Violations in cells are only a warning to the owner.</summary>
     /// <exception cref="MisfitException">A column is missing.</exception>
     internal void RequireColumns(string path)
@@ -267,6 +278,7 @@ public sealed class SchemaRows : IDisposable
             return false;
         }
 
+        _persons?.Add();
         for (int i = 0; i < _cells.Length; i++)
         {
             if (_cells[i] is { } cells)

@@ -1,0 +1,167 @@
+using System.Runtime.InteropServices;
+
+namespace DemoFl.Tables;
+
+/// <summary>An owner's statement of which column identifies a person.</summary>
+/// <param name="Column">The file's column; empty if none is named.</param>
+/// <param name="IsDecided">Whether the owner has made a statement. Otherwise a repeated identifier is detected.</param>
+internal sealed record PersonChoice(string Column, bool IsDecided = true)
+{
+    public static readonly PersonChoice Undecided = new("", IsDecided: false);
+
+    public static readonly PersonChoice EachRow = new("");
+}
+
+/// <summary>
+/// Finds the person of each row while a table is read. It looks at the file's own columns, so no schema or filter has a say. A row without
+/// an identifier is a person of its own. Not thread-safe.
+/// </summary>
+internal sealed class PersonReader
+{
+    /// <summary>A column with no more distinct values than this holds categories, unless its name leaves no doubt.</summary>
+    private const int FewValues = 10;
+
+    private const ulong FnvOffset = 0xCBF29CE484222325;
+    private const ulong FnvPrime = 0x100000001B3;
+
+    private readonly TableReader _table;
+    private readonly PersonChoice _choice;
+    private readonly Candidate[] _candidates;
+
+    /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
+    public PersonReader(TableReader table, PersonChoice choice)
+    {
+        _table = table;
+        _choice = choice;
+        _candidates = [.. ColumnsOf(table, choice).Select(column => new Candidate(column))];
+    }
+
+    /// <summary>Whether any column could identify persons. Otherwise the rows need not be read.</summary>
+    public bool HasCandidates => _candidates.Length > 0;
+
+    /// <summary>Asks the owner to confirm a detected column.</summary>
+    public static string Proposal(string column) =>
+        $"'{column}' repeats and looks like a person's identifier, so minimum counts and held-out rows go by it. To confirm that or name "
+        + "another column, run `demofl data check` with --person COLUMN; if each row is a different person, with --person none.";
+
+    /// <summary>Takes the table's current row.</summary>
+    public void Add()
+    {
+        foreach (var candidate in _candidates)
+        {
+            candidate.Add(_table);
+        }
+    }
+
+    /// <summary>The persons of the rows taken; null if each row is a different person.</summary>
+    public Persons? Find()
+    {
+        foreach (var candidate in _candidates)
+        {
+            var persons = new Persons(_table.Columns[candidate.Column], CollectionsMarshal.AsSpan(candidate.Keys));
+            if (_choice.IsDecided || candidate.Identifies(persons))
+            {
+                return persons.Count < persons.Rows ? persons : null;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The same for a job, and tells the owner of what was assumed.</summary>
+    /// <param name="hasEpsilon">Whether the job is differentially private. Its rows must not decide anything, so it gets null.</param>
+    public Persons? FindForJob(bool hasEpsilon)
+    {
+        if (Find() is not { } persons)
+        {
+            return null;
+        }
+
+        if (hasEpsilon)
+        {
+            TableRead.Warn(
+                _table.Path,
+                $"'{persons.Column}' repeats, and an epsilon protects a row, not a person: for a person with k rows it is k times as "
+                    + "large. Offer one row for each person, or lower max-epsilon."
+            );
+            return null;
+        }
+
+        if (!_choice.IsDecided)
+        {
+            TableRead.Warn(_table.Path, Proposal(persons.Column));
+        }
+
+        return persons;
+    }
+
+    private static IEnumerable<int> ColumnsOf(TableReader table, PersonChoice choice)
+    {
+        if (!choice.IsDecided)
+        {
+            return PersonNames.Among(table.Columns);
+        }
+
+        if (choice == PersonChoice.EachRow)
+        {
+            return [];
+        }
+
+        int column = SchemaRows.ColumnOf(table, choice.Column, mapped: null);
+        if (column < 0)
+        {
+            var missing = new InvalidDataException(
+                $"{table.Path}: there is no column '{choice.Column}' to identify persons; run `demofl data check` with --person and one of "
+                    + "the table's columns, or with --person none."
+            );
+            TableFailure.Mark(missing);
+            throw missing;
+        }
+
+        return [column];
+    }
+
+    private sealed class Candidate(int column)
+    {
+        private int _missing;
+        private bool _hasDigits;
+        private bool _hasFractions;
+
+        public int Column => column;
+
+        public List<ulong> Keys { get; } = [];
+
+        public void Add(TableReader table)
+        {
+            var cell = table.ProblemOf(column) is null ? table.CellOf(column) : [];
+            if (MissingValue.Is(cell))
+            {
+                _missing++;
+                Keys.Add((ulong)Keys.Count);
+                return;
+            }
+
+            ulong hash = FnvOffset;
+            foreach (byte letter in cell)
+            {
+                hash = (hash ^ letter) * FnvPrime;
+            }
+
+            Keys.Add(hash);
+            _hasDigits = _hasDigits || cell.ContainsAnyInRange((byte)'1', (byte)'9');
+            _hasFractions = _hasFractions || (cell.ContainsAny((byte)'.', (byte)',') && Math.Abs(table.PeekNumber(column) % 1) > 0);
+        }
+
+        /// <summary>Whether the values look like identifiers. One value without a digit, such as "redacted", does not.</summary>
+        public bool Identifies(Persons persons)
+        {
+            int values = persons.Count - _missing;
+            if (PersonNames.IsCertain(persons.Column))
+            {
+                return values > 1 || _hasDigits;
+            }
+
+            return values > FewValues && _hasDigits && !_hasFractions;
+        }
+    }
+}
