@@ -5,6 +5,7 @@ using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Relay;
 using DemoFl.Relay.Backups;
+using DemoFl.Relay.Peers;
 using Microsoft.Extensions.Logging;
 
 namespace DemoFl.Cli.Commands;
@@ -70,6 +71,12 @@ internal sealed class ServerOptions
         DefaultValueFactory = _ => 1024,
     };
 
+    private readonly Option<int> _maxConnections = new("--max-connections")
+    {
+        Description = "The most open connections on the gRPC port. A node process opens up to three.",
+        DefaultValueFactory = _ => HostLimits.DefaultMaxConnections,
+    };
+
     private readonly Option<KeptCheckpoints> _keepCheckpoints = SharedOptions.KeepCheckpoints();
     private readonly Option<bool> _insecure = SharedOptions.Insecure();
     private readonly Option<bool> _json = SharedOptions.Json();
@@ -96,6 +103,7 @@ internal sealed class ServerOptions
             _tokens,
             _adminTokenFile,
             _vectorMemory,
+            _maxConnections,
             _keepCheckpoints,
             _insecure,
             _json,
@@ -176,6 +184,7 @@ internal sealed class ServerOptions
             AdminToken = token is null ? null : AdminToken.LoadOrCreate(token),
             Folder = folder,
             Resume = parsed.GetValue(_resume) || (parsed.GetValue(_startOrResume) && RunPlace.HoldsRun(folder)),
+            Limits = new HostLimits { MaxConnections = OwnData.InRange(parsed, _maxConnections, 1, HostLimits.HighestMaxConnections) },
             OlderCheckpoints = parsed.GetValue(_keepCheckpoints).Older,
             VectorMemoryBudget = parsed.GetValue(_vectorMemory) * 1024L * 1024,
         };

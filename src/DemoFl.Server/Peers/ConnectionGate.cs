@@ -23,7 +23,7 @@ internal sealed class ConnectionGate(HostLimits limits, ConnectionTable table, A
         string address = AddressQuota.AddressOf(connection.RemoteEndPoint);
         if (_all.Take(address) is { } full)
         {
-            Refuse(connection, address, $"{full} are connected");
+            Refuse(connection, address, $"{full} are connected; raise --max-connections, by three for each node process");
             return;
         }
 

@@ -8,8 +8,13 @@ namespace DemoFl.Relay.Peers;
 /// </summary>
 internal sealed record HostLimits
 {
+    public const int DefaultMaxConnections = 12_288;
+
+    /// <summary>Above the 196,608 connections of 65,536 parties that each have a process.</summary>
+    public const int HighestMaxConnections = 1_000_000;
+
     /// <summary>Open connections on the gRPC port.</summary>
-    public int MaxConnections { get; init; } = 12_288;
+    public int MaxConnections { get; init; } = DefaultMaxConnections;
 
     /// <summary>Of these, unjoined ones from one address (of IPv6, one /64 network).</summary>
     public int MaxUnjoinedPerAddress { get; init; } = 512;

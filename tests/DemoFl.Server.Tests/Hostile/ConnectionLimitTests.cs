@@ -53,7 +53,7 @@ public sealed class ConnectionLimitTests : FolderTests
         await using var first = await SettledAsync(server);
         await using var second = await RawConnection.GreetAsync(server.Server.Address);
         Assert.Null(await second.EndingAsync());
-        await server.AuditedAsync("limit_reached", "2 in all are connected");
+        await server.AuditedAsync("limit_reached", "2 in all are connected; raise --max-connections");
         await alice.AssertServedAsync();
     }
 
