@@ -32,7 +32,7 @@ internal static class RosterSign
     public static Command Create()
     {
         const string About =
-            "Sign a plain roster as the next version. Keys that it no longer lists are revoked; addresses and people are kept.";
+            "Sign a plain roster as the next version. Keys that it no longer lists are revoked; addresses, people and candidates stay.";
         var command = new Command("sign", About) { Members, Federation, Key, Out, Address, Json };
         command.SetRefusingAction((parsed, _) => Run(parsed));
         return command;
@@ -46,6 +46,7 @@ internal static class RosterSign
         var content = new RosterContent(parsed.GetRequiredValue(Federation), members)
         {
             Servers = [.. parsed.GetRequiredValue(Address).Select(ServerOf).UnionBy(kept, server => server.Name)],
+            Candidates = [.. previous?.Content.Candidates.Where(name => members.Find(name) is { IsServer: false }) ?? []],
             People = previous?.Content.People ?? [],
         };
         using var key = previous is null ? IdentityKey.LoadOrCreate(keyPath) : IdentityKey.Load(keyPath);

@@ -8,12 +8,14 @@ using YamlDotNet.RepresentationModel;
 
 namespace DemoFl.Hosting.Kits;
 
-/// <summary>The organiser's list of servers, sites and people.</summary>
+/// <summary>The organiser's list of servers, sites, spares and people.</summary>
 internal sealed class FederationFile
 {
     private const string NameKey = "name",
         ServersKey = "servers",
         SitesKey = "sites",
+        SparesKey = "spares",
+        CandidatesKey = "candidates",
         PeopleKey = "people";
     private const string HostKey = "host",
         PortKey = "port",
@@ -21,7 +23,11 @@ internal sealed class FederationFile
     private const int DefaultPort = 7070,
         DefaultClusterPort = 7071;
 
-    private static readonly SettingsFile Yaml = new("federation file", "kit issue", [NameKey, ServersKey, SitesKey, PeopleKey]);
+    private static readonly SettingsFile Yaml = new(
+        "federation file",
+        "kit issue",
+        [NameKey, ServersKey, SitesKey, SparesKey, CandidatesKey, PeopleKey]
+    );
     private static readonly KnownKeys ServerKeys = new([HostKey, PortKey, ClusterPortKey]);
     private static readonly Dictionary<string, PersonRole> Roles = Enum.GetValues<PersonRole>()
         .ToDictionary(role => role.ToString().ToLowerInvariant());
@@ -41,7 +47,8 @@ internal sealed class FederationFile
             _errors.Add(new SettingError(new SettingPlace(path), $"there is no '{key}'. See `demofl kit issue --help` for an example."));
         }
 
-        foreach (var entry in entries.Values)
+        // The candidates refer to the sites and spares.
+        foreach (var entry in entries.Values.OrderBy(entry => entry.Key == CandidatesKey))
         {
             Read(entry);
         }
@@ -58,6 +65,9 @@ internal sealed class FederationFile
     public OrderedDictionary<string, ParticipantKind> Participants { get; } = [];
 
     public List<RosterServer> Servers { get; } = [];
+
+    /// <summary>The nodes that may lead; empty if the file does not restrict them.</summary>
+    public List<string> Candidates { get; } = [];
 
     public Dictionary<string, PersonRole> People { get; } = [];
 
@@ -90,6 +100,13 @@ internal sealed class FederationFile
                       }
                     },
                     "{{SitesKey}}": { "description": "The data owners' names.", "type": "array", "items": { "$ref": "#/$defs/name" } },
+                    "{{SparesKey}}": {
+                      "description": "The names of nodes without data, which stand by to lead.",
+                      "type": "array", "items": { "$ref": "#/$defs/name" }
+                    },
+                    "{{CandidatesKey}}": {
+                      "description": "The only sites and spares that may lead.", "type": "array", "items": { "$ref": "#/$defs/name" }
+                    },
                     "{{PeopleKey}}": {
                       "description": "Each user's role, by name.", "type": "object", "propertyNames": { "$ref": "#/$defs/name" },
                       "additionalProperties": { "enum": {{JsonOutput.ArrayOf(Roles.Keys).ToJsonString()}} }
@@ -118,10 +135,17 @@ internal sealed class FederationFile
                 }
 
                 break;
-            case { Key: SitesKey, Texts: { } sites, IsList: true }:
-                foreach (var (site, place) in sites.Zip(entry.Places))
+            case { Key: SitesKey or SparesKey, Texts: { } nodes, IsList: true }:
+                foreach (var (node, place) in nodes.Zip(entry.Places))
                 {
-                    Add(site, ParticipantKind.Site, place);
+                    Add(node, entry.Key == SitesKey ? ParticipantKind.Site : ParticipantKind.Spare, place);
+                }
+
+                break;
+            case { Key: CandidatesKey, Texts: { } candidates, IsList: true }:
+                foreach (var (candidate, place) in candidates.Zip(entry.Places))
+                {
+                    AddCandidate(candidate, place);
                 }
 
                 break;
@@ -140,7 +164,7 @@ internal sealed class FederationFile
                 {
                     NameKey => NodeName.Rule,
                     ServersKey => $"one server, or 3 to {Protocol.ConsensusRules.MaxMembers}, each as 'NAME: {{host: HOST}}'",
-                    SitesKey => "a list of names",
+                    SitesKey or SparesKey or CandidatesKey => "a list of names",
                     _ => $"lines 'NAME: ROLE' with the roles {string.Join(", ", Roles.Keys)}",
                 };
                 _errors.Add(new SettingError(entry.Place, $"{entry.Key} needs {form}."));
@@ -153,6 +177,18 @@ internal sealed class FederationFile
         if (!NodeName.IsValid(name) || !Participants.TryAdd(name, kind))
         {
             _errors.Add(new SettingError(place, $"'{name}' is listed twice or is no name. Each name is unique, and has {NodeName.Rule}."));
+        }
+    }
+
+    private void AddCandidate(string name, SettingPlace place)
+    {
+        if (!Participants.TryGetValue(name, out var kind) || kind is not (ParticipantKind.Site or ParticipantKind.Spare))
+        {
+            _errors.Add(new SettingError(place, $"the candidate '{name}' is not a node. List it under sites or spares, or leave it out."));
+        }
+        else if (!Candidates.Contains(name))
+        {
+            Candidates.Add(name);
         }
     }
 

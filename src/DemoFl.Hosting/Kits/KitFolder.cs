@@ -97,6 +97,10 @@ internal sealed class KitFolder
                 files["policy.yaml"] = KitTemplates.Policy;
                 files[$"demofl-{_name}.service"] = KitTemplates.Unit("node", _name, _folder);
                 break;
+            case ParticipantKind.Spare:
+                files["node.yaml"] = KitTemplates.Spare(_name);
+                files[$"demofl-{_name}.service"] = KitTemplates.Unit("node", _name, _folder);
+                break;
             default:
                 files[profileOf(roster.Content.Federation)] = KitTemplates.Profile(
                     roster.Content,
@@ -134,7 +138,7 @@ internal sealed class KitFolder
             null when File.Exists(TokenPath) && person?.TokenHash == TokenHash() => ParticipantKind.Person,
             null => null,
             _ when !Holds(KeyPath, entry.PublicKey.Span) => null,
-            { IsServer: false } => ParticipantKind.Site,
+            { IsServer: false } => entry.Kind(),
             _ when roster.Servers.Any(s => s.Name == _name) && Holds(TlsKeyPath, kit.TlsKey()) => ParticipantKind.Server,
             _ => null,
         };

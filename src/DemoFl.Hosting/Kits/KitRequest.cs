@@ -8,13 +8,16 @@ internal enum ParticipantKind
     Server,
     Site,
     Person,
+
+    /// <summary>A node without data.</summary>
+    Spare,
 }
 
 /// <summary>A participant's public keys, for the organiser: the file <c>NAME.request</c>. It holds no secret.</summary>
 /// <param name="Format">The file's version.</param>
 /// <param name="Kind">Decides which of the other values are present.</param>
 /// <param name="Name">A <see cref="NodeName"/>.</param>
-/// <param name="Key">The identity of a server or site.</param>
+/// <param name="Key">The identity of a server or node.</param>
 /// <param name="TlsKey">The key for a server's TLS certificate.</param>
 /// <param name="TokenHash">The SHA-256 of a person's token.</param>
 internal sealed record KitRequest(
@@ -37,13 +40,16 @@ internal sealed record KitRequest(
             Encoding.ASCII.GetBytes($"{Kind} {Name} {Convert.ToHexString(Key ?? [])} {Convert.ToHexString(TlsKey ?? [])} {TokenHash}")
         );
 
+    /// <summary>The roster's line for a server or node.</summary>
+    public RosterEntry ToEntry() => new(Name, Key, Kind == ParticipantKind.Server) { IsSpare = Kind == ParticipantKind.Spare };
+
     private bool IsValid() =>
         Format == KitFormat.Version
         && NodeName.IsValid(Name)
         && this switch
         {
             { Kind: ParticipantKind.Server, TokenHash: null } => IdentityPublicKey.IsValid(Key) && IdentityPublicKey.IsValid(TlsKey),
-            { Kind: ParticipantKind.Site, TlsKey: null, TokenHash: null } => IdentityPublicKey.IsValid(Key),
+            { Kind: ParticipantKind.Site or ParticipantKind.Spare, TlsKey: null, TokenHash: null } => IdentityPublicKey.IsValid(Key),
             { Kind: ParticipantKind.Person, Key: null, TlsKey: null, TokenHash.Length: 64 } => TokenHash.All(char.IsAsciiHexDigitLower),
             _ => false,
         };
@@ -52,4 +58,12 @@ internal sealed record KitRequest(
 internal static class ParticipantKinds
 {
     public static string Word(this ParticipantKind kind) => kind.ToString().ToLowerInvariant();
+
+    public static ParticipantKind Kind(this RosterEntry entry) =>
+        entry switch
+        {
+            { IsServer: true } => ParticipantKind.Server,
+            { IsSpare: true } => ParticipantKind.Spare,
+            _ => ParticipantKind.Site,
+        };
 }

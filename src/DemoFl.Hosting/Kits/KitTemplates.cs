@@ -38,6 +38,20 @@ internal static class KitTemplates
 
             """;
 
+    public static string Spare(string name) =>
+        $"""
+            # Options of `demofl node`. Paths are relative to this file. The servers' addresses are in the roster.
+            name: "{name}"
+            no-data: true         # this node only leads
+            keys: keys
+            roster: roster.txt
+            tls-ca: ca.crt
+            stay: true
+            # approve-roster: true     # trust new members only after `demofl approve`
+            # proxy: http://proxy.example:3128
+
+            """;
+
     public static string Server(RosterServer server)
     {
         string listen = (server.Url.HostNameType, server.Url.IsLoopback) switch

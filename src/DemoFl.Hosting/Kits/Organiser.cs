@@ -7,7 +7,7 @@ namespace DemoFl.Hosting.Kits;
 /// <summary>A participant's difference from the last signed roster.</summary>
 /// <param name="Kind">The participant's kind.</param>
 /// <param name="Name">The participant's name.</param>
-/// <param name="Change">added, removed, new key, changed (address or role), or empty.</param>
+/// <param name="Change">added, removed, new key, changed (address, role or candidacy), or empty.</param>
 /// <param name="Fingerprint">That of the request; empty for a removed participant.</param>
 internal sealed record MemberChange(ParticipantKind Kind, string Name, string Change, string Fingerprint);
 
@@ -28,10 +28,11 @@ internal sealed class Organiser
     {
         (_file, _folder) = (new FederationFile(path), Path.GetDirectoryName(path) ?? "");
         _requests = [.. _file.Participants.Select(participant => RequestOf(participant.Key, participant.Value))];
-        var members = _requests.Where(r => r.Key is not null).Select(r => new RosterEntry(r.Name, r.Key, r.Kind == ParticipantKind.Server));
+        var members = _requests.Where(r => r.Key is not null).Select(r => r.ToEntry());
         _content = new RosterContent(_file.Name, members.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)))
         {
             Servers = _file.Servers,
+            Candidates = _file.Candidates,
             People =
             [
                 .. _requests.Where(r => r.TokenHash is not null).Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!)),
@@ -105,8 +106,8 @@ internal sealed class Organiser
             : content
                 .Members.Entries.Select(e =>
                     KeyValuePair.Create(
-                        (e.IsServer ? ParticipantKind.Server : ParticipantKind.Site, e.Name),
-                        ($"{e}", $"{content.Servers.FirstOrDefault(server => server.Name == e.Name)}")
+                        (e.Kind(), e.Name),
+                        ($"{e}", $"{content.Servers.FirstOrDefault(server => server.Name == e.Name)} {content.Candidates.Contains(e.Name)}")
                     )
                 )
                 .Concat(content.People.Select(p => KeyValuePair.Create((ParticipantKind.Person, p.Name), (p.TokenHash, $"{p.Role}"))))

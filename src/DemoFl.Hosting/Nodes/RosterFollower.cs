@@ -56,13 +56,13 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
         before.Content.Members.Entries.Except(after.Content.Members.Entries).Select(Describe);
 
     private static string Describe(RosterEntry entry) =>
-        $"the {(entry.IsServer ? "server" : "node")} {entry.Name} "
+        $"the {(entry.IsServer ? "server" : "node")} {entry.Name} {(entry.IsSpare ? "without data " : "")}"
         + $"({Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span), 0, 8)}{FingerprintOf(entry)})";
 
     /// <summary>The fingerprint to confirm by phone. A server's cannot be computed, because the roster lacks its TLS key.</summary>
     private static string FingerprintOf(RosterEntry entry)
     {
-        var request = new Kits.KitRequest(Kits.KitFormat.Version, Kits.ParticipantKind.Site, entry.Name, entry.PublicKey.ToArray());
+        var request = new Kits.KitRequest(Kits.KitFormat.Version, Kits.ParticipantKinds.Kind(entry), entry.Name, entry.PublicKey.ToArray());
         return entry.IsServer ? "" : $"; its request's fingerprint is {request.Fingerprint()}";
     }
 

@@ -14,6 +14,9 @@ public sealed record RosterContent(string Federation, Roster Members)
     /// <summary>The addresses of servers in <see cref="Members"/>. A server may have none.</summary>
     public IReadOnlyList<RosterServer> Servers { get; init; } = [];
 
+    /// <summary>The names of the nodes in <see cref="Members"/> that may lead; empty if the roster does not restrict them.</summary>
+    public IReadOnlyList<string> Candidates { get; init; } = [];
+
     /// <summary>The users whose tokens the servers accept.</summary>
     public IReadOnlyList<RosterPerson> People { get; init; } = [];
 
@@ -41,6 +44,8 @@ public sealed record RosterContent(string Federation, Roster Members)
             _ when Repeated(Servers.Select(s => s.Name)) is { } name => $"The server '{name}' has addresses twice.",
             _ when Repeated(People.Select(p => p.Name)) is { } name => $"The person '{name}' is listed twice.",
             _ when Repeated(People.Select(p => p.TokenHash)) is not null => "Two people have the same token. Each must make their own.",
+            _ when Candidates.FirstOrDefault(n => Members.Find(n) is not { IsServer: false }) is { } name =>
+                $"The candidate '{name}' is not listed as a node.",
             _ when Revoked.Any(key => !IdentityPublicKey.IsEncoded(key.Span)) => "A revoked key is not a P-256 public key.",
             _ when Revoked.Select(key => Members.Find(key.Span)).FirstOrDefault(e => e is not null) is { } entry =>
                 $"The key of '{entry.Name}' is both listed and revoked.",

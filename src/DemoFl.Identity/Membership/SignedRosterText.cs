@@ -26,6 +26,7 @@ internal static partial class SignedRosterText
         [
             .. content.Servers.Select(s => $"address {s.Name} {s.Url.OriginalString} {s.PeerUrl?.OriginalString}".TrimEnd()),
             .. content.HasChangedCluster ? [ChangedCluster] : Array.Empty<string>(),
+            .. content.Candidates.Select(name => $"candidate {name}"),
             .. content.People.Select(p => $"person {p.Name} {p.Role.ToString().ToLowerInvariant()} {p.TokenHash}"),
             .. content.Revoked.Select(key => $"revoked {Convert.ToBase64String(key.Span)}"),
         ];
@@ -46,6 +47,7 @@ internal static partial class SignedRosterText
         {
             Servers = [.. Of("address", 3).Select(w => new RosterServer(w[1], new Uri(w[2]), w.Length > 3 ? new Uri(w[3]) : null))],
             HasChangedCluster = Of(ChangedCluster, 1).Any(),
+            Candidates = [.. Of("candidate", 2).Select(w => w[1])],
             People = [.. Of("person", 4).Select(w => new RosterPerson(w[1], RoleOf(w[2]), w[3]))],
             Revoked = [.. Of("revoked", 2).Select(w => (ReadOnlyMemory<byte>)Convert.FromBase64String(w[1]))],
         };

@@ -24,7 +24,8 @@ internal static class RosterText
             string? complaint = ParseLine(line, out RosterEntry? entry) ?? Register(entry!, number, names, keys);
             if (complaint is null)
             {
-                entries.Add(entry!);
+                bool isMarked = raw.TrimEnd().EndsWith(RosterEntry.SpareMark, StringComparison.Ordinal);
+                entries.Add(entry! with { IsSpare = isMarked && !entry.IsServer });
             }
             else
             {

@@ -71,6 +71,22 @@ public sealed class KitTests : ConfiguredTests
     }
 
     [Fact]
+    public async Task Issue_SparesAndCandidates_AreInTheRoster()
+    {
+        await FoundAsync();
+        await RequestAsync("spare", "uni");
+        File.AppendAllText(Federation, "spares: [uni]\n");
+        await IssueAsync();
+        File.WriteAllText(Federation, $"candidates: [uni, east]\n{File.ReadAllText(Federation)}");
+
+        Assert.Equal(3, (await IssueAsync()).Number("version"));
+
+        Assert.Equal(["uni", "east"], Roster.Content.Candidates);
+        Assert.Equal(["north", "east"], Roster.Content.Members.Entries.Where(entry => entry.IsSite).Select(entry => entry.Name));
+        Assert.Equal("spare", (await InstallAsync("uni")).Text("kind"));
+    }
+
+    [Fact]
     public async Task Issue_NoServerUp_SaysThatTheChangeIsNotInForce()
     {
         using var closed = new ReservedPorts(1);
@@ -170,6 +186,11 @@ public sealed class KitTests : ConfiguredTests
             ("east", "ada", "{file}:{line}: '{name}' is listed twice or is no name. Each name is unique, and has {rule}."),
             ("host: c", "host: 'c:1'", Unusable),
             ("host: c", "host: b", Unusable),
+            (
+                "people:",
+                "candidates: [north, ada]\npeople:",
+                "{file}:{line}: the candidate '{name}' is not a node. List it under sites or spares, or leave it out."
+            ),
             ("host: c", "host: c, port: 65536", Unusable),
             ("east", "west", "There is no {kind} {file}. Put the file there, or correct the name."),
             (

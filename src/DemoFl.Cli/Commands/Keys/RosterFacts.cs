@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DemoFl.Hosting.Kits;
 using DemoFl.Identity;
 
 namespace DemoFl.Cli.Commands;
@@ -18,7 +19,7 @@ internal static class RosterFacts
         return table;
     }
 
-    private static string KindOf(RosterEntry entry) => entry.IsServer ? "server" : "node";
+    private static string KindOf(RosterEntry entry) => entry.IsSite ? "node" : entry.Kind().Word();
 
     private static string IdOf(RosterEntry entry) => Convert.ToHexStringLower(IdentityPublicKey.IdOf(entry.PublicKey.Span));
 

@@ -11,8 +11,8 @@ internal static class KitCommand
 {
     private static readonly Argument<ParticipantKind> Kind = new Argument<ParticipantKind>("KIND")
     {
-        Description = "Your part: server, site or person.",
-    }.AcceptOnlyFromAmong("server", "site", "person");
+        Description = "Your part: server, site, spare (a node without data) or person.",
+    }.AcceptOnlyFromAmong("server", "site", "spare", "person");
     private static readonly Argument<string> Name = new("NAME") { Description = "Your name in the federation file." };
     private static readonly Argument<string> KitFile = new("FILE") { Description = "The kit from the organiser." };
     private static readonly Option<bool> Json = Facts.JsonOption();
@@ -113,6 +113,7 @@ internal static class KitCommand
                     ParticipantKind.Server => "Start with: demofl server --config server.yaml",
                     ParticipantKind.Site =>
                         "Name your data in node.yaml, review policy.yaml, and start with: demofl node --config node.yaml",
+                    ParticipantKind.Spare => "Start with: demofl node --config node.yaml",
                     _ => $"Try: demofl job list{(Profiles.Default == profile ? "" : $" --profile {profile}")}",
                 }
             );

@@ -39,6 +39,7 @@ internal static class KitIssue
               servers:
                 s1: {host: fl.example, port: 7070}
               sites: [north, east, south]
+              spares: [university]
               people:
                 ada: analyst
             """
