@@ -67,6 +67,9 @@ public sealed partial class JobValues
     /// <summary>How leaders are elected.</summary>
     public ElectionMode Election => Get(LeaderKeys.Election);
 
+    /// <summary>The only nodes that may lead, by name or id; empty for any party.</summary>
+    internal string[] Candidates => this.TextOf(LeaderKeys.Candidates)?.Split(',') ?? [];
+
     /// <summary>Whether the leaders find the intersection among themselves.</summary>
     public bool LeadersIntersect => Get(LeaderKeys.LeadersIntersect);
 

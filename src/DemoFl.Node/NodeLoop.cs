@@ -65,8 +65,9 @@ internal sealed class NodeLoop : IDisposable
         var others = (options.Trainer as IAnswersSubjects)?.Subjects.UnionBy(options.Subjects, handler => handler.Key) ?? options.Subjects;
         _subjects = new TaskHandlers(
             session.Job, training, new Dictionary<string, IPartySubject>(others) { [RollCall.Subject] = new RollCall(_watch) });
-        var settings = new NodeSettings(session.Run, self, options.Incarnation, options.CanLead, options.Policy, earlier.Memory)
+        var settings = new NodeSettings(session.Run, self, options.Incarnation, options.Leads, options.Policy, earlier.Memory)
         {
+            HasData = options.HasData,
             Judge = order => _subjects.Objection(order) ?? gate.Objection(order),
             PartyRule = (order, leaders) => gate.AsParty(AtItsShortest(order), leaders) ?? _subjects.Refusal(order),
         };

@@ -96,6 +96,12 @@ public sealed record NodeOptions
     /// <summary>Whether this node may hold a slot; only one of the nodes of a process may.</summary>
     public bool CanLead { get; init; } = true;
 
+    /// <summary>False for a node that only leads. It is never a party, and counts towards neither the job's parties nor k_min.</summary>
+    public bool HasData { get; init; } = true;
+
+    /// <summary>Whether the node stands in elections: it can lead, and its owner has not declined.</summary>
+    internal bool Leads => CanLead && Owner?.Policy.Leads != false;
+
     /// <summary>The life of this process; the same for all nodes it hosts.</summary>
     public required Incarnation Incarnation { get; init; }
 

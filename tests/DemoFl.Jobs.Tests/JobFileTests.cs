@@ -34,6 +34,7 @@ public sealed class JobFileTests : FolderTests
             { "mode", ["demofl", "sofl"], ["SOFL", "raft", ""] },
             { "election", ["first", "appointed"], ["First", "raft"] },
             { "intersect", ["coordinator", "leaders"], ["both", "Leaders"] },
+            { "candidates", ["none", "a,b,c", $"a,b,{new string('0', 64)}"], ["", "a,B,c", "a,b,b", "a,,b"] },
             { "tenure", ["0", "1", "1000000"], ["-1", "1000001", "never"] },
             { "on-leader-lost", ["reseal", "abort"], ["ignore", "Reseal"] },
             { "hybrid-keys", ["true", "false"], ["", "yes", "1"] },

@@ -12,6 +12,7 @@ public sealed class JobIdentityTests
     [InlineData("upload-deadline=5s")]
     [InlineData("close-deadline=5s")]
     [InlineData("tenure=0")]
+    [InlineData("candidates=a,b,c")]
     [InlineData("on-leader-lost=abort")]
     [InlineData("heartbeat=1s")]
     [InlineData("missed-beats=5")]

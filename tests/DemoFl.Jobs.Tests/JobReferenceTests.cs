@@ -103,7 +103,7 @@ public sealed class JobReferenceTests
                     (string[])["2", "a", "a, b.c", "", "-1", "a,", "../a"],
                     t => Assert.Equal(Regex.IsMatch(t, property["pattern"]!.GetValue<string>()), Accepts(key, t)));
                 break;
-            case var _ when key == "sites":
+            case var _ when key is "sites" or "candidates":
                 Assert.True(Accepts(key, $"a, {new string('x', 63)}"));
                 Assert.False(Accepts(key, new string('x', 64)) || Accepts(key, ""));
                 break;

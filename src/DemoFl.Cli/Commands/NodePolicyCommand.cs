@@ -11,7 +11,7 @@ namespace DemoFl.Cli.Commands;
 internal static class NodePolicyCommand
 {
     /// <summary>Settings that are about more than a job says.</summary>
-    private static readonly string[] BeyondJobs = ["servers", "runs", "leaders", "columns", "data-share", "max-epsilon", "max-delta", "max-rounds", "max-rounds-a-day"];
+    private static readonly string[] BeyondJobs = ["servers", "runs", "leaders", "lead", "columns", "data-share", "max-epsilon", "max-delta", "max-rounds", "max-rounds-a-day"];
 
     public static Command Create() => new("policy", "Check policy files, which restrict the jobs a node accepts.") { CreateCheck(), CreateExplain() };
 

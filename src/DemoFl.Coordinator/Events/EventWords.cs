@@ -22,6 +22,7 @@ public static class EventWords
         return line switch
         {
             RunLine.WaitingForNodes m => string.Create(CultureInfo.InvariantCulture, $"{m.Present:N0} of {m.Needed:N0} nodes are here"),
+            RunLine.WaitingForCandidates { Reason: { } reason } => reason,
             RunLine.WaitingForCandidates m => $"{m.Processes} processes can lead, {m.Needed} are needed; one process holds one slot",
             RunLine.WaitingForParties { Seconds: { } seconds } m =>
                 $"the next round waits up to {Seconds(seconds)} for {Names(m.Missing)} to return",

@@ -12,7 +12,7 @@ internal abstract partial record RunLine
         happened switch
         {
             CoordinatorEvent.WaitingForNodes m => new WaitingForNodes(m.Present, m.Needed),
-            CoordinatorEvent.WaitingForCandidates m => new WaitingForCandidates(m.Processes, m.Needed),
+            CoordinatorEvent.WaitingForCandidates m => new WaitingForCandidates(m.Processes, m.Needed) { Reason = m.Reason },
             CoordinatorEvent.WaitingForParties m => new WaitingForParties(Ids(m.Missing), m.AtMost?.TotalSeconds),
             CoordinatorEvent.WaitingForRecovery m => new WaitingForRecovery(
                 Ids(m.Faults.Select(fault => fault.Node)),
@@ -64,7 +64,11 @@ internal abstract partial record RunLine
 
     public sealed record WaitingForNodes(int Present, int Needed) : RunLine;
 
-    public sealed record WaitingForCandidates(int Processes, int Needed) : RunLine;
+    public sealed record WaitingForCandidates(int Processes, int Needed) : RunLine
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public string? Reason { get; init; }
+    }
 
     public sealed record WaitingForParties(IReadOnlyList<string> Missing, double? Seconds) : RunLine;
 

@@ -66,6 +66,12 @@ public sealed partial class Session
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.SignsEarly"/>
     internal bool SignsEarly { get; init; }
 
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.HasData"/>
+    internal bool HasData { get; init; } = true;
+
+    /// <inheritdoc cref="CoordinatorInput.NodeArrived.AcceptedLeaders"/>
+    internal ValueList<string> AcceptedLeaders { get; init; }
+
     /// <inheritdoc cref="CoordinatorInput.NodeArrived.TrainingTime"/>
     internal TimeSpan TrainingTime { get; set; }
 

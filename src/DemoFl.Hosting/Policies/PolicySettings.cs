@@ -67,11 +67,12 @@ internal static class PolicySettings
         ),
         PolicySetting.Texts(
             "leaders",
-            "node ids (64 hex digits)",
-            "nodes allowed as leaders; this node is always allowed",
-            t => IsHex(t, 64),
+            "roster names, or node ids (64 hex digits)",
+            "nodes allowed as leaders; this node is always allowed. The server is told the list, for its elections",
+            t => IsHex(t, 64) || NodeName.IsValid(t),
             (p, v) => p with { Leaders = v }
         ),
+        PolicySetting.Truth("lead", "stand for election as a leader. Default: true", (p, b) => p with { Leads = b }),
         PolicySetting.Integer("max-epochs", 1, 1_000, "maximum local epochs per round", (p, n) => p with { MaxEpochs = (int)n }),
         PolicySetting.Duration(
             "min-upload-deadline",

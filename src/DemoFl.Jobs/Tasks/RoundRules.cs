@@ -60,6 +60,7 @@ internal static class RoundRules
         )
         {
             Groups = values.Rule.Groups,
+            Candidates = new ValueList<string>(values.Candidates),
             HybridKeys = values.HybridKeys,
             DeadlineCap = values.DeadlineCap,
             Care = new LeaderCare(values.Heartbeat, values.MissedBeats, values.OnLeaderLost, values.Tenure, values.LeadersIntersect),

@@ -132,7 +132,7 @@ internal sealed class ServerSession : IDisposable
             var headers = new Metadata { { TokenHeader, accepted.Session.ToStringUtf8() } };
             var call = new CallOptions(headers, cancellationToken: cancellation);
             var courier = options.OpenCourier?.Invoke() ?? await RelayCourier.OpenAsync(bound, call, keepAlives, envelope => options.Record?.Count(envelope), either.Token);
-            var pulse = options.CanLead ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
+            var pulse = options.Leads ? await PulseAsync(bound, call, courier, options.Record, keepAlives, clock, either.Token) : null;
             turn.Joined();
             return new ServerSession(
                 control, keepAlives, courier, pulse, bound, headers, run, job, server.PublicKey, options, connection.Parties)
@@ -277,10 +277,12 @@ internal sealed class ServerSession : IDisposable
 
     private static JoinRequest Request(NodeOptions options, bool looks) => new()
     {
-        ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.CanLead, Token = options.Token,
+        ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.Leads, Token = options.Token,
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
         RoundDetails = true, SgdOnly = (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
         Datasets = options.Jobs is not null, SignsEarly = true, AdaptiveTables = true,
+        WithoutData = !options.HasData,
+        AcceptedLeaders = { AcceptedLeaders.ToWire(LeaderNames.ForServer(options.Owner?.Policy, options.Trust), options.Name) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },
         KeepsModel = options.Jobs?.Owner.KeepsModels ?? false,
         Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true, FetchesPartiesFrom = options.FetchesPartiesFrom,

@@ -1,3 +1,4 @@
+using DemoFl.Identity;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 
@@ -22,6 +23,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     private string? Dataset { get; init; }
 
+    private ITrustPolicy? Trust { get; init; }
+
     private NodePolicy Floors { get; init; } = new();
 
     private EpsilonLatch Latch { get; init; } = new();
@@ -41,6 +44,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         {
             Self = new NodeId(new Hash256(options.Key.Id.Span)),
             Dataset = options.Dataset,
+            Trust = options.Trust,
             Floors = options.Policy,
             IsEmbedded = options.Jobs is null,
             Latch = options.EpsilonLatch,
@@ -56,7 +60,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
         // A query's level is refused in its first round, so that the analyst hears the cause and does not wait for parties.
         var refusals = declared.TrainsWeights ? _rules.Policy.Refuses(facts) : _rules.Policy.RefusesTerms(facts);
-        return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals])
+        var unbound = LeaderNames.Unbound(_rules.Policy, Trust);
+        return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals, .. unbound])
             ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
             ?? Downgrade(declared)
             ?? (job is { HasWeights: true, Filter: not null } && !ReadsTables ? CannotFilter : null)
@@ -116,8 +121,9 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     public PartyRefusal? AsParty(RoundOrder order, LeaderSet? leaders)
     {
         var declared = Declarations.Of(order);
+        var resolved = _rules with { Policy = LeaderNames.Resolve(_rules.Policy, Trust) };
         return NotAllowed(declared)
-            ?? _rules.OfRound(order, leaders, Self, Dataset)
+            ?? resolved.OfRound(order, leaders, Self, Dataset)
             ?? (declared.SumsStaySecret ? OutsideLeaders(order, leaders) : null);
     }
 

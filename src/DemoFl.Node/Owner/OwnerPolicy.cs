@@ -27,7 +27,7 @@ public sealed record OwnerPolicy
     /// <summary>Layouts.</summary>
     public IReadOnlyList<Layout>? Layouts { get; init; }
 
-    /// <summary>Nodes whose leading is accepted, by id (64 hex digits); this node itself always is.</summary>
+    /// <summary>Nodes whose leading is accepted, by roster name or id (64 hex digits); this node itself always is.</summary>
     public IReadOnlyList<string>? Leaders { get; init; }
 
     /// <summary>Whether pair keys must come from ML-KEM, too: nodes of the first release, which know P-256 alone, then get none of this node.</summary>
@@ -68,6 +68,9 @@ public sealed record OwnerPolicy
 
     /// <summary>Whether rounds have to be counted.</summary>
     public bool CountsRounds => MaxRounds is not null || MaxRoundsADay is not null;
+
+    /// <summary>Whether the node is willing to lead.</summary>
+    internal bool Leads { get; init; } = true;
 
     /// <summary>Whether study plans may be brought before the owner.</summary>
     internal bool Plans { get; init; } = true;

@@ -89,7 +89,11 @@ public abstract partial record CoordinatorEvent
     public sealed record WaitingForNodes(int Present, int Needed) : CoordinatorEvent;
 
     /// <summary>Enough nodes, but in too few processes for one slot each.</summary>
-    public sealed record WaitingForCandidates(int Processes, int Needed) : CoordinatorEvent;
+    public sealed record WaitingForCandidates(int Processes, int Needed) : CoordinatorEvent
+    {
+        /// <summary>The cause and its fix, if the job's candidates or the owners' policies leave too few; otherwise null.</summary>
+        public string? Reason { get; init; }
+    }
 
     /// <summary>An election opened.</summary>
     public sealed record ElectionStarted(Term Term) : CoordinatorEvent;

@@ -26,6 +26,12 @@ public abstract partial record CoordinatorInput
 
         /// <summary>How long the node's newest training of this run has taken, by its own word; zero if it does not say.</summary>
         public TimeSpan TrainingTime { get; init; }
+
+        /// <summary>False for a node that only leads: it is never a party.</summary>
+        public bool HasData { get; init; } = true;
+
+        /// <summary>The leaders that the node's owner accepts besides the node itself, by name or id; empty for any.</summary>
+        public ValueList<string> AcceptedLeaders { get; init; }
     }
 
     /// <summary>A node's control stream ended. Changes nothing if the node has joined again since.</summary>

@@ -14,6 +14,7 @@ public sealed class CoordinatorMachine
     private readonly CoordinatorRules _rules;
     private readonly SplitMix64 _leaderDraw;
     private readonly Membership _members = new();
+    private readonly Candidacy _candidacy;
     private readonly Gathering _gathering;
     private readonly LeaderTerm _leaders;
     private readonly Tenure _tenure;
@@ -25,6 +26,7 @@ public sealed class CoordinatorMachine
     private CoordinatorPhase _phase = CoordinatorPhase.Gathering;
     private TermOpening? _opening;
     private UnfinishedRound? _unfinished;
+    private CoordinatorEvent.WaitingForCandidates? _obstacle;
     private bool _hold;
 
     /// <summary>
@@ -35,12 +37,15 @@ public sealed class CoordinatorMachine
     {
         _rules = rules;
         _leaderDraw = new SplitMix64(entropy);
-        _gathering = new Gathering(rules, _members, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
-        _leaders = new LeaderTerm(rules, progress.LastTerm);
-        _tenure = new Tenure(rules, _leaders, _members);
+        _candidacy = new Candidacy(rules, _members);
+        _gathering = new Gathering(
+            rules, _members, _candidacy, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
+        _leaders = new LeaderTerm(rules, _candidacy, progress.LastTerm);
+        _tenure = new Tenure(rules, _leaders, _candidacy);
         _round = new RoundCourse(rules, _leaders, _members, _leaderDraw);
         _heartbeats = new Heartbeats(rules.Care);
         _run = new RunState(rules, progress);
+        _candidacy.Expect(_run.NextQuestion);
         _stop = new OrderlyStop(_round);
         _pace = new RoundPace(rules, _members, isResumed: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         View = new CoordinatorView(_members, _leaders, _round, _heartbeats);
@@ -171,7 +176,10 @@ public sealed class CoordinatorMachine
     private void OnArrived(CoordinatorInput.NodeArrived m, List<CoordinatorEffect> effects)
     {
         _leaders.OnDeparture(m.Node);
-        var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly);
+        var member = new Member(m.Node, m.Name, m.Incarnation, m.CanLead, m.Connection, m.Release, m.IsSgdOnly, m.SignsEarly)
+        {
+            HasData = m.HasData, AcceptedLeaders = m.AcceptedLeaders.ToHashSet(),
+        };
         _members.Arrive(member);
         if (Phase == CoordinatorPhase.Gathering)
         {
@@ -207,7 +215,7 @@ public sealed class CoordinatorMachine
     {
         EndRoundIfOver(now, effects);
         if (Phase is not (CoordinatorPhase.Finished or CoordinatorPhase.InRound)
-            && _run.AbandonedBy(party => _members.Find(party) is not null, _gathering.IsEnough, _members, now) is { } abandoned)
+            && _run.AbandonedBy(IsAvailable, _obstacle is null && _gathering.IsEnough, _members, now) is { } abandoned)
         {
             Finish(abandoned, effects);
             return;
@@ -219,6 +227,7 @@ public sealed class CoordinatorMachine
             return;
         }
 
+        bool hasNews = _candidacy.Expect(_run.NextQuestion) || input is CoordinatorInput.NodeArrived or CoordinatorInput.NodeDeparted;
         switch (Phase)
         {
             case CoordinatorPhase.Gathering when _run.Outcome is { } outcome:
@@ -235,15 +244,21 @@ public sealed class CoordinatorMachine
             case CoordinatorPhase.BackingOff when _hold || !BacksOff(effects):
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null && !_leaders.IsIntact(_members):
             case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
-            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || _run.Missing(IsEligible).IsEmpty:
+            case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (_obstacle is null && _run.Missing(IsEligible).IsEmpty):
+            case CoordinatorPhase.Awaiting when _obstacle is not null && (hasNews || _hold || HasNewKeys(input)):
                 GoOn(now, effects);
                 break;
         }
     }
 
+    private static bool HasNewKeys(CoordinatorInput input) => input is CoordinatorInput.NodeSaid { Message: NodeMessage.KeysEstablished };
+
     /// <summary>Has leaders elected, once enough nodes are there.</summary>
     private void BeginTerm(TimeSpan now, List<CoordinatorEffect> effects)
     {
+        _obstacle = null;
+        _candidacy.CountElection();
+        _leaders.ReviewSeats(_members);
         _leaders.ReportLost(_members, effects);
         _members.ForgetKeys();
         if (!_gathering.IsEnough)
@@ -268,11 +283,11 @@ public sealed class CoordinatorMachine
     private void AdvanceOpening(TermOpening opening, bool ticked, TimeSpan now, List<CoordinatorEffect> effects)
     {
         opening.Advance(ticked, now, effects);
-        if (opening.Outcome == true)
+        if (opening.Outcome == true && _members.PartyCount >= _rules.KMin)
         {
             OpenRound(now, effects);
         }
-        else if (opening.Outcome == false)
+        else if (opening.Outcome is not null)
         {
             BeginTerm(now, effects);
         }
@@ -280,6 +295,8 @@ public sealed class CoordinatorMachine
 
     private void OpenRound(TimeSpan now, List<CoordinatorEffect> effects)
     {
+        var reported = _obstacle;
+        _obstacle = null;
         if (_hold)
         {
             effects.Add(new CoordinatorEffect.Report(new CoordinatorEvent.Held(CommittedRounds)));
@@ -307,9 +324,22 @@ public sealed class CoordinatorMachine
             return;
         }
 
-        if (_leaders.RestrictTo(_run.Candidates, _members))
+        _leaders.ReviewSeats(_members);
+        if (!_leaders.IsIntact(_members))
         {
             BeginTerm(now, effects);
+            return;
+        }
+
+        _obstacle = _candidacy.Obstacle(_leaders.Seated);
+        if (_obstacle is not null)
+        {
+            if (_obstacle != reported)
+            {
+                effects.Add(new CoordinatorEffect.Report(_obstacle));
+            }
+
+            Enter(CoordinatorPhase.Awaiting);
             return;
         }
 
@@ -321,8 +351,8 @@ public sealed class CoordinatorMachine
         }
 
         _run.ChooseSolver(_members, effects);
-        var eligible = _rules.EffectiveLeaders == 0 ? _members.Everyone : _members.Keyed;
-        _round.Open(_run.OpenNext(eligible, effects), _pace.Usual, now, effects);
+        Member[] eligible = [.. _members.Everyone.Where(m => IsEligible(m.Node))];
+        _round.Open(_run.OpenNext(eligible, m => _candidacy.Objects(m, _leaders.Seated), effects), _pace.Usual, now, effects);
         _pace.Open(_round.Spec!.Participants, now);
         Enter(CoordinatorPhase.InRound);
     }
@@ -331,7 +361,11 @@ public sealed class CoordinatorMachine
     private bool BacksOff(List<CoordinatorEffect> effects) => _run.AwaitsRecovery(_members, effects) || _run.Backoff.Deadline is not null;
 
     /// <summary>Whether a node can take part in a round now.</summary>
-    private bool IsEligible(NodeId node) => _rules.EffectiveLeaders == 0 ? _members.Find(node) is not null : _members.IsKeyed(node);
+    private bool IsEligible(NodeId node) => _members.Find(node) is { HasData: true } && (_rules.EffectiveLeaders == 0 || _members.IsKeyed(node));
+
+    /// <summary>An owner whose list holds the run up counts as absent, so that the task's deadline for absent parties applies.</summary>
+    private bool IsAvailable(NodeId node) =>
+        _members.Find(node) is { HasData: true } party && (_obstacle is null || !_candidacy.Objects(party, _leaders.Seated));
 
     private void EndRoundIfOver(TimeSpan now, List<CoordinatorEffect> effects)
     {
@@ -343,6 +377,8 @@ public sealed class CoordinatorMachine
         round.End(now);
         _pace.Conclude(round);
         _run.Conclude(round, party => _members.Find(party) is not null, party => _members.Find(party)?.Name ?? $"{party}", now, effects);
+        _candidacy.CountRound(isAborted: round.AbortReason is not null);
+        _candidacy.Expect(_run.NextQuestion);
         RejectSgdOnly(effects);
         if (_run.Outcome is { } outcome)
         {
@@ -362,7 +398,7 @@ public sealed class CoordinatorMachine
     /// <summary>Opens a round under the leaders that are there, or has others elected first.</summary>
     private void GoOn(TimeSpan now, List<CoordinatorEffect> effects)
     {
-        int eligible = _rules.EffectiveLeaders == 0 ? _members.Count : _members.KeyedCount;
+        int eligible = _rules.EffectiveLeaders == 0 ? _members.PartyCount : _members.KeyedPartyCount;
         if (_leaders.IsIntact(_members) && _leaders.Reaches(_run.LastRound.Next) && eligible >= _rules.KMin)
         {
             OpenRound(now, effects);

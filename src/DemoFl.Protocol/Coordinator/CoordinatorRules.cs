@@ -73,6 +73,14 @@ public sealed record CoordinatorRules(
     /// <summary>The names of the nodes that the job expects. Each round that opens without one of them reports it as dropped.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
 
+    /// <summary>
+    /// The only nodes that may lead, by name or id (64 hex digits). If it is empty, any party may, and nodes without data are spares.
+    /// </summary>
+    public ValueList<string> Candidates { get; init; }
+
+    /// <summary>Whether a roster or a CA authenticates the nodes, so that a majority of them cannot be forged. Set by the host.</summary>
+    public bool AuthenticatesNodes { get; init; }
+
     /// <summary>The pause between aborted rounds; null for none at the machine, and for the default at a server.</summary>
     public BackoffRules? Backoff { get; init; }
 

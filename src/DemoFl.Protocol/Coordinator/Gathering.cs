@@ -4,7 +4,7 @@ namespace DemoFl.Protocol;
 /// The wait for nodes. The operator's minimum holds for the first election only, and as long as the rules have patience: who leaves for good later must not
 /// stop the run.
 /// </summary>
-internal sealed class Gathering(CoordinatorRules rules, Membership members, bool isOver)
+internal sealed class Gathering(CoordinatorRules rules, Membership members, Candidacy candidacy, bool isOver)
 {
     private bool _isOver = isOver && !rules.GathersOnResume;
     private TimeSpan? _ends;
@@ -13,9 +13,12 @@ internal sealed class Gathering(CoordinatorRules rules, Membership members, bool
     public TimeSpan? Deadline => _isOver || rules.GatheringPatience is null ? null : _ends ?? TimeSpan.Zero;
 
     /// <summary>Enough nodes, in enough processes: one process holds one slot (promise P3).</summary>
-    public bool IsEnough => members.Count >= Needed && members.LeadingProcesses >= rules.EffectiveLeaders;
+    public bool IsEnough => members.PartyCount >= Needed && candidacy.Capacity >= rules.EffectiveLeaders;
 
-    private int Needed => Math.Max(_isOver ? 0 : rules.MinimumNodes, Math.Max(rules.KMin, rules.EffectiveLeaders));
+    private int Needed => Math.Max(_isOver ? 0 : rules.MinimumNodes, Math.Max(rules.KMin, LeadingParties));
+
+    /// <summary>The slots that are left to parties. Named candidates are awaited by name instead.</summary>
+    private int LeadingParties => rules.Candidates.Count > 0 ? 0 : rules.EffectiveLeaders - (members.Count - members.PartyCount);
 
     /// <summary>Time passes. Who is not there by the end of it will find the run begun.</summary>
     public void Wait(TimeSpan now)
@@ -32,7 +35,7 @@ internal sealed class Gathering(CoordinatorRules rules, Membership members, bool
 
     /// <summary>Says what is waited for.</summary>
     public void Report(List<CoordinatorEffect> effects) => effects.Add(new CoordinatorEffect.Report(
-        members.Count >= Needed && !IsEnough
-            ? new CoordinatorEvent.WaitingForCandidates(members.LeadingProcesses, rules.EffectiveLeaders)
-            : new CoordinatorEvent.WaitingForNodes(members.Count, Needed)));
+        members.PartyCount >= Needed && !IsEnough
+            ? candidacy.Shortage()
+            : new CoordinatorEvent.WaitingForNodes(members.PartyCount, Needed)));
 }

@@ -37,6 +37,11 @@ internal abstract class LeaderElection(Vacancies vacant)
         _winners.Clear();
         foreach (var candidate in Ranking(timeUp).Where(vacant.AreOpenTo))
         {
+            if (vacant.IsSpare(candidate) && _winners.Count(vacant.IsSpare) >= vacant.ForSpares)
+            {
+                continue;
+            }
+
             if (_winners.Count < vacant.Count && _winners.TrueForAll(w => w.Node != candidate.Node && w.Incarnation != candidate.Incarnation))
             {
                 _winners.Add(candidate);

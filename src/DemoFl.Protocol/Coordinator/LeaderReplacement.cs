@@ -21,10 +21,6 @@ internal sealed class LeaderReplacement(
     /// <summary>What every node is told once all survivors have agreed; null until then.</summary>
     public ServerMessage.Replaced? Outcome => _vote is { IsAgreed: true } ? _vote.Outcome() : null;
 
-    /// <summary>Whether a node of another process than the seated ones could take the lost slot: nobody gets a second slot (promise P3).</summary>
-    public static bool HasCandidate(LeaderSet seated, Seat lost, Membership members) => members.Keyed.Any(m => m.CanLead
-        && seated.Seats.All(s => s == lost ? s.Holder != m.Node : s.Incarnation != m.Incarnation));
-
     /// <summary>Opens the election of one node.</summary>
     public void Elect(TimeSpan now, List<CoordinatorEffect> effects)
     {
@@ -76,7 +72,7 @@ internal sealed class LeaderReplacement(
     private void LoseCandidate(ReplacementVote vote, TimeSpan now, List<CoordinatorEffect> effects)
     {
         _vote = null;
-        if (vote.IsAsked || !HasCandidate(leaders.Seated!, leaders.Seated!.Seats[slot.Index], members))
+        if (vote.IsAsked || !leaders.CanReplace(leaders.Seated!.Seats[slot.Index], members))
         {
             Failure = "the node that was to take the lost slot is lost, too";
         }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace DemoFl.Protocol;
 
 /// <summary>The coordinator's view of one term after another: the open election, the seated leaders and their key offers.</summary>
-internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
+internal sealed class LeaderTerm(CoordinatorRules rules, Candidacy candidacy, Term lastTerm)
 {
     /// <summary>
     /// Rounds that one key offer may serve: a node that joins must be able to step its ratchets from the offer's first round to the present one,
@@ -22,7 +22,6 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
     private LeaderSet? _last;
     private readonly HashSet<NodeId> _passedOver = [];
     private Seat? _relieved;
-    private ImmutableArray<NodeId> _candidates = [];
     private bool _retired;
     private Round _firstRound;
 
@@ -49,8 +48,7 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
             kept = [];
         }
 
-        bool othersCan = members.LeadingProcessesWithout(Outsiders(members).Union(_passedOver).Union(_distrusted).ToHashSet())
-            >= rules.EffectiveLeaders;
+        bool othersCan = candidacy.RegularsWithout(_passedOver.Union(_distrusted)) >= rules.EffectiveLeaders;
         HashSet<NodeId> passedOver = othersCan ? [.. _passedOver] : [];
         _passedOver.Clear();
         (_last, Seated, _relieved, _retired) = (last, null, null, false);
@@ -64,6 +62,15 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
         Elect(
             members.Keyed, [.. Seated.Seats.Where(s => s != lost)], m => members.IsKeyed(m.Node) && m.Node != lost.Holder, members, randomness, effects,
             new ServerMessage.Paused(round, Term.Next, slot));
+    }
+
+    /// <summary>Whether a candidate of another process than the seated ones could take the lost slot (promise P3).</summary>
+    public bool CanReplace(Seat lost, Membership members)
+    {
+        var seats = Seated!.Seats;
+        bool takesSpare = candidacy.SparesIn(seats.Remove(lost)) < candidacy.MaxSpares;
+        return members.Keyed.Any(m => candidacy.Admits(m) && (takesSpare || !candidacy.IsSpare(m))
+            && seats.All(s => s == lost ? s.Holder != m.Node : s.Incarnation != m.Incarnation));
     }
 
     /// <summary>No leaders until the next election: who arrives meanwhile is told of none.</summary>
@@ -235,21 +242,30 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
         }
     }
 
-    /// <summary>Limits elections to these nodes, unless there are none. True if it vacated the seat of another node.</summary>
-    public bool RestrictTo(ImmutableArray<NodeId> candidates, Membership members)
+    /// <summary>Vacates the seats of nodes that are no candidates any more, and of spares that are not needed. Between rounds only.</summary>
+    public void ReviewSeats(Membership members)
     {
-        _candidates = candidates;
-        var seated = Outsiders(members).Where(node => HeldBy(node) is not null).ToList();
-        seated.ForEach(node => Vacate(node, LossCause.Distrusted, "only parties may lead this job"));
-        return seated.Count > 0;
+        candidacy.Review();
+        int spares = SparesNeeded();
+        foreach (var holder in Held.Where(seat => Stays(seat, members)).Select(seat => members.Find(seat.Holder)!))
+        {
+            if (!candidacy.Admits(holder))
+            {
+                Vacate(holder.Node, LossCause.Distrusted, "the job or the owners' policies ask for other leaders");
+            }
+            else if (candidacy.IsSpare(holder) && spares == 0)
+            {
+                Vacate(holder.Node, LossCause.Distrusted, "it is a spare, and a site can lead again");
+            }
+            else if (candidacy.IsSpare(holder))
+            {
+                spares--;
+            }
+        }
     }
 
-    /// <summary>The members that may not lead. None while too few candidates are connected, so that an election can always end.</summary>
-    private HashSet<NodeId> Outsiders(Membership members)
-    {
-        HashSet<NodeId> outsiders = _candidates.IsEmpty ? [] : [.. members.Everyone.Select(m => m.Node).Except(_candidates)];
-        return outsiders.Count > 0 && members.LeadingProcessesWithout(outsiders) < rules.EffectiveLeaders ? [] : outsiders;
-    }
+    private int SparesNeeded() =>
+        Math.Clamp(rules.EffectiveLeaders - candidacy.RegularsWithout(_distrusted.Union(_silent)), 0, candidacy.MaxSpares);
 
     private bool Stays(Seat seat, Membership members) => seat != _relieved && Loss(seat, members) is null;
 
@@ -265,10 +281,11 @@ internal sealed class LeaderTerm(CoordinatorRules rules, Term lastTerm)
         List<CoordinatorEffect> effects, ServerMessage.Paused? pause = null)
     {
         Term = Term.Next;
-        var outsiders = Outsiders(members);
-        bool choosy = members.LeadingProcessesWithout(outsiders.Union(_distrusted).Union(_silent).ToHashSet()) >= rules.EffectiveLeaders;
-        var vacant = new Vacancies(
-            rules, Term, kept, m => eligible(m) && !outsiders.Contains(m.Node) && !(choosy && _distrusted.Contains(m.Node)));
+        bool choosy = candidacy.CanFillWithout(_distrusted.Union(_silent));
+        int forSpares = (pause is null ? SparesNeeded() : candidacy.MaxSpares) - candidacy.SparesIn(kept);
+        bool MayLead(Member m) =>
+            eligible(m) && candidacy.Admits(m) && (forSpares > 0 || !candidacy.IsSpare(m)) && !(choosy && _distrusted.Contains(m.Node));
+        var vacant = new Vacancies(rules, Term, kept, MayLead) { IsSpare = candidacy.IsSpare, ForSpares = forSpares };
         _election = rules.Election switch
         {
             ElectionMode.Appointed => new AppointedElection(vacant, candidates, randomness),

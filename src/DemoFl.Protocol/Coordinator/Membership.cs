@@ -2,24 +2,40 @@ namespace DemoFl.Protocol;
 
 /// <summary>A node that is connected now, as its <see cref="CoordinatorInput.NodeArrived"/> describes it.</summary>
 internal sealed record Member(
-    NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection, NodeRelease Release, bool IsSgdOnly, bool SignsEarly);
+    NodeId Node, string Name, Incarnation Incarnation, bool CanLead, long Connection, NodeRelease Release, bool IsSgdOnly, bool SignsEarly)
+{
+    /// <summary>The node's id as lists spell it.</summary>
+    public string Id { get; } = Node.Value.ToString();
+
+    public required bool HasData { get; init; }
+
+    public required IReadOnlySet<string> AcceptedLeaders { get; init; }
+
+    /// <summary>Whether its owner limits the leaders. A node without data has nothing to protect, and no say.</summary>
+    public bool HasList => HasData && AcceptedLeaders.Count > 0;
+
+    public bool IsIn(IReadOnlySet<string> list) => list.Contains(Name) || list.Contains(Id);
+
+    public bool Accepts(Member leader) => !HasList || leader.Node == Node || leader.IsIn(AcceptedLeaders);
+}
 
 /// <summary>Who is connected, and who among them has keys with every leader of the current term.</summary>
 internal sealed class Membership
 {
     private readonly Dictionary<NodeId, Member> _members = [];
     private readonly HashSet<NodeId> _keyed = [];
+    private readonly HashSet<NodeId> _withoutData = [];
 
     public int Count => _members.Count;
 
     public int KeyedCount => _keyed.Count;
 
-    /// <summary>How many slots those present could fill.</summary>
-    public int LeadingProcesses => _members.Values.Where(m => m.CanLead).Select(m => m.Incarnation).Distinct().Count();
+    /// <summary>The nodes with data. Only they count towards the job's parties and k_min.</summary>
+    public int PartyCount => Count - _withoutData.Count;
 
-    /// <summary>As many without these nodes.</summary>
-    public int LeadingProcessesWithout(IReadOnlySet<NodeId> nodes) =>
-        _members.Values.Where(m => m.CanLead && !nodes.Contains(m.Node)).Select(m => m.Incarnation).Distinct().Count();
+    public int KeyedPartyCount => KeyedCount - _withoutData.Count(_keyed.Contains);
+
+    public IEnumerable<Member> Unsorted => _members.Values;
 
     /// <summary>Sorted by name, so that a seeded draw depends on who is there and not on who came first.</summary>
     public IReadOnlyList<Member> Everyone => Sorted(_members.Values);
@@ -27,7 +43,8 @@ internal sealed class Membership
     public IReadOnlyList<Member> Keyed => Sorted(_keyed.Select(id => _members[id]));
 
     /// <summary>The nodes that cannot take part in L-BFGS.</summary>
-    public IReadOnlyList<Member> WithoutGradients => Sorted(_members.Values.Where(m => m.IsSgdOnly || !EarlierNodes.KnowsDetails(m)));
+    public IReadOnlyList<Member> WithoutGradients =>
+        Sorted(_members.Values.Where(m => (m.IsSgdOnly && m.HasData) || !EarlierNodes.KnowsDetails(m)));
 
     /// <summary>Whether every node that could take a slot signs early.</summary>
     public bool CandidatesSignEarly => _members.Values.All(m => m.SignsEarly || !m.CanLead);
@@ -39,7 +56,12 @@ internal sealed class Membership
     public void Arrive(Member member)
     {
         _keyed.Remove(member.Node);
+        _withoutData.Remove(member.Node);
         _members[member.Node] = member;
+        if (!member.HasData)
+        {
+            _withoutData.Add(member.Node);
+        }
     }
 
     /// <summary>False when a newer life or connection has already taken the departed one's place.</summary>
@@ -51,6 +73,7 @@ internal sealed class Membership
         }
 
         _keyed.Remove(node);
+        _withoutData.Remove(node);
         return _members.Remove(node);
     }
 

@@ -102,7 +102,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
         }
 
         // With keys, nodes that have none might make the difference.
-        bool keysAreMissing = ended.HadTooFew && members.KeyedCount < members.Count;
+        bool keysAreMissing = ended.HadTooFew && members.KeyedPartyCount < members.PartyCount;
         if (ended.LeadersAreSuspect || keysAreMissing)
         {
             leaders.Retire();
@@ -136,7 +136,7 @@ internal sealed class RoundCourse(CoordinatorRules rules, LeaderTerm leaders, Me
 
     private bool CanFillAnew(CoordinatorRound round, Seat lost) =>
         rules.Care.OnLoss == LossPolicy.Reseal && rules.EffectiveLeaders > 1 && round.Replacements < LeaderCare.MaxReplacements && round.CanReorganise
-        && LeaderReplacement.HasCandidate(leaders.Seated!, lost, members);
+        && leaders.CanReplace(lost, members);
 
     private void Advance(CoordinatorRound round, LeaderReplacement reorganisation, bool timeUp, TimeSpan now, List<CoordinatorEffect> effects)
     {

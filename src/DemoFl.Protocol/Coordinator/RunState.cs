@@ -51,9 +51,8 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     /// <summary>Whether L-BFGS has taken a step. The model is then a line-search trial, from which SGD must not continue.</summary>
     public bool RequiresGradients => Training?.Details is { IsGradient: true, Index: > 1 };
 
-    /// <summary>The only nodes that may lead the next round; empty for any.</summary>
-    public ImmutableArray<NodeId> Candidates =>
-        Outcome is null && Question is SubjectQuestion { PartiesLead: true } ? Question.Exactly : [];
+    /// <summary>The next round's question; null if the run is over.</summary>
+    public Question? NextQuestion => (_next as NextStep.Ask)?.Question;
 
     private Question Question => ((NextStep.Ask)_next).Question;
 
@@ -113,8 +112,9 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
         var (named, hasLeaders) = (Question.Exactly, rules.EffectiveLeaders > 0);
         bool needsAll = !named.IsEmpty || Question is SubjectQuestion { TakesAll: true };
         return Outages.Awaited(
-            node => (hasLeaders ? members.IsKeyed(node) : members.Find(node) is not null) && (named.IsEmpty || named.Contains(node)),
-            spare: needsAll ? 0 : (hasLeaders ? members.KeyedCount : members.Count) - rules.KMin,
+            node => members.Find(node) is { HasData: true } && (!hasLeaders || members.IsKeyed(node))
+                && (named.IsEmpty || named.Contains(node)),
+            spare: needsAll ? 0 : (hasLeaders ? members.KeyedPartyCount : members.PartyCount) - rules.KMin,
             LastRound);
     }
 
@@ -148,7 +148,7 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
     }
 
     /// <summary>Uses up a round number and draws its parties.</summary>
-    public RoundOrder OpenNext(IReadOnlyList<Member> eligible, List<CoordinatorEffect> effects)
+    public RoundOrder OpenNext(IReadOnlyList<Member> eligible, Func<Member, bool> objects, List<CoordinatorEffect> effects)
     {
         (LastRound, _isFresh, _absence) = (NextRound, false, new Absence());
         _draw ??= rules.Training.IsRepeatable && Training?.Details is { Index: var index }
@@ -158,11 +158,24 @@ internal sealed class RunState(CoordinatorRules rules, CoordinatorProgress progr
 
         // A draw of its own per round: a resumed run selects what an uninterrupted one would have.
         var draw = new SplitMix64(rules.Training.Seed ^ (_draw.Value.Value * 0x9E3779B97F4A7C15));
-        var selected = named.IsEmpty ? Drawn(draw, eligible, Question.PartiesOf(eligible.Count, rules)).Select(m => m.Node) : named;
+        var selected = named.IsEmpty ? Sampled(draw, eligible, objects).Select(m => m.Node) : named;
         ImmutableArray<NodeId> parties = [.. selected.OrderBy(n => n.Value)];
         return Training is { } training && _earlier.AllowDetails
             ? (_fallsBack ? training.WithSgd(rules) : training).DetailedOrder(rules, LastRound, parties)
             : _earlier.Adapt(Question, eligible, effects).Order(rules, LastRound, parties);
+    }
+
+    /// <summary>Draws again without the owners that object to the leaders, if the sample could not reach k_min with them.</summary>
+    private Member[] Sampled(SplitMix64 draw, IReadOnlyList<Member> eligible, Func<Member, bool> objects)
+    {
+        var sample = Drawn(draw, eligible, Question.PartiesOf(eligible.Count, rules));
+        if (sample.Count(m => !objects(m)) >= rules.KMin)
+        {
+            return sample;
+        }
+
+        Member[] willing = [.. eligible.Where(m => !objects(m))];
+        return willing.Length < rules.KMin ? sample : Drawn(draw, willing, Math.Min(sample.Length, willing.Length));
     }
 
     private Member[] Drawn(SplitMix64 draw, IReadOnlyList<Member> eligible, int count) =>

@@ -68,7 +68,7 @@ internal sealed class TermOpening(CoordinatorRules rules, LeaderTerm leaders, Me
     /// <summary>All present nodes, or at the deadline enough of them; always every leader.</summary>
     private bool KeysAreReady(bool timeUp) =>
         leaders.Seated!.Seats.All(s => members.IsKeyed(s.Holder))
-        && members.KeyedCount >= (timeUp ? Math.Max(rules.KMin, rules.EffectiveLeaders) : members.Count);
+        && (timeUp ? members.KeyedPartyCount >= rules.KMin : members.KeyedCount == members.Count);
 
     private void Enter(CoordinatorPhase phase, TimeSpan now, TimeSpan patience) => (Phase, _stepStarted, Deadline) = (phase, now, now + patience);
 }

@@ -10,6 +10,11 @@ internal sealed record Vacancies(CoordinatorRules Rules, Term Term, ImmutableArr
 {
     public int Count => Rules.EffectiveLeaders - Kept.Length;
 
+    public required Func<Member, bool> IsSpare { get; init; }
+
+    /// <summary>The number of these slots that spares may take.</summary>
+    public required int ForSpares { get; init; }
+
     /// <summary>What those are told who are to come forward.</summary>
     public ServerMessage.ElectionOpened Opening => new(Term, Rules.ElectionWindow, Count);
 

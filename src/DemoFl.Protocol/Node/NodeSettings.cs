@@ -5,6 +5,11 @@ namespace DemoFl.Protocol;
 public sealed record NodeSettings(
     RunId Run, NodeId Self, Incarnation Incarnation, bool CanLead, NodePolicy Policy, NodeMemory Memory = default)
 {
+    private static readonly PartyRefusal NoData = new("this node has no data", "it has no data");
+
+    /// <summary>False for a node that only leads. It declines if a server selects it as a party.</summary>
+    public bool HasData { get; init; } = true;
+
     /// <summary>What the host has against a round, by what it knows of its subject, or null. Asked once for every round.</summary>
     public Func<RoundOrder, string?>? Judge { get; init; }
 
@@ -14,6 +19,6 @@ public sealed record NodeSettings(
     internal string? Objection(RoundOrder order, LeaderSet? leaders) =>
         Judge?.Invoke(order) ?? (order is RoundSpec training ? Policy.Objection(training, leaders) : Policy.Objection(order, leaders));
 
-    internal PartyRefusal? Refusal(RoundOrder order, LeaderSet? leaders) =>
-        (order is RoundSpec training ? Policy.PartyRule?.Invoke(training, leaders) : null) ?? PartyRule?.Invoke(order, leaders);
+    internal PartyRefusal? Refusal(RoundOrder order, LeaderSet? leaders) => !HasData ? NoData
+        : (order is RoundSpec training ? Policy.PartyRule?.Invoke(training, leaders) : null) ?? PartyRule?.Invoke(order, leaders);
 }

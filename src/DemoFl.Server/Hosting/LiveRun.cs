@@ -53,7 +53,7 @@ internal sealed class LiveRun : IDisposable
         }
 
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
-        job = job with { Rules = job.Rules with { Sites = job.Description.Sites } };
+        job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };
         _run = new CoordinatedRun(
             job with
             {

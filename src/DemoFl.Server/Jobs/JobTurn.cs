@@ -232,6 +232,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             CoordinatorEvent.WaitingForParties(var away) { AtMost: not null } =>
                 $"the next round waits a while for {Some([.. away.Select(NameOf)])} to return",
             CoordinatorEvent.WaitingForParties(var missing) => $"the next round needs {Some([.. missing.Select(NameOf)])}",
+            CoordinatorEvent.WaitingForCandidates { Reason: { } reason } => reason,
             CoordinatorEvent.WaitingForCandidates(var processes, var needed) => $"{processes} processes can lead, and {needed} are needed",
             CoordinatorEvent.WaitingForNodes(_, var needed) => $"{present} of {needed} parties joined",
             _ => $"{present} of {job.Rules.MinimumNodes} parties joined",

@@ -20,7 +20,8 @@ public sealed class PolicyReaderTests : FolderTests
         { "layouts", ["masked", "[masked, rotating]"], ["open", "[masked, Plain]", "[]"] },
         { "min-leaders", ["1", "15"], ["0", "16", "+3", "3.0"] },
         { "min-k", ["1", "65536"], ["0", "65537", "[3]"] },
-        { "leaders", [Id, $"[{Id}]"], ["alice", "[]"] },
+        { "leaders", [Id, $"[{Id}]", "alice"], ["Alice", $"{Id}b", "[]"] },
+        { "lead", ["true", "false"], ["yes", ""] },
         { "max-epochs", ["1", "1000"], ["0", "1001"] },
         { "min-upload-deadline", ["1s", "24h"], ["999ms", "10", "25h"] },
         { "max-rounds", ["1", "1000000000"], ["0", "many"] },
@@ -44,7 +45,7 @@ public sealed class PolicyReaderTests : FolderTests
     {
         foreach (string value in good)
         {
-            Assert.Equal((key, value) is ("standardize" or "plans", "true") or ("hybrid-keys", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
+            Assert.Equal((key, value) is ("standardize" or "plans" or "lead", "true") or ("hybrid-keys", "false"), Read($"{key}: {value}\n") == new OwnerPolicy());
         }
 
         foreach (string value in bad)

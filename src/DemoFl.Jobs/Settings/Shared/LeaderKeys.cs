@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Wire;
 using static DemoFl.Jobs.JobSetting;
 
 namespace DemoFl.Jobs;
@@ -58,15 +59,53 @@ internal static class LeaderKeys
         shapes: false
     );
 
+    public static readonly JobSetting<string> Candidates = QueryKey.Text(
+        "candidates",
+        "NAME[,NAME...]",
+        "the only nodes that may lead, by name or id (none: any party, and nodes without data are spares)",
+        ','
+    ) with
+    {
+        Shapes = false,
+        Parse = ReadCandidates,
+    };
+
     public static readonly KeyGroup Group = new(
         "Leaders",
         "concepts/how-it-works.md",
-        [Sofl, Election, LeadersIntersect, Tenure, OnLeaderLost, Heartbeat, MissedBeats]
+        [Sofl, Election, LeadersIntersect, Tenure, OnLeaderLost, Heartbeat, MissedBeats, Candidates]
     )
     {
         Variants = [JobVariant.Of(Sofl.Key, "sofl", "election=appointed intersect=leaders tenure=3")],
-        Rules = [new(["mode", "intersect", "layout"], "mode sofl and intersect leaders require layout masked or rotating", Objection)],
+        Rules =
+        [
+            new(["mode", "intersect", "layout"], "mode sofl and intersect leaders require layout masked or rotating", Objection),
+            new(["candidates", "leaders", "layout"], "candidates names at least as many nodes as there are leaders", TooFewCandidates),
+        ],
     };
+
+    private static (string Value, string Canonical)? ReadCandidates(string text)
+    {
+        string[] names = text.Split(',', StringSplitOptions.TrimEntries);
+        string canonical = string.Join(',', names);
+        return names.Where(AcceptedLeaders.IsNameOrId).Distinct().Count() == names.Length ? (canonical, canonical) : null;
+    }
+
+    private static string? TooFewCandidates(JobValues v)
+    {
+        int count = v.Candidates.Length;
+        if (count == 0)
+        {
+            return null;
+        }
+
+        if (!v.Task.HasServer || !v.Delivery.HasLeaders)
+        {
+            return "candidates is set, and this layout has no leaders. Leave candidates out.";
+        }
+
+        return count < v.Leaders ? $"leaders is {v.Leaders}, and candidates names only {count}. Name more, or lower leaders." : null;
+    }
 
     private static string? Objection(JobValues v)
     {
