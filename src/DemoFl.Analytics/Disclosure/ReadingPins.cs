@@ -98,6 +98,21 @@ internal sealed record ReadingPins(List<ReadingPin> Pins, Dictionary<string, Col
         }
     }
 
+    /// <summary>Adds the readings of another log, and its keys if they fit. The caller holds the heir's lock.</summary>
+    public static void Inherit(string earlier, string heir, bool hasSameSalt)
+    {
+        Accept(heir, Read(AcceptedOf(earlier)).Pins.Select(pin => pin.Reading));
+        var inherited = Read(PinnedOf(earlier));
+        var own = Read(PinnedOf(heir));
+        inherited.Pins.ForEach(pin => own.Add(pin));
+        foreach (var (column, keys) in hasSameSalt ? inherited.Keys : [])
+        {
+            own.Keys.TryAdd(column, keys);
+        }
+
+        JsonLines.Replace(PinnedOf(heir), own.ToBytes(), isShared: false);
+    }
+
     /// <summary>Returns whether the pin is new.</summary>
     public bool Add(ReadingPin pin)
     {

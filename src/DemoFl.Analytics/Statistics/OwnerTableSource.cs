@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Storage;
 using DemoFl.Tables;
 
 namespace DemoFl.Learning;
@@ -57,7 +58,7 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     internal Func<string>? FindBook { get; init; }
 
     /// <summary>The path of the disclosure log for a file or one of its shards.</summary>
-    public static string BookOf(string path, int parts, int part) =>
-        (File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? System.IO.Path.GetFullPath(path))
-        + (parts == 1 ? ".book" : $".{part + 1}-of-{parts}.book");
+    public static string BookOf(string path, int parts, int part) => Links.TargetOf(path) + BookSuffix(parts, part);
+
+    internal static string BookSuffix(int parts, int part) => parts == 1 ? ".book" : $".{part + 1}-of-{parts}.book";
 }

@@ -141,7 +141,7 @@ internal static class NodeCommand
         var events = parsed.GetValue(Json) ? new EventLines(Console.Out) : null;
         INodeObserver observer = events is not null ? new NodeEventLines(events, parsed.GetValue(WithText)) : new NodeLines(Console.Out);
         var data = DataOf(parsed);
-        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data);
+        using var owner = NodeOwner.Read(parsed, parsed.GetValue(Keys)!, data, keepsBook: !parsed.GetValue(NoBook));
         var trust = Trust.Read(parsed, () => owner.Rosters, parsed.GetValue(ApproveRoster));
         var outcomes = await new NodeHost(parsed.GetValue(Servers) ?? [], parsed.GetValue(Name)!, owner, data, trust, observer)
         {

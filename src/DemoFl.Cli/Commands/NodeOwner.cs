@@ -47,7 +47,7 @@ internal static class NodeOwner
 
     /// <summary>Reads the policy; nothing is opened yet.</summary>
     /// <exception cref="CliException">The policy is wrong, or limits data that this node does not hold.</exception>
-    public static DataOwner Read(ParseResult parsed, DirectoryInfo keys, DataSettings data)
+    public static DataOwner Read(ParseResult parsed, DirectoryInfo keys, DataSettings data, bool keepsBook = true)
     {
         DateTime? written = parsed.GetValue(PolicyFile)?.FullName is { } path ? PolicyWatch.WrittenAt(path) : null;
         var policy = parsed.GetValue(PolicyFile) is { } file ? PolicyReader.Read(file.FullName) : null;
@@ -58,6 +58,7 @@ internal static class NodeOwner
         return new DataOwner(policy, keys.FullName, state, !parsed.GetValue(NoLog))
         {
             Notifier = notifier,
+            Logs = keepsBook ? data.LogsOf(parsed.GetValue<string>(Flags.Name) ?? "", state ?? keys.FullName, notifier.Say) : [],
             PolicyFile = parsed.GetValue(PolicyFile)?.FullName,
             PolicyWritten = written,
         };

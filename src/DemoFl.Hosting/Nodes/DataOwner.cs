@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Node.Owner;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -34,6 +35,9 @@ internal sealed class DataOwner(OwnerPolicy? policy, string keys, string? state 
 
     /// <summary>Tells the owner of new requests; null for nobody. Disposed with this object.</summary>
     public RequestNotifier? Notifier { get; init; }
+
+    /// <summary>The datasets' disclosure logs, by name; empty if the node keeps none.</summary>
+    public Dictionary<string, DatasetLog> Logs { get; init; } = [];
 
     /// <summary>The lifetime privacy budget of each dataset.</summary>
     public PrivacyBudget Budget => Policy?.Budget ?? PrivacyBudget.Usual;

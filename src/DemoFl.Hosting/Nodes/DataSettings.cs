@@ -1,5 +1,6 @@
 using DemoFl.Identity;
 using DemoFl.Jobs;
+using DemoFl.Learning;
 using DemoFl.Wire;
 
 namespace DemoFl.Hosting.Nodes;
@@ -33,7 +34,26 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
             {
                 IsAudited = policy?.LevelOf(name) == Privacy.ProtectionLevel.Audited,
                 Notifier = owner.Notifier,
+                Log = owner.Logs.GetValueOrDefault(name),
             };
+
+    /// <summary>The disclosure logs of the datasets that have a path, by name.</summary>
+    public Dictionary<string, DatasetLog> LogsOf(string node, string state, Action<string> tell)
+    {
+        var paths = Specs
+            .Where(spec => Datasets.PlaceOf(spec.Value) is not null)
+            .ToDictionary(spec => spec.Key, spec => Datasets.PlaceOf(spec.Value)!);
+        return paths.Keys.ToDictionary(name => name, LogOf);
+
+        DatasetLog LogOf(string name) =>
+            new(paths[name], state, Datasets.ReaderOf(Specs[name]))
+            {
+                Node = node,
+                Name = name,
+                Offered = [.. paths.Values],
+                Tell = tell,
+            };
+    }
 
     /// <summary>The first party's view of the unnamed dataset.</summary>
     public PartyDataset ViewFor(DataOwner owner, int minRows) =>

@@ -2,6 +2,7 @@ using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Privacy;
+using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Nodes;
 
@@ -17,6 +18,9 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
 
     /// <summary>Tells the owner of new requests; null for nobody.</summary>
     public RequestNotifier? Notifier { get; init; }
+
+    /// <summary>Makes the disclosure log follow the data; null if the node keeps no log.</summary>
+    public DatasetLog? Log { get; init; }
 
     public bool IsTable => Datasets.IsTable(Spec);
 
@@ -82,7 +86,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     {
         try
         {
-            return Place is { } place ? File.GetLastWriteTimeUtc(File.ResolveLinkTarget(place, true)?.FullName ?? place) : null;
+            return Place is { } place ? File.GetLastWriteTimeUtc(Links.TargetOf(place)) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -90,10 +94,6 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         }
     }
 
-    private string BookOf(int party)
-    {
-        string beside = OwnerTableSource.BookOf(Place!, Partition.Parts, Partition.PartOf(party));
-        new DatasetIndex(State).Add(Path.GetFullPath(Place!), beside);
-        return new DisclosureLogPlace(beside, State).Prepare();
-    }
+    private string BookOf(int party) =>
+        (Log ?? new DatasetLog(Place!, State, open: null)).Prepare(Partition.Parts, Partition.PartOf(party));
 }

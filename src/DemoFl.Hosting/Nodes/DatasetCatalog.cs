@@ -100,7 +100,9 @@ internal sealed class DatasetCatalog(DataSettings settings, DataOwner owner, IRe
             );
         }
 
-        return new TrainerDataset(trainers, [.. parties.Select(party => owner.TrainerBookOf(party, name))]);
+        return new TrainerDataset(trainers, [.. parties.Select(party => owner.TrainerBookOf(party, name))], line =>
+            owner.Notifier?.Say(line)
+        );
     }
 
     private async Task<ExternalTrainer> ConnectAsync(string party, string spec, ILoggerFactory logging, CancellationToken cancellation)

@@ -26,7 +26,9 @@ internal abstract class NodeDataset
 /// <summary>Data that the owner's own trainer holds.</summary>
 /// <param name="trainers">One for each party; owned by the caller.</param>
 /// <param name="books">The parties' disclosure logs, in the state folder because the data has no path here.</param>
-internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IReadOnlyList<string> books) : NodeDataset
+/// <param name="tell">Shows the owner a line.</param>
+internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IReadOnlyList<string> books, Action<string> tell)
+    : NodeDataset
 {
     private const string NoTable = "its trainer holds the data";
 
@@ -37,6 +39,18 @@ internal sealed class TrainerDataset(IReadOnlyList<ExternalTrainer> trainers, IR
 
     public override PartyDataset ViewFor(int party, int minRows, bool keepsBook) => View(minRows, keepsBook);
 
-    public override SpendingRule? SpendingOf(int party, PrivacyBudget? budget) =>
-        budget is { } cap ? new SpendingRule(books[party], cap) : null;
+    public override SpendingRule? SpendingOf(int party, PrivacyBudget? budget)
+    {
+        if (budget is not { } cap)
+        {
+            return null;
+        }
+
+        if (!File.Exists(books[party]))
+        {
+            tell(DatasetLog.BeginsEmpty("the trainer's data", books[party]));
+        }
+
+        return new SpendingRule(books[party], cap);
+    }
 }

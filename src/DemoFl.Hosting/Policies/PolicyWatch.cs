@@ -22,8 +22,7 @@ internal sealed class PolicyWatch
     }
 
     /// <summary>A file's time of writing. Follows symbolic links, by which Kubernetes updates a mounted file.</summary>
-    public static DateTime WrittenAt(string path) =>
-        File.GetLastWriteTimeUtc((File.Exists(path) ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName : null) ?? path);
+    public static DateTime WrittenAt(string path) => File.GetLastWriteTimeUtc(File.Exists(path) ? Storage.Links.TargetOf(path) : path);
 
     /// <summary>Called periodically.</summary>
     public void Look() => _ = _file.Current;

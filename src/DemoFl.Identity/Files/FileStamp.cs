@@ -1,3 +1,5 @@
+using DemoFl.Storage;
+
 namespace DemoFl.Identity;
 
 /// <summary>Detects changes to a file without reading it. Follows symbolic links, which secret mounts swap on update.</summary>
@@ -10,7 +12,7 @@ internal readonly record struct FileStamp(DateTime ChangedAt, long Length)
     {
         try
         {
-            var file = File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
+            var file = new FileInfo(Links.TargetOf(path));
             return file.Exists ? new FileStamp(file.LastWriteTimeUtc, file.Length) : default;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -118,6 +118,9 @@ internal sealed class CsvSet
     /// <summary>Validates the file's header before the task is known.</summary>
     public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, MappedOptions());
 
+    /// <summary>Opens the cells without a schema.</summary>
+    public TableReader OpenCells() => TableReader.Open(_path, MappedOptions());
+
     /// <summary>Opens the rows under a task's schema. The caller handles schema violations.</summary>
     public SchemaRows OpenRows(TableTask task) => SchemaRows.Open(_path, task.Schema, MappingTo(task), _options);
 

@@ -83,6 +83,9 @@ public static class Datasets
         if (IsTable(spec)) Table(spec).Check(limits);
     }
 
+    /// <summary>Opens a table's cells without a schema; null for other data.</summary>
+    internal static Func<TableReader>? ReaderOf(string spec) => IsTable(spec) ? () => Table(spec).OpenCells() : null;
+
     /// <summary>Opens a table for a model that knows its columns.</summary>
     internal static SchemaRows OpenRows(string spec, TableTask task) => Table(spec).OpenRows(task);
 

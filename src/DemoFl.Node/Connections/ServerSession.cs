@@ -111,6 +111,7 @@ internal sealed class ServerSession : IDisposable
             }
 
             options.Jobs?.RequireConsent(options);
+            options = options.Jobs?.WithBudget(options) ?? options;
             if (job.HasWeights && options.Trainer is TableTrainer table && !table.HasRead(job))
             {
                 throw new UnreadTableException(table, job) { Run = run };

@@ -107,6 +107,9 @@ internal sealed class JobAttendance : IAsyncDisposable
     /// <inheritdoc cref="OpenJobs.Equip"/>
     public NodeOptions Equip(NodeOptions node, JobOffer offer) => _jobs.Equip(node, Offer = offer);
 
+    /// <inheritdoc cref="OpenJobs.WithBudget"/>
+    public NodeOptions WithBudget(NodeOptions node) => _jobs.WithBudget(node, Offer!);
+
     /// <summary>Applies the checks that follow the policy's.</summary>
     /// <exception cref="NodeRefusedException">The node would decline every round, or the job is not approved.</exception>
     public void RequireConsent(NodeOptions node)

@@ -19,7 +19,7 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
     public JobData? DataOf(RunId run) => _jobs.TryGetValue(run, out var job) ? job.Data : null;
 
     /// <summary>Returns the node's options for a job, with its dataset.</summary>
-    /// <exception cref="NodeRefusedException">The dataset or its disclosure log is not available.</exception>
+    /// <exception cref="NodeRefusedException">The dataset is not available.</exception>
     public NodeOptions Equip(NodeOptions node, JobOffer offer)
     {
         var data =
@@ -34,12 +34,18 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         Drop(_jobs.Values.Where(job => job.Offer.Brief.Number == offer.Brief.Number).Select(job => job.Offer.Run));
         Drop(_jobs.Keys.Where(run => !HasBegun(run)).SkipLast(MaxUnbegun - 1));
         _jobs[offer.Run] = (offer, data);
+        node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects };
+        node = node with { Owner = data.Rules, Policy = data.Floors };
+        return owner.ApprovesJobs ? Confined(node, offer) : node;
+    }
+
+    /// <summary>Adds the privacy budget of an equipped job. Finding it may read the table, so the owner's consent comes first.</summary>
+    /// <exception cref="NodeRefusedException">The disclosure log is not available.</exception>
+    public NodeOptions WithBudget(NodeOptions node, JobOffer offer)
+    {
         try
         {
-            var spending = offer.Terms.Noise is null ? null : data.Spending();
-            node = node with { Dataset = offer.Dataset, Trainer = data.Trainer, Subjects = data.Subjects, Spending = spending };
-            node = node with { Owner = data.Rules, Policy = data.Floors };
-            return owner.ApprovesJobs ? Confined(node, offer) : node;
+            return node with { Spending = offer.Terms.Noise is null ? null : _jobs[offer.Run].Data.Spending() };
         }
         catch (Exception e) when (e is InvalidDataException || RecordException.IsDenial(e))
         {

@@ -34,6 +34,9 @@ internal sealed record DisclosureLogFile(
     /// <summary>The bin edges of all exact histograms.</summary>
     public ImmutableArray<ExactBins> Bins { get; init; } = [];
 
+    /// <summary>The other logs whose spending is part of <see cref="Spent"/>.</summary>
+    public ImmutableArray<LogAccount> Inherited { get; init; } = [];
+
     private IEnumerable<ColumnVersion> Sketches =>
         Answers.Concat(Samples).SelectMany(entry => entry.Columns.WithComparers(StringComparer.Ordinal).Values);
 
@@ -85,6 +88,9 @@ internal sealed record DisclosureLogFile(
             };
     }
 
+    /// <summary>Whether both logs salt their sketches and noise alike.</summary>
+    public bool HasKeyOf(DisclosureLogFile other) => Key.AsSpan().SequenceEqual(other.Key);
+
     public void Write(Stream stream)
     {
         using var content = new MemoryStream();
@@ -100,14 +106,7 @@ internal sealed record DisclosureLogFile(
         WriteAnswers(writer, Answers);
         if (!Spent.IsEmpty)
         {
-            var stored = PrivacySpending.ToStored(Spent);
-            writer.Write7BitEncodedInt(stored.Length);
-            foreach (var spending in stored)
-            {
-                writer.Write(spending.IsGaussian);
-                writer.Write(spending.Parameter);
-                writer.Write(spending.Times);
-            }
+            WriteSpending(writer, Spent);
         }
 
         WriteTrailer(writer);
@@ -127,6 +126,14 @@ internal sealed record DisclosureLogFile(
             writer.Write(zeros);
             writer.Write(empties);
         }
+
+        // Releases 3 and 4 drop these. The spending stays, so at worst it is inherited a second time.
+        foreach (var account in Inherited)
+        {
+            writer.Write(account.Id);
+            writer.Write(account.Entries);
+            WriteSpending(writer, account.Spent);
+        }
     }
 
     private DisclosureLogFile ReadTrailer(BinaryReader reader, ulong salt)
@@ -142,7 +149,28 @@ internal sealed record DisclosureLogFile(
             sketch.Blanks = zeros < 0 ? null : (zeros, empties);
         }
 
-        return log;
+        List<LogAccount> inherited = [];
+        while (reader.BaseStream.Position < reader.BaseStream.Length)
+        {
+            inherited.Add(new LogAccount(reader.ReadUInt64(), reader.ReadInt32(), PrivacySpending.FromStored(ReadSpending(reader))));
+        }
+
+        return log with
+        {
+            Inherited = [.. inherited],
+        };
+    }
+
+    private static void WriteSpending(BinaryWriter writer, ImmutableArray<PrivacySpending> spent)
+    {
+        var stored = PrivacySpending.ToStored(spent);
+        writer.Write7BitEncodedInt(stored.Length);
+        foreach (var spending in stored)
+        {
+            writer.Write(spending.IsGaussian);
+            writer.Write(spending.Parameter);
+            writer.Write(spending.Times);
+        }
     }
 
     private static void WriteAnswers(BinaryWriter writer, ImmutableArray<ExactAnswers> entries)

@@ -39,6 +39,32 @@ internal static class QuestionLog
         return true;
     }
 
+    /// <summary>Appends the questions of another log that this one lacks, under new numbers. The caller holds the heir's lock.</summary>
+    public static void Inherit(string earlier, string heir)
+    {
+        var entries = Entries(PathOf(heir), out int length);
+        var numbers = new Dictionary<int, int>();
+        int last = entries.Select(entry => entry.Number).DefaultIfEmpty().Max();
+        foreach (var question in Entries(PathOf(earlier), out _))
+        {
+            if (entries.Find(own => (own.Run, own.Text, own.Time) == (question.Run, question.Text, question.Time)) is { } known)
+            {
+                numbers[question.Number] = known.Number;
+                continue;
+            }
+
+            last += numbers.TryAdd(question.Number, last + 1) ? 1 : 0;
+            var renumbered = question with
+            {
+                Number = numbers[question.Number],
+                Flags = [.. question.Flags.Select(flag => flag with { Question = numbers.GetValueOrDefault(flag.Question) })],
+            };
+            byte[] line = JsonSerializer.SerializeToUtf8Bytes(renumbered, QuestionLogJson.Default.LoggedQuestion);
+            JsonLines.Append(PathOf(heir), length, line);
+            length += line.Length + 1;
+        }
+    }
+
     private static List<LoggedQuestion> Entries(string path, out int length) =>
         JsonLines.Read(path, QuestionLogJson.Default.LoggedQuestion, out length);
 }

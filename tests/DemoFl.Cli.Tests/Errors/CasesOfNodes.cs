@@ -86,7 +86,7 @@ internal static class CasesOfNodes
 
     private static string WithTwoLogs(TemporaryFolder f)
     {
-        var place = new Hosting.Nodes.DisclosureLogPlace(f["t.csv.book"], f.Path);
+        var place = new Learning.DisclosureLogPlace(f["t.csv.book"], f.Path);
         DemoFl.Privacy.OwnerBook.Open(place.Prepare(isWritable: false));
         DemoFl.Privacy.OwnerBook.Open(place.Beside);
         return f.Write("t.csv", "x,y\n1,0\n");

@@ -1,4 +1,4 @@
-using DemoFl.Hosting.Nodes;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Cli.Tests.Nodes;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
-using DemoFl.Hosting.Nodes;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -61,7 +60,9 @@ internal static class PrivacyBook
         string book = Path.Exists(table) ? OwnerTableSource.BookOf(table, parts: 1, part: 0) : $"{table}.book";
         string state = parsed.GetValue(State)!.FullName;
         string? log = new DisclosureLogPlace(book, state).Newest();
-        double epsilon = log is null ? 0 : PrivacyLoss.Of(DisclosureLogFile.Read(log).Spent).EpsilonAt(delta);
+        var (contents, inherited) = WithPredecessors(log, table, state);
+        log ??= inherited.FirstOrDefault();
+        double epsilon = contents is null ? 0 : PrivacyLoss.Of(contents.Spent).EpsilonAt(delta);
         var questions = log is null ? [] : QuestionLog.Read(log);
         var asked = AskedQuestion.Read(log ?? book);
         var validations = OwnValidation.Read(log ?? book);
@@ -83,10 +84,28 @@ internal static class PrivacyBook
                     $"Privacy budget spent per row: epsilon at most {NumberText.Trimmed(epsilon)}, at delta {delta}."
                 )
             );
+            inherited.ForEach(earlier => output.WriteLine($"This includes {earlier}, which the table inherits when a node next uses it."));
             QuestionLines.Write(questions, asked, output);
             QuestionLines.Write(asked, output);
             QuestionLines.Write(validations, output);
         });
         return ExitCode.Success;
+    }
+
+    /// <summary>The log's contents once a node has added the earlier logs of the same data, and the paths of those.</summary>
+    private static (DisclosureLogFile? Contents, List<string> Inherited) WithPredecessors(string? log, string table, string state)
+    {
+        var contents = log is null ? null : DisclosureLogFile.Read(log);
+        List<string> inherited = [];
+        foreach (string earlier in Path.Exists(table) ? new DatasetLog(table, state, Datasets.ReaderOf(table)).Predecessors() : [])
+        {
+            if (LogAccount.Merge(contents, DisclosureLogFile.Read(earlier)) is { } merged)
+            {
+                contents = merged;
+                inherited.Add(earlier);
+            }
+        }
+
+        return (contents, inherited);
     }
 }

@@ -1,10 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Storage;
 
-namespace DemoFl.Hosting.Nodes;
+namespace DemoFl.Learning;
 
 /// <summary>
 /// Locates a dataset's disclosure log. It stays beside the data where that folder is writable, so that new keys do not reset a budget.
@@ -96,7 +95,7 @@ internal sealed record DisclosureLogPlace(string Beside, string State)
 
     private static bool Continues(DisclosureLogFile later, DisclosureLogFile earlier) =>
         later.Marks.AsSpan().StartsWith(earlier.Marks.AsSpan())
-        && later.Key.AsSpan().SequenceEqual(earlier.Key)
+        && later.HasKeyOf(earlier)
         && (later.IsOutdated || !earlier.IsOutdated || later.Marks.Length > earlier.Marks.Length);
 
     private static bool IsWritable(string folder)
