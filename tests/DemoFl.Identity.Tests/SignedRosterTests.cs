@@ -72,6 +72,40 @@ public sealed class SignedRosterTests : FolderTests
         Assert.Throws<IdentityFileException>(() => new RosterStore(First, Folder["given"]));
     }
 
+    [Theory]
+    [InlineData("key")]
+    [InlineData("token")]
+    [InlineData("role")]
+    public void Store_HigherVersionFromAnOlderCopy_KeepsTheRemovalUntilItIsUndoneKnowingly(string removed)
+    {
+        var anna = First.Content.People[0];
+        var content = removed switch
+        {
+            "key" => Second.Content,
+            "token" => First.Content with { People = [anna with { TokenHash = JoinTokens.HashOf("new") }] },
+            _ => First.Content with { People = [anna with { Role = PersonRole.Viewer }] },
+        };
+        var inForce = SignedRoster.Sign(content, Organiser, First);
+        var store = new RosterStore(inForce, Folder["store"]);
+        var equal = SignedRoster.Sign(First.Content, Organiser, First);
+        var higher = SignedRoster.Sign(First.Content, Organiser, equal);
+
+        Assert.Contains("lacks removals", store.Offer(higher.Text), StringComparison.Ordinal);
+        foreach (var copy in new[] { equal, higher })
+        {
+            var complaints = new List<string>();
+            Assert.True(RosterStore.Follow(Folder.Write("roster.txt", copy.Text), Folder["store"], complaints.Add).Current.IsSameAs(inForce));
+            Assert.Single(complaints);
+        }
+
+        var readmitted = SignedRoster.SignAfter(First.Content, Organiser, [inForce, higher]);
+        Assert.Null(store.Offer(readmitted.Text));
+
+        // A readmission does not cover a later removal.
+        Assert.Null(store.Offer(SignedRoster.Sign(content, Organiser, readmitted).Text));
+        Assert.NotNull(store.Offer(Sign(Sign(readmitted, "alice", "bob", "hub"), "alice", "bob", "hub").Text));
+    }
+
     [Fact]
     public void Judge_BeforeApproval_AppliesTheRemovalAndNotTheAddition()
     {

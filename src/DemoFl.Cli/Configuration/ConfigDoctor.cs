@@ -200,7 +200,7 @@ internal sealed class ConfigDoctor(CancellationToken cancellation)
     private static SignedRoster Newest(SignedRoster pinned, string state)
     {
         string path = RosterStore.PathIn(Path.Combine(state, RosterStore.FolderName), pinned);
-        return File.Exists(path) && SignedRoster.Load(path) is var stored && pinned.RefusalOf(stored) is null ? stored : pinned;
+        return File.Exists(path) && SignedRoster.Load(path) is var stored && stored.RefusalOf(pinned) is not null ? stored : pinned;
     }
 
     /// <summary>Returns whether no probe failed.</summary>

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
@@ -33,6 +34,8 @@ internal sealed class KitFolder
     private string KeyPath => InKeys(".key");
 
     private string TlsKeyPath => InKeys("-tls.key");
+
+    private string RecordPath => InKeys(".installed");
 
     private string TokenPath => InKeys(".token");
 
@@ -74,12 +77,7 @@ internal sealed class KitFolder
                     + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request."
             );
         string rosterPath = Path.Combine(_folder, "roster.txt");
-        if (
-            File.Exists(rosterPath)
-            && SignedRoster.Load(rosterPath) is var old
-            && !old.IsSameAs(roster)
-            && old.RefusalOf(roster) is { } why
-        )
+        if (File.Exists(rosterPath) && RefusalOf(kit, roster, SignedRoster.Load(rosterPath)) is { } why)
         {
             throw new CliException($"This kit cannot replace the one installed in {_folder}. {why} Ask the organiser for the newest kit.");
         }
@@ -129,6 +127,33 @@ internal sealed class KitFolder
 
     private string TokenHash() => JoinTokens.HashOf(AdminToken.Read(TokenPath));
 
+    /// <summary>A line "HASH NAME" for each file of the last installation.</summary>
+    private HashSet<string> Installed() => File.Exists(RecordPath) ? [.. File.ReadAllLines(RecordPath)] : [];
+
+    /// <summary>A renewal keeps the roster, so kits with the same roster are ordered by their certificates.</summary>
+    private string? RefusalOf(Kit kit, SignedRoster roster, SignedRoster installed) =>
+        installed.IsSameAs(roster)
+            ? RefusalOf(kit.Certificate, $"{_name}-tls.crt") ?? RefusalOf(kit.Authority, "ca.crt")
+            : installed.RefusalOf(roster);
+
+    private string? RefusalOf(byte[] certificate, string name)
+    {
+        string path = Path.Combine(_folder, name);
+        string text = File.Exists(path) ? File.ReadAllText(path) : "";
+        if (certificate is [] || !Installed().Contains($"{HashOf(text)} {name}"))
+        {
+            return null;
+        }
+
+        using var present = X509Certificate2.CreateFromPem(text);
+        using var offered = X509CertificateLoader.LoadCertificate(certificate);
+        var (presentStart, offeredStart) = (present.NotBefore.ToUniversalTime(), offered.NotBefore.ToUniversalTime());
+        bool isEarlier = offeredStart < presentStart || (offeredStart == presentStart && offered.NotAfter < present.NotAfter);
+
+        // A certificate from a clock that was ahead must stay replaceable.
+        return isEarlier && presentStart <= DateTime.UtcNow ? $"Its certificate is older than the installed {name}." : null;
+    }
+
     /// <summary>The kind under which the roster lists this folder's secrets; null if it does not.</summary>
     private ParticipantKind? KindIn(Kit kit, RosterContent roster)
     {
@@ -147,8 +172,7 @@ internal sealed class KitFolder
     /// <summary>Replaces a file only if it still has the hash that the last installation recorded.</summary>
     private (List<string> Written, List<string> Kept) WriteUnedited(Dictionary<string, string> files)
     {
-        string record = InKeys(".installed");
-        HashSet<string> installed = File.Exists(record) ? [.. File.ReadAllLines(record)] : [];
+        var installed = Installed();
         List<string> written = [],
             kept = [];
         foreach (var (name, text) in files)
@@ -167,7 +191,7 @@ internal sealed class KitFolder
             }
         }
 
-        KitFormat.SaveText(record, string.Concat(files.Select(file => $"{HashOf(file.Value)} {file.Key}\n")));
+        KitFormat.SaveText(RecordPath, string.Concat(files.Select(file => $"{HashOf(file.Value)} {file.Key}\n")));
         return (written, kept);
     }
 }

@@ -22,9 +22,14 @@ internal sealed class Organiser
     private readonly KitRequest[] _requests;
     private readonly RosterContent _content;
 
+    /// <summary>The folder's roster, and those of the servers that it does not include.</summary>
+    private readonly SignedRoster[] _known;
+
     /// <summary>Reads and checks all input, and writes nothing.</summary>
+    /// <param name="path">The federation file.</param>
+    /// <param name="published">The rosters that the servers have.</param>
     /// <exception cref="CliException">A request is missing or wrong, or the change is not possible.</exception>
-    public Organiser(string path)
+    public Organiser(string path, params SignedRoster[] published)
     {
         (_file, _folder) = (new FederationFile(path), Path.GetDirectoryName(path) ?? "");
         _requests = [.. _file.Participants.Select(participant => RequestOf(participant.Key, participant.Value))];
@@ -38,7 +43,10 @@ internal sealed class Organiser
                 .. _requests.Where(r => r.TokenHash is not null).Select(r => new RosterPerson(r.Name, _file.People[r.Name], r.TokenHash!)),
             ],
         };
-        Previous = File.Exists(RosterPath) ? SignedRoster.Load(RosterPath) : null;
+        var own = File.Exists(RosterPath) ? SignedRoster.Load(RosterPath) : null;
+        SignedRoster[] missed = [.. published.Where(roster => own?.Includes(roster) == false)];
+        _known = own is null ? [] : [own, .. missed];
+        Previous = missed.MaxBy(roster => roster.Version) ?? own;
         if (
             Previous?.Content is { Servers.Count: > 1 } old
             && !old.Members.Entries.Intersect(_content.Members.Entries).Any(e => e.IsServer)
@@ -48,14 +56,27 @@ internal sealed class Organiser
         }
 
         Changes = ChangesFrom(Previous?.Content);
+        Readmitted = [.. Previous?.RevokedIn(_content) ?? []];
+        Reversals = ReversalsFrom(own);
     }
 
-    /// <summary>The latest signed version before this run; null at first use.</summary>
+    /// <summary>The latest version before this run, which is the servers' if the folder is an older copy; null at first use.</summary>
     public SignedRoster? Previous { get; }
 
     public string Name => _file.Name;
 
     public IReadOnlyList<MemberChange> Changes { get; }
+
+    /// <summary>The participants whose revoked key or token becomes valid again.</summary>
+    public IReadOnlyList<string> Readmitted { get; }
+
+    /// <summary>The changes that come from outdated files rather than from an edit, and need the organiser's confirmation.</summary>
+    public IReadOnlyList<MemberChange> Reversals { get; }
+
+    /// <summary>The addresses of the listed servers and of the previous ones.</summary>
+    public IEnumerable<Uri> Servers => _content.Servers.Concat(Previous?.Content.Servers ?? []).Select(server => server.Url).Distinct();
+
+    public string KeyPath => Path.Combine(PrivatePath, "organiser.key");
 
     public string PrivatePath => Path.Combine(_folder, "organiser");
 
@@ -69,12 +90,11 @@ internal sealed class Organiser
     /// <param name="now">The time of issue.</param>
     public SignedRoster Issue(X509Certificate2 authority, TimeSpan lifetime, DateTimeOffset now)
     {
-        string keyPath = Path.Combine(PrivatePath, "organiser.key");
-        using var key = Previous is null ? IdentityKey.LoadOrCreate(keyPath) : IdentityKey.Load(keyPath);
+        using var key = Previous is null ? IdentityKey.LoadOrCreate(KeyPath) : IdentityKey.Load(KeyPath);
 
         // Signing first also rejects another key or federation name when the members are the same.
-        var roster = SignedRoster.Sign(_content, key, Previous);
-        roster = Previous is not null && Changes.All(member => member.Change == "") ? Previous : roster;
+        var roster = SignedRoster.SignAfter(_content, key, _known);
+        roster = Previous is not null && _known.All(Previous.Includes) && Changes.All(member => member.Change == "") ? Previous : roster;
         roster.Save(RosterPath);
         foreach (var request in _requests)
         {
@@ -145,6 +165,30 @@ internal sealed class Organiser
                 _ when old.Key != after[member].Key || HasNewTlsKey(request) => "new key",
                 _ => old == after[member] ? "" : "changed",
             };
+        }
+    }
+
+    private MemberChange[] ReversalsFrom(SignedRoster? own)
+    {
+        bool isOlderCopy = own != Previous;
+        var inFolder = MembersOf(own?.Content);
+        var inForce = MembersOf(Previous?.Content);
+        var wanted = MembersOf(_content);
+        return [.. Changes.Where(IsReversal)];
+
+        bool IsReversal(MemberChange change)
+        {
+            var member = (change.Kind, change.Name);
+            if (Readmitted.Contains(change.Name))
+            {
+                // Listing a removed name again in a current folder is deliberate. An old request under a listed name is not.
+                return isOlderCopy || (inForce.ContainsKey(member) && wanted.ContainsKey(member));
+            }
+
+            var next = wanted.GetValueOrDefault(member);
+            var stored = inFolder.GetValueOrDefault(member);
+            var current = inForce.GetValueOrDefault(member);
+            return (next.Key == stored.Key && next.Key != current.Key) || (next.Terms == stored.Terms && next.Terms != current.Terms);
         }
     }
 

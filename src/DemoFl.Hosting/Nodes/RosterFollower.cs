@@ -29,7 +29,7 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
 
         try
         {
-            if (trust.Approved is { } approved && approved.Current.Version < roster.Version && IsApproved(approved.Current, roster))
+            if (trust.Approved is { } approved && approved.Current.RefusalOf(roster) is null && IsApproved(approved.Current, roster))
             {
                 approved.Offer(roster);
                 tell($"Roster version {roster.Version} applies in full.");

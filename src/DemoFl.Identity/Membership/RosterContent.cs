@@ -29,6 +29,9 @@ public sealed record RosterContent(string Federation, Roster Members)
     /// </summary>
     public bool HasChangedCluster { get; init; }
 
+    /// <summary>The removals of this and all earlier versions. Signing sets it.</summary>
+    internal RemovalHistory History { get; init; } = RemovalHistory.Empty;
+
     /// <summary>The entries of the servers that form a cluster.</summary>
     internal HashSet<RosterEntry> Cluster =>
         [.. Servers.Where(s => s.PeerUrl is not null).Select(s => Members.Find(s.Name)).OfType<RosterEntry>()];

@@ -11,7 +11,7 @@ public sealed class RosterStore
     private volatile SignedRoster _current;
     private Action? _readFile;
 
-    /// <summary>Starts from the newer of a given roster and the stored one.</summary>
+    /// <summary>Starts from the stored roster, unless the given one may succeed it.</summary>
     /// <param name="pinned">Pins the organiser and the federation.</param>
     /// <param name="folder">Stores the newest version; null keeps it in memory only.</param>
     /// <exception cref="IdentityFileException">
@@ -21,7 +21,8 @@ public sealed class RosterStore
     {
         _path = folder is null ? null : PathIn(folder, pinned);
         var stored = File.Exists(_path) ? SignedRoster.Load(_path) : null;
-        _current = stored is not null && (stored.IsSameAs(pinned) || pinned.RefusalOf(stored) is null) ? stored : pinned;
+        bool isSameFederation = stored is not null && pinned.Mismatch(stored.Organiser.Span, stored.Content.Federation) is null;
+        _current = isSameFederation && stored!.RefusalOf(pinned) is not null ? stored : pinned;
         if (_path is not null && _current != stored)
         {
             pinned.Save(_path);
@@ -52,7 +53,14 @@ public sealed class RosterStore
     {
         RosterStore? store = null;
         var file = new FollowedFile<SignedRoster>(path, Take, complain, SignedRoster.Load);
-        return store = new RosterStore(file.Current, folder) { _readFile = () => _ = file.Current };
+        var pinned = file.Current;
+        store = new RosterStore(pinned, folder) { _readFile = () => _ = file.Current };
+        if (pinned.Version >= store.Current.Version && store.Offer(pinned) is { } conflict)
+        {
+            complain($"{path} is ignored, and the stored roster applies. {conflict}");
+        }
+
+        return store;
 
         SignedRoster Take(string changed) =>
             SignedRoster.Load(changed) is var roster && store?.Offer(roster) is { } refusal

@@ -16,6 +16,7 @@ namespace DemoFl.Identity;
 /// #: address s1 https://s1.example.org:5000 https://s1.example.org:5001
 /// #: person anna analyst 9f86d081...
 /// #: revoked MFkwEwYHKoZIzj0C...
+/// #: history 5c1f09be... 1
 /// #: signature 3q2+7w...
 /// </code>
 /// </summary>
@@ -57,16 +58,23 @@ public sealed class SignedRoster
     /// <exception cref="ArgumentException">
     /// The content is invalid or too large, or the result could not succeed <paramref name="previous"/>.
     /// </exception>
-    public static SignedRoster Sign(RosterContent content, IdentityKey organiser, SignedRoster? previous = null)
+    public static SignedRoster Sign(RosterContent content, IdentityKey organiser, SignedRoster? previous = null) =>
+        SignAfter(content, organiser, previous is null ? [] : [previous]);
+
+    /// <summary>Signs a version that succeeds several rosters, which may have diverged, and knows the removals of all of them.</summary>
+    /// <exception cref="ArgumentException">The content is invalid or too large, or the result could not succeed one of them.</exception>
+    public static SignedRoster SignAfter(RosterContent content, IdentityKey organiser, IReadOnlyList<SignedRoster> previous)
     {
-        var earlier = previous?.Content.Revoked.Concat(previous.Content.Members.Entries.Select(e => e.PublicKey)) ?? [];
-        var revoked = earlier.Where(key => content.Members.Find(key.Span) is null).Concat(content.Revoked);
+        RosterContent[] earlier = [.. previous.Select(roster => roster.Content)];
+        var keys = earlier.SelectMany(before => before.Revoked.Concat(before.Members.Entries.Select(e => e.PublicKey)));
+        var revoked = keys.Where(key => content.Members.Find(key.Span) is null).Concat(content.Revoked);
         content = content with
         {
             Revoked = [.. revoked.DistinctBy(key => Roster.KeyOf(key.Span))],
-            HasChangedCluster =
-                previous?.Content is { Cluster: { Count: > 0 } cluster } before
-                && (before.HasChangedCluster || !cluster.SetEquals(content.Cluster)),
+            History = RemovalHistory.Of(content, earlier),
+            HasChangedCluster = earlier.Any(before =>
+                before.Cluster.Count > 0 && (before.HasChangedCluster || !before.Cluster.SetEquals(content.Cluster))
+            ),
         };
         string? error = content.Members.Find(organiser.PublicKey.Span) is { } member
             ? $"The organiser's key is also the key of '{member.Name}'. Sign with a key that no server or node holds."
@@ -76,11 +84,12 @@ public sealed class SignedRoster
             throw new ArgumentException(error).DueToInput();
         }
 
-        long version = (previous?.Version ?? 0) + 1;
+        long version = previous.Select(roster => roster.Version).DefaultIfEmpty().Max() + 1;
         string statement = SignedRosterText.Format(content, version, organiser.PublicKey.Span);
         byte[] signature = organiser.Sign(Domain, Encoding.UTF8.GetBytes(statement));
         var signed = new SignedRoster(content, version, organiser.PublicKey.ToArray(), statement, signature);
-        error = signed.Text.Length > MaxSize ? $"A signed roster has at most {MaxSize} bytes." : previous?.RefusalOf(signed);
+        string? refusal = previous.Select(roster => roster.RefusalOf(signed)).FirstOrDefault(reason => reason is not null);
+        error = signed.Text.Length > MaxSize ? $"A signed roster has at most {MaxSize} bytes." : refusal;
         return error is null ? signed : throw new ArgumentException(error).DueToInput();
     }
 
@@ -159,20 +168,49 @@ public sealed class SignedRoster
     /// <summary>Whether an encoded public key is revoked.</summary>
     public bool Revokes(ReadOnlySpan<byte> publicKey) => _revoked.Contains(Roster.KeyOf(publicKey));
 
+    /// <summary>The names under which another membership lists a key or token that this roster has revoked.</summary>
+    public IEnumerable<string> RevokedIn(RosterContent content) =>
+        content
+            .Members.Entries.Where(entry => Revokes(entry.PublicKey.Span))
+            .Select(entry => entry.Name)
+            .Concat(content.People.Where(Content.History.Revokes).Select(person => person.Name));
+
+    /// <summary>Whether this roster is the other one, or a successor that knows all of its members and removals.</summary>
+    public bool Includes(SignedRoster other)
+    {
+        var unknown = RemovalHistory.IdsIn(other.Content).Except(RemovalHistory.IdsIn(Content)).Except(Content.History.Counts.Keys);
+        return IsSameAs(other) || (other.RefusalOf(this) is null && !unknown.Any());
+    }
+
     /// <summary>Whether both are the same version with the same content. Their signatures may differ.</summary>
     public bool IsSameAs(SignedRoster other) => _statement == other._statement;
 
     /// <summary>
-    /// The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, and a higher version.
+    /// The reason that a roster cannot succeed this one, or null: it needs the same organiser and federation, a higher version, and
+    /// knowledge of every removal so far.
     /// </summary>
-    public string? RefusalOf(SignedRoster next) =>
-        Mismatch(next.Organiser.Span, next.Content.Federation)
-        ?? (next.Version <= Version ? $"The roster has version {next.Version}, which is not newer than version {Version}." : null);
+    public string? RefusalOf(SignedRoster next)
+    {
+        if (Mismatch(next.Organiser.Span, next.Content.Federation) is { } mismatch)
+        {
+            return mismatch;
+        }
+
+        if (next.Version <= Version)
+        {
+            return $"The roster has version {next.Version}, which is not newer than version {Version}.";
+        }
+
+        return next.Content.History.Includes(Content.History)
+            ? null
+            : $"The roster lacks removals that version {Version} has, so it was signed from an older copy or by an earlier release. "
+                + $"The organiser must sign again from version {Version}.";
+    }
 
     /// <summary>The federation and the version.</summary>
     public override string ToString() => $"roster version {Version} of '{Content.Federation}'";
 
-    private string? Mismatch(ReadOnlySpan<byte> organiser, string federation) =>
+    internal string? Mismatch(ReadOnlySpan<byte> organiser, string federation) =>
         !organiser.SequenceEqual(Organiser.Span) ? $"The roster is not signed by the organiser of the federation '{Content.Federation}'."
         : federation != Content.Federation ? $"The roster is for the federation '{federation}', not for '{Content.Federation}'."
         : null;

@@ -29,6 +29,7 @@ internal static partial class SignedRosterText
             .. content.Candidates.Select(name => $"candidate {name}"),
             .. content.People.Select(p => $"person {p.Name} {p.Role.ToString().ToLowerInvariant()} {p.TokenHash}"),
             .. content.Revoked.Select(key => $"revoked {Convert.ToBase64String(key.Span)}"),
+            .. content.History.Counts.Select(entry => $"history {entry.Key} {entry.Value}").Order(StringComparer.Ordinal),
         ];
         return text.AppendJoin("", lines.Select(line => $"#: {line}\n")).ToString();
     }
@@ -50,11 +51,26 @@ internal static partial class SignedRosterText
             Candidates = [.. Of("candidate", 2).Select(w => w[1])],
             People = [.. Of("person", 4).Select(w => new RosterPerson(w[1], RoleOf(w[2]), w[3]))],
             Revoked = [.. Of("revoked", 2).Select(w => (ReadOnlyMemory<byte>)Convert.FromBase64String(w[1]))],
+            History = HistoryOf(Of("history", 3)),
         };
         return content.Error() is { } error ? throw new FormatException(error) : content;
 
         IEnumerable<string[]> Of(string kind, int words) =>
             lines.Where(w => w[0] == kind).Select(w => w.Length >= words ? w : throw new FormatException($"A line '{kind}' is too short."));
+    }
+
+    private static RemovalHistory HistoryOf(IEnumerable<string[]> lines)
+    {
+        var counts = new Dictionary<string, int>();
+        foreach (string[] words in lines)
+        {
+            if (!int.TryParse(words[2], NumberStyles.None, CultureInfo.InvariantCulture, out int count) || !counts.TryAdd(words[1], count))
+            {
+                throw new FormatException("A line 'history' is repeated, or has no count.");
+            }
+        }
+
+        return new RemovalHistory(counts);
     }
 
     private static PersonRole RoleOf(string word) =>

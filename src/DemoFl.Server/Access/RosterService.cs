@@ -5,7 +5,7 @@ using Grpc.Core;
 
 namespace DemoFl.Relay.Access;
 
-/// <summary>Takes new versions of the signed roster from any caller, also on a follower.</summary>
+/// <summary>Takes new versions of the signed roster from any caller, and shows it to its organiser, also on a follower.</summary>
 [BindServiceMethod(typeof(RosterService), nameof(Bind))]
 internal sealed class RosterService(ServerSettings settings) : Rosters.RostersBase
 {
@@ -18,6 +18,14 @@ internal sealed class RosterService(ServerSettings settings) : Rosters.RostersBa
     public override Task<RosterReceipt> Publish(RosterPublication request, ServerCallContext context)
     {
         var store = settings.Rosters ?? throw new RpcException(new Status(StatusCode.InvalidArgument, Unsigned));
+        if (!request.Proof.IsEmpty)
+        {
+            var roster = store.Current;
+            return RosterMessages.IsRequestFor(roster, request)
+                ? Task.FromResult(new RosterReceipt { Version = (ulong)roster.Version, Roster = roster.Text })
+                : throw new RpcException(new Status(StatusCode.PermissionDenied, "Only the organiser may ask for the roster."));
+        }
+
         try
         {
             return request.Roster.Length > 0 && store.Offer(request.Roster) is { } refusal

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using DemoFl.Identity;
 using DemoFl.V1;
 using Grpc.Core;
@@ -10,6 +11,7 @@ internal static class RosterMessages
 {
     public const int MaxStrangers = 64;
 
+    private const string RequestDomain = "roster-request";
     private const string VersionHeader = "demofl-roster-version";
 
     /// <summary>The headers by which a node names the version of its signed roster; none for version 0.</summary>
@@ -27,6 +29,17 @@ internal static class RosterMessages
         roster.Length <= SignedRoster.MaxSize
             ? roster
             : throw new WireFormatException($"A roster has at most {SignedRoster.MaxSize} bytes.");
+
+    /// <summary>The organiser's request for one version, so that a replay reveals no other.</summary>
+    public static RosterPublication RequestFor(string federation, ulong version, IdentityKey organiser) =>
+        new() { Proof = Google.Protobuf.ByteString.CopyFrom(organiser.Sign(RequestDomain, StatementOf(federation, version))) };
+
+    /// <summary>Whether a roster's organiser has asked for it.</summary>
+    public static bool IsRequestFor(SignedRoster roster, RosterPublication request)
+    {
+        byte[] statement = StatementOf(roster.Content.Federation, (ulong)roster.Version);
+        return Identity.Signature.Verify(roster.Organiser.Span, RequestDomain, statement, request.Proof.Span);
+    }
 
     /// <summary>A copy without unknown fields, whose names are safe to print.</summary>
     /// <exception cref="WireFormatException">The report exceeds a bound.</exception>
@@ -48,6 +61,8 @@ internal static class RosterMessages
         ];
         return string.Join("; ", parts.OfType<string>());
     }
+
+    private static byte[] StatementOf(string federation, ulong version) => Encoding.UTF8.GetBytes($"{federation} {version}");
 
     private static string Name(string name) =>
         NodeName.IsValid(name) ? name : throw new WireFormatException($"A node's name must have {NodeName.Rule}.");

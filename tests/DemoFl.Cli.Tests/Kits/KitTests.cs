@@ -10,6 +10,9 @@ public sealed class KitTests : ConfiguredTests
     private const string OtherKeys =
         "This kit was not made for the keys of '{name}' in {folder}. "
         + "Install it in the folder where you ran `demofl kit request`, or send the organiser that folder's request.";
+    private const string Undoes =
+        "These files are older than {roster}, and would undo its changes: {changes}. "
+        + "Update the federation file and the requests, or confirm each with --allow-undo NAME.";
     private const string NoSuccessor =
         "This kit cannot replace the one installed in {folder}. {reason} Ask the organiser for the newest kit.";
 
@@ -57,11 +60,11 @@ public sealed class KitTests : ConfiguredTests
         File.WriteAllText(Federation, File.ReadAllText(Federation).Replace(", east", "").Replace("analyst", "viewer"));
         File.Delete(Folder["north", "keys", "north.key"]);
         await RequestAsync("site", "north");
-        Assert.Equal("", $"{(await RunAsync("kit", "issue", Federation, "--dry-run"))["members"]![0]!["change"]}");
+        Assert.Equal("", $"{(await RunAsync("kit", "issue", Federation, "--dry-run", "--no-publish"))["members"]![0]!["change"]}");
         File.Delete(Folder["s1", "keys", "s1-tls.key"]);
         await RequestAsync("server", "s1");
 
-        var planned = await RunAsync("kit", "issue", Federation, "--dry-run");
+        var planned = await RunAsync("kit", "issue", Federation, "--dry-run", "--no-publish");
 
         Assert.Equal(["new key", "new key", "changed", "removed"], planned["members"]!.AsArray().Select(m => m!.AsObject().Text("change")));
         Assert.Equal(1, Roster.Version);
@@ -101,6 +104,77 @@ public sealed class KitTests : ConfiguredTests
             exitCode,
             error
         );
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task Issue_FromAnOlderCopy_UndoesOnlyWhatIsConfirmed(int unpublished)
+    {
+        int port = ReservedPorts.ForRestarts();
+        await FoundAsync($"s1: {{host: 127.0.0.1, port: {port}}}");
+        await InstallAsync("s1");
+        var (first, store) = (Roster, new RosterStore(Roster));
+        using var key = IdentityKey.Load(Folder["s1", "keys", "s1.key"]);
+        using var chain = PemFiles.LoadOwnCertificate(Folder["s1", "s1-tls.crt"], Folder["s1", "keys", "s1-tls.key"]);
+        using var run = new TemporaryFolder();
+        var settings = new Relay.ServerSettings { Key = key, Trust = new RosterTrust(store), Folder = run.Path, Port = port, Chain = chain };
+        await using var server = await Relay.Hosting.Listener.StartAsync(settings, run["audit.jsonl"], _ => { }, TimeProvider.System);
+        string[] saved = [Federation, Folder["ada.request"], Folder["organiser", "roster.txt"]];
+        var backup = saved.ToDictionary(path => path, File.ReadAllText);
+        File.Delete(Folder["ada", "keys", "ada.token"]);
+        await RequestAsync("person", "ada");
+        await RequestAsync("site", "west");
+        File.WriteAllText(Federation, backup[Federation].Replace("east", "west"));
+        await RunAsync("kit", "issue", Federation);
+
+        Array.ForEach(saved, path => File.WriteAllText(path, backup[path]));
+        for (int i = 0; i < unpublished; i++)
+        {
+            File.WriteAllText(Federation, backup[Federation].Replace("analyst", i == 0 ? "viewer" : "analyst"));
+            await IssueAsync();
+        }
+
+        var (_, _, warning) = await ConsoleRun.InvokeAsync("kit", "issue", Federation, "--dry-run");
+        Assert.Contains("east (added), ada (new key), west (removed).", warning, StringComparison.Ordinal);
+        await RefusesAsync(Undoes, "kit", "issue", Federation, "--allow-undo", "east");
+
+        await RequestAsync("person", "ada");
+        File.WriteAllText(Federation, backup[Federation].Replace("east", "east, west"));
+        await RunAsync("kit", "issue", Federation, "--allow-undo", "east");
+        Assert.True(store.Current.IsSameAs(Roster));
+        Assert.Equal(["ada"], store.Current.RevokedIn(first.Content));
+    }
+
+    [Fact]
+    public async Task Issue_RevokedKeyInACurrentFolder_IsAdmittedOnlyByListingItsNameAgain()
+    {
+        await FoundAsync();
+        var (file, request) = (File.ReadAllText(Federation), File.ReadAllText(Folder["north.request"]));
+        File.Delete(Folder["north", "keys", "north.key"]);
+        await RequestAsync("site", "north");
+        File.WriteAllText(Federation, file.Replace(", east", ""));
+        await IssueAsync();
+
+        File.WriteAllText(Federation, file);
+        var (exitCode, _, warning) = await ConsoleRun.InvokeAsync("kit", "issue", Federation, "--no-publish");
+        Assert.Equal(ExitCode.Success, exitCode);
+        Assert.Contains("of east is valid again", warning, StringComparison.Ordinal);
+
+        File.WriteAllText(Folder["north.request"], request);
+        await RefusesAsync(Undoes, "kit", "issue", Federation, "--no-publish");
+    }
+
+    [Fact]
+    public async Task Install_KitFromBeforeARenewal_IsRefused()
+    {
+        await FoundAsync();
+        File.Copy(Folder["kits", "s1.kit"], Folder["earlier.kit"]);
+        await RunAsync("kit", "issue", Federation, "--no-publish", "--days", "500");
+        await InstallAsync("s1");
+        await InstallAsync("s1");
+
+        await RefusesAsync(NoSuccessor, "kit", "install", Folder["earlier.kit"], "--folder", Folder["s1"]);
     }
 
     [Fact]

@@ -97,6 +97,23 @@ public sealed class ServerMembersTests : FolderTests
     }
 
     [Fact]
+    public async Task Roster_IsSentOnlyForItsOrganisersProofOfThatVersion()
+    {
+        using var key = IdentityKey.Create();
+        var roster = SignedRoster.Sign(new RosterContent("cardio", Roster.Empty), Organiser);
+        var settings = TestServer.Settings(Folder.Path, key) with { Trust = new RosterTrust(new RosterStore(roster)) };
+        var service = new Relay.Access.RosterService(settings);
+
+        Assert.Equal(roster.Text, await AskAsync(Wire.RosterMessages.RequestFor("cardio", 1, Organiser)));
+        Assert.Empty(await AskAsync(new RosterPublication()));
+        await Assert.ThrowsAsync<RpcException>(() => AskAsync(Wire.RosterMessages.RequestFor("cardio", 2, Organiser)));
+        await Assert.ThrowsAsync<RpcException>(() => AskAsync(Wire.RosterMessages.RequestFor("cardio", 1, key)));
+        await Assert.ThrowsAsync<RpcException>(() => AskAsync(new() { Proof = Google.Protobuf.ByteString.CopyFrom(1, 2) }));
+
+        async Task<string> AskAsync(RosterPublication request) => (await service.Publish(request, null!)).Roster;
+    }
+
+    [Fact]
     public void Bounds_OfRostersAndReports_AreEnforced()
     {
         var many = new RosterStanding { Strangers = { Enumerable.Repeat("a", Wire.RosterMessages.MaxStrangers + 1) } };

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Kits;
 using DemoFl.Identity;
@@ -21,6 +20,12 @@ internal static class KitIssue
     private static readonly Option<bool> NoPublish = new("--no-publish")
     {
         Description = "Contact no server. Send organiser/roster.txt later with `demofl roster publish`.",
+    };
+    private static readonly Option<string[]> AllowUndo = new("--allow-undo")
+    {
+        Description = "Let this participant return to an earlier state, such as a revoked key or token (repeatable).",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => [],
     };
     private static readonly Option<int?> Days = Lifetime.Option(Lifetime.IssuedDays);
     private static readonly Option<ServerProxy> Proxy = SharedOptions.Proxy();
@@ -48,6 +53,7 @@ internal static class KitIssue
             Federation,
             DryRun,
             NoPublish,
+            AllowUndo,
             Days,
             Proxy,
             Json,
@@ -60,15 +66,23 @@ internal static class KitIssue
     {
         string path = parsed.GetRequiredValue(Federation);
         var organiser = new Organiser(path);
+        var published = await FetchAsync(parsed, organiser, cancellation);
         if (parsed.GetValue(DryRun))
         {
+            organiser = new Organiser(path, published);
             Print(parsed, organiser, null);
+            Warn(parsed, ObjectionTo(parsed, organiser));
             return;
         }
 
         // Read again under the lock. The first reading refuses wrong input before any folder is created.
         await using var exclusive = Organiser.Lock(path);
-        organiser = new Organiser(path);
+        organiser = new Organiser(path, published);
+        if (ObjectionTo(parsed, organiser) is { } objection)
+        {
+            throw new CliException(objection);
+        }
+
         var folder = new AuthorityFolder(organiser.PrivatePath);
         if (organiser.Previous is null && !File.Exists(folder.KeyPath))
         {
@@ -79,27 +93,66 @@ internal static class KitIssue
         var now = DateTimeOffset.UtcNow;
         var roster = organiser.Issue(authority, Lifetime.Under(authority, parsed.GetValue(Days), now), now);
         Print(parsed, organiser, roster);
+        foreach (string name in organiser.Readmitted.Except(parsed.GetRequiredValue(AllowUndo)))
+        {
+            Warn(parsed, $"The revoked key or token of {name} is valid again. If it was lost, ask {name} for a request with a new one.");
+        }
 
         // Also without a change, so that running the command again retries. Every kit has the first version already.
         if (roster.Version > 1 && !parsed.GetValue(NoPublish))
         {
-            var servers = roster.Content.Servers.Concat(organiser.Previous!.Content.Servers).Select(server => server.Url).Distinct();
-            await PublishAsync(parsed, roster, [.. servers], PemFiles.LoadCertificates(folder.CertificatePath), cancellation);
+            await PublishAsync(parsed, organiser, roster, cancellation);
         }
     }
 
-    private static async Task PublishAsync(
-        ParseResult parsed,
-        SignedRoster roster,
-        Uri[] servers,
-        X509Certificate2Collection authority,
-        CancellationToken cancellation
-    )
+    private static async Task<SignedRoster[]> FetchAsync(ParseResult parsed, Organiser organiser, CancellationToken cancellation)
     {
+        if (organiser.Previous is null || parsed.GetValue(NoPublish) || !File.Exists(organiser.KeyPath))
+        {
+            return [];
+        }
+
+        var published = await PublishedRosters.FetchAsync(organiser, url => Connect(parsed, organiser, url), cancellation);
+        if (published is [] && !parsed.GetValue(Json))
+        {
+            await parsed.InvocationConfiguration.Output.WriteLineAsync("No server has sent its roster, so this compares with the folder's.");
+        }
+
+        return published;
+    }
+
+    private static string? ObjectionTo(ParseResult parsed, Organiser organiser)
+    {
+        var unasked = organiser.Reversals.Where(member => !parsed.GetRequiredValue(AllowUndo).Contains(member.Name));
+        string changes = string.Join(", ", unasked.Select(member => $"{member.Name} ({member.Change})"));
+        return changes.Length == 0
+            ? null
+            : $"These files are older than {organiser.Previous}, and would undo its changes: {changes}. "
+                + "Update the federation file and the requests, or confirm each with --allow-undo NAME.";
+    }
+
+    private static void Warn(ParseResult parsed, string? warning)
+    {
+        if (warning is not null)
+        {
+            parsed.InvocationConfiguration.Error.WriteLine($"Warning: {warning}");
+        }
+    }
+
+    private static ServerConnection Connect(ParseResult parsed, Organiser organiser, Uri url) =>
+        new(url, null)
+        {
+            Authorities = PemFiles.LoadCertificates(new AuthorityFolder(organiser.PrivatePath).CertificatePath),
+            Proxy = parsed.GetValue(Proxy)!,
+        };
+
+    private static async Task PublishAsync(ParseResult parsed, Organiser organiser, SignedRoster roster, CancellationToken cancellation)
+    {
+        Uri[] servers = [.. organiser.Servers];
         string?[] failures;
         try
         {
-            failures = await RosterCommand.PublishAsync(roster, servers, Connect, cancellation);
+            failures = await RosterCommand.PublishAsync(roster, servers, url => Connect(parsed, organiser, url), cancellation);
         }
         catch (CliException e)
         {
@@ -116,8 +169,6 @@ internal static class KitIssue
             string outcome = failure is null ? $"{server.Authority} has version {roster.Version}." : $"Not sent: {failure}";
             await output.WriteLineAsync(TextTable.Printable(outcome));
         }
-
-        ServerConnection Connect(Uri url) => new(url, null) { Authorities = authority, Proxy = parsed.GetValue(Proxy)! };
     }
 
     private static void Print(ParseResult parsed, Organiser organiser, SignedRoster? roster)
