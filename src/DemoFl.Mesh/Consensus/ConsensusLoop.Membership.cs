@@ -15,8 +15,10 @@ public sealed partial class ConsensusLoop
 
     /// <summary>Restarts a blank member with other founders. Does nothing if it is no longer blank.</summary>
     /// <param name="founders">The cluster's first members.</param>
-    /// <param name="store">Makes them durable; called from the loop.</param>
-    internal ValueTask RefoundAsync(IEnumerable<NodeId> founders, Action store) => _inbox.PostAsync(new Founding([.. founders], store));
+    /// <param name="onlyJoins">Replaces <see cref="ConsensusRules.OnlyJoins"/>.</param>
+    /// <param name="store">Makes them durable, or returns false to keep the present ones; called from the loop.</param>
+    internal ValueTask RefoundAsync(IEnumerable<NodeId> founders, bool onlyJoins, Func<bool> store) =>
+        _inbox.PostAsync(new Founding([.. founders], onlyJoins, store));
 
     private static ConsensusMachine NewMachine(ConsensusRules rules, ConsensusProgress progress, TimeSpan now) =>
         new(rules, progress, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), now);
@@ -25,9 +27,8 @@ public sealed partial class ConsensusLoop
     {
         switch (item)
         {
-            case Founding m when _machine.IsBlank:
-                m.Store();
-                _machine = NewMachine(rules.FoundedBy(m.Founders), journal.Progress, Now);
+            case Founding m when _machine.IsBlank && m.Store():
+                _machine = NewMachine(rules.FoundedBy(m.Founders) with { OnlyJoins = m.OnlyJoins }, journal.Progress, Now);
                 _listener.Skipped(ConsensusSnapshot.Empty);
                 break;
             case Founding:
@@ -62,7 +63,7 @@ public sealed partial class ConsensusLoop
         }
     }
 
-    private sealed record Founding(NodeId[] Founders, Action Store);
+    private sealed record Founding(NodeId[] Founders, bool OnlyJoins, Func<bool> Store);
 }
 
 /// <summary>The membership in a member's log.</summary>

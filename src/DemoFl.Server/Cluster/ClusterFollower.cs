@@ -109,6 +109,16 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _shared.Arrived;
 
+    /// <summary>Compares the folder's jobs with the cluster's, once this server is a voter and has applied its log. From any thread.</summary>
+    /// <exception cref="InvalidDataException">The folder has jobs that the cluster never had.</exception>
+    public void RequireSharedJobs(MemberStanding standing)
+    {
+        if (standing.Counts && standing.Agreed >= _lastAtStart)
+        {
+            _work.RequireSharedJobs();
+        }
+    }
+
     public void Recall(ConsensusSnapshot state) { }
 
     public void Agreed(ConsensusSnapshot before, ConsensusSnapshot now, ImmutableArray<Agreement.RoundCommitted> rounds)

@@ -110,6 +110,10 @@ internal sealed class ClusterJobQueue : IClusterWork
 
     public Task CatchUpAsync(CancellationToken stop) => _catchUp.RunAsync(stop);
 
+    public bool HasStoredWork => Store.LastNumber > 0;
+
+    public void RequireSharedJobs() => _catalog.RequireShared();
+
     public Arrival Bring()
     {
         // Only this server has the files, and another may become the coordinator.

@@ -14,11 +14,14 @@ namespace DemoFl.Relay.Cluster;
 /// <summary>
 /// A cluster's founders: its first server list, which identifies it for ever and is its membership until the log changes that. They are
 /// stored with the consensus log. A server with an empty folder assumes its own list, until a caller from a running cluster names another.
-/// Thread-safe.
+/// Until then, such servers agree on the newest of their lists. Thread-safe.
 /// </summary>
 internal sealed class ClusterOrigin : IDisposable
 {
+    private readonly Lock _gate = new();
     private readonly ClusterIdentity _purpose;
+    private readonly NodeId _self;
+    private volatile bool _hasMetCluster;
     private volatile Founding _founding;
     private ConsensusLoop _loop = null!;
     private PeerNetwork _others = null!;
@@ -28,6 +31,7 @@ internal sealed class ClusterOrigin : IDisposable
     public ClusterOrigin(ClusterSettings settings, ClusterIdentity purpose, string folder)
     {
         _purpose = purpose;
+        _self = settings.Self!.Id;
         string path = Path.Combine(folder, "agreement");
         var (listed, stored) = (FoundingOf(settings.Servers), Peek(path));
         bool isSameWork = stored is not null && stored.Job == purpose.Text && stored.ModelHash == Field.Of(purpose.Start);
@@ -76,6 +80,9 @@ internal sealed class ClusterOrigin : IDisposable
 
     public ConsensusJournal Log { get; }
 
+    /// <summary>Whether this server may found a cluster from a changed list, although the previous servers may still run.</summary>
+    public bool MayFoundAgain { get; init; }
+
     public PeerList Founders => _founding.Servers;
 
     /// <summary>The part of the greeting that all servers must share. It is the same as in releases without membership change.</summary>
@@ -90,7 +97,7 @@ internal sealed class ClusterOrigin : IDisposable
         // In this order: once a server is not blank, its founders are final.
         var (isBlank, founding) = (_loop.Membership.IsBlank, _founding);
         return isBlank
-            ? new Greeting(founding.Greeting) { Joins = founding.Servers.Run }
+            ? new Greeting(founding.Greeting) { Joins = founding.Servers.Run, Proposed = _hasMetCluster ? null : founding.Servers.ToWire() }
             : new Greeting(founding.Greeting) { Founders = founding.Servers.ToWire() };
     }
 
@@ -98,7 +105,18 @@ internal sealed class ClusterOrigin : IDisposable
     /// <exception cref="RpcException">Unavailable: one of the two servers is new, and the caller should try again.</exception>
     public async Task<Greeting> MeetAsync(Greeting met)
     {
+        lock (_gate)
+        {
+            _hasMetCluster |= met.Founders?.Name == Founders.Run;
+        }
+
         var (isBlank, own) = (_loop.Membership.IsBlank, _founding);
+        if (isBlank && met.Proposed is not null && FoundingOf(ServerLists.FromWire(met.Proposed)) is var proposed && IsNewer(proposed))
+        {
+            await _loop.RefoundAsync(proposed.Servers.Members.Select(m => m.Id), !MayFoundAgain, () => AdoptIfNewer(proposed));
+            throw new RpcException(new Status(StatusCode.Unavailable, "The server is adopting the newer server list."));
+        }
+
         if (met.Peers == own.Greeting.Peers || (isBlank ? met.Founders?.Name : met.Joins) != own.Servers.Run)
         {
             return own.Greeting;
@@ -107,7 +125,7 @@ internal sealed class ClusterOrigin : IDisposable
         if (isBlank)
         {
             var theirs = FoundingOf(ServerLists.FromWire(met.Founders!));
-            await _loop.RefoundAsync(theirs.Servers.Members.Select(m => m.Id), () => Adopt(theirs));
+            await _loop.RefoundAsync(theirs.Servers.Members.Select(m => m.Id), onlyJoins: true, () => Adopt(theirs));
         }
 
         throw new RpcException(new Status(StatusCode.Unavailable, "The new server has yet to learn the cluster's members."));
@@ -132,13 +150,34 @@ internal sealed class ClusterOrigin : IDisposable
         }
     }
 
-    private void Adopt(Founding founding)
+    private bool IsNewer(Founding proposed) =>
+        !_hasMetCluster
+        && proposed.Servers.Run == Founders.Run
+        && proposed.Servers.Version > Founders.Version
+        && proposed.Greeting.Peers != Greeting.Peers
+        && proposed.Servers.Errors() is []
+        && proposed.Servers.Members.Any(m => m.Id == _self);
+
+    /// <summary>A running cluster may have called since the proposal, and its entries must not meet other founders.</summary>
+    private bool AdoptIfNewer(Founding proposed)
     {
-        if (founding.Greeting.Peers != Greeting.Peers)
+        lock (_gate)
         {
-            Store(founding);
-            _others.Reconnect();
+            return IsNewer(proposed) && Adopt(proposed);
         }
+    }
+
+    /// <summary>Returns whether the founders have changed.</summary>
+    private bool Adopt(Founding founding)
+    {
+        if (founding.Greeting.Peers == Greeting.Peers)
+        {
+            return false;
+        }
+
+        Store(founding);
+        _others.Reconnect();
+        return true;
     }
 
     private void Store(Founding founding)

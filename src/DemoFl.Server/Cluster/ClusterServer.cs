@@ -58,7 +58,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
         _logger = listener.Loggers.CreateLogger<ClusterServer>();
         string folder = Path.Combine(settings.Server.Folder, "cluster");
         Directory.CreateDirectory(folder);
-        _origin = new ClusterOrigin(settings, work.Purpose, folder);
+        _origin = new ClusterOrigin(settings, work.Purpose, folder) { MayFoundAgain = settings.BeginsWithMajority || work.HasStoredWork };
         var place = new PeerPlace
         {
             Peers = settings.Servers,
@@ -83,7 +83,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
         var rules = new ConsensusRules(settings.Self!.Id, [settings.Self.Id], settings.Heartbeat * MissedBeats, settings.Heartbeat, Limits)
         {
             BeginsWithMajority = settings.BeginsWithMajority,
-            OnlyJoins = settings.HasChangedList && !settings.BeginsWithMajority,
+            OnlyJoins = settings.HasChangedList && !_origin.MayFoundAgain,
             Fold = (content, notes) => ReplicatedRun.Fold(_origin.Founders.Members.Length, content, notes),
         }.FoundedBy(_origin.Founders.Members.Select(m => m.Id));
         _loop = new ConsensusLoop(rules, _origin.Log.Progress, _origin.Log, _host.Others, _files, clock);

@@ -32,6 +32,7 @@ internal sealed partial class ClusterUpkeep(
     {
         while (!steering.IsRemoved)
         {
+            follower.RequireSharedJobs(loop.Standing);
             var (target, self) = (Update(), settings.Self!.Id);
             if (loop.Standing.Coordinator == self && follower.HasBegun && !settings.PosesAsRelease3)
             {

@@ -32,6 +32,13 @@ internal interface IClusterWork
     /// <param name="listener">Serves nodes and operators.</param>
     void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, ClusterFiles files, Listener listener);
 
+    /// <summary>Whether the folder holds jobs or a run. With an empty log, they are from a backup or a single server.</summary>
+    bool HasStoredWork { get; }
+
+    /// <summary>Checks that following the cluster hides no job. Called only while this server has applied all that it ever stored.</summary>
+    /// <exception cref="InvalidDataException">The folder has jobs that the cluster never had.</exception>
+    void RequireSharedJobs();
+
     /// <summary>The initial state that this server proposes at bootstrap.</summary>
     /// <exception cref="IOException">The folder holds a run, but resuming was not requested.</exception>
     /// <exception cref="InvalidDataException">The stored run is corrupt or belongs to another job.</exception>

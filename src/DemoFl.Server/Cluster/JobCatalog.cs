@@ -8,7 +8,12 @@ namespace DemoFl.Relay.Cluster;
 /// <summary>Mirrors the committed jobs into the local store. Changed by the consensus loop, and readable from any thread.</summary>
 internal sealed class JobCatalog(JobStore store, StagedFiles staged)
 {
+    private const string Remedy =
+        "To restore this folder's jobs, stop all servers, delete 'cluster' in this one's folder, and start the others with empty folders. "
+        + "To follow the cluster instead, keep this folder and start with a new one.";
+
     private readonly Lock _gate = new();
+    private bool _hasBegun;
     private volatile JobNumbering _numbering = new();
     private volatile SharedJob[] _jobs = [];
     private volatile TaskCompletionSource _change = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -51,6 +56,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
         {
             var unchanged = new HashSet<SharedJob>(_jobs, ReferenceEqualityComparer.Instance);
             (_jobs, _numbering) = ([.. shared.Jobs], shared.Numbering.Clone());
+            _hasBegun = shared.HasBegun;
             foreach (var job in _jobs.Where(j => !unchanged.Contains(j)).Select(j => j.Job).Concat(changed is null ? [] : [changed]))
             {
                 Take(job);
@@ -72,6 +78,18 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
 
             staged.Sweep(IsSettled);
             Interlocked.Exchange(ref _change, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        }
+    }
+
+    /// <inheritdoc cref="IClusterWork.RequireSharedJobs"/>
+    public void RequireShared()
+    {
+        lock (_gate)
+        {
+            if (_hasBegun && store.LastNumber > _numbering.Last && Array.Find(store.All, j => j.Number > _numbering.Last) is { } job)
+            {
+                throw new InvalidDataException($"{job.Folder} is a job that the cluster never had. {Remedy}");
+            }
         }
     }
 
@@ -136,7 +154,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
         if (known is not null && known.SubmittedUnixMs != job.SubmittedUnixMs)
         {
             throw new InvalidDataException(
-                $"{known.Folder} differs from the cluster's job with this number. Keep this server's folder, and start it with a new one."
+                $"{known.Folder} differs from the cluster's job with this number. {Remedy}"
             );
         }
 

@@ -26,6 +26,11 @@ internal sealed class OneRun(ServerSettings settings, Job job, IRunObserver obse
 
     public void Meet(ConsensusLoop loop, PeerNetwork others, ClusterFollower follower, ClusterFiles files, Listener listener) { }
 
+    public bool HasStoredWork => File.Exists(Path.Combine(_job.Folder, RunFiles.Journal));
+
+    /// <summary><see cref="RunReplica"/> refuses another run.</summary>
+    public void RequireSharedJobs() { }
+
     /// <summary>The run from standalone operation, or a fresh one.</summary>
     public Arrival Bring()
     {

@@ -211,6 +211,7 @@ internal sealed class ServerCluster : IAsyncDisposable
             Servers = _lists.GetValueOrDefault(server)
                 ?? new PeerList("test", [.. _keys.Select((key, i) => new Peer($"s{i}", Streets.AddressOf(server, i), key.PublicKey))]),
             Newest = _lists.GetValueOrDefault(server) is null ? null : () => _lists[server],
+            HasChangedList = _lists.GetValueOrDefault(server)?.Version > 1,
             Port = 0,
             PosesAsRelease3 = PosesAsRelease3,
             Heartbeat = TimeSpan.FromMilliseconds(200),
