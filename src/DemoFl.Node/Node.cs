@@ -35,7 +35,8 @@ public sealed class Node(NodeOptions options, ServerConnection connection, INode
     /// <summary>
     /// Why this node is at no server now, as a sentence; null while it is at one, and while its servers are well and have no run for it. For probes, thread-safe.
     /// </summary>
-    public string? Absence => options.Servers is { HasNoRun: true } || options.Jobs is { IsStandingBy: true } ? null : _absence;
+    public string? Absence =>
+        options.Jobs?.Refusal ?? (options.Servers is { HasNoRun: true } || options.Jobs is { IsStandingBy: true } ? null : _absence);
 
     /// <summary>Runs until the server says that the run is over.</summary>
     /// <inheritdoc cref="RunAsync(RunMemories, CancellationToken)" path="/exception"/>

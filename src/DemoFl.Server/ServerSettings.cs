@@ -94,6 +94,9 @@ public sealed record ServerSettings
     /// <summary>The keys of all servers that hold the run, where there are several: what one of them has signed, each believes.</summary>
     internal IReadOnlyList<ReadOnlyMemory<byte>> Colleagues { get; init; } = [];
 
+    /// <summary>Whether this is a server's second port, for its peers. It has no gauges, which would overwrite the first port's.</summary>
+    internal bool IsClusterPort { get; init; }
+
     /// <summary>What is wrong with these settings, one line each.</summary>
     public IReadOnlyList<string> Errors()
     {

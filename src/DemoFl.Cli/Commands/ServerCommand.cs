@@ -83,7 +83,7 @@ internal static class ServerCommand
         var values = JobFile.Read(parsed.GetValue(JobPath)?.FullName, parsed.GetValue(Set)!);
         string[]? givenKeys = parsed.GetValue(GivenKeys)?.Split(',', StringSplitOptions.RemoveEmptyEntries);
         using var heap = SmallHeap.Keep();
-        return await Server.RunAsync(parsed, service, ready =>
+        return await Server.RunAsync(parsed, service, async ready =>
         {
             var settings = ready.Settings with { KeptJobs = parsed.GetValue(KeepJobs), IsLocalRun = parsed.GetValue(LocalRun) };
             ready = ready with { Settings = settings };
@@ -91,9 +91,10 @@ internal static class ServerCommand
             {
                 Port = parsed.GetValue(ClusterPort), BeginsWithMajority = parsed.GetValue(BeginWithMajority),
             };
-            return servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
+            using var export = ready.Export(servers?.Self?.Name);
+            return await (servers is not null ? ClusterHost.RunAsync(ready, servers, service ? null : values)
                 : service ? JobHost.RunAsync(ready)
-                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable), parsed.GetValue(WaitForAll), givenKeys);
+                : RunHost.RunAsync(ready, values, parsed.GetValue(Repeatable), parsed.GetValue(WaitForAll), givenKeys));
         });
     }
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Net;
 using DemoFl.Hosting.Runs;
-using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Relay;
 using DemoFl.Relay.Backups;
@@ -159,7 +158,6 @@ internal sealed class ServerOptions
             settings.Address,
             [(Flags.Port, settings.Port), .. settings.HttpPort is { } pages ? [(Flags.HttpPort, pages)] : Array.Empty<(string, int)>()]
         );
-        using var export = new OtlpExport("demofl-server", settings.Name);
         return await run(new ReadyServer(settings, token, events, parsed.GetValue(_level), parsed.GetValue(_exitWithInput)));
     }
 

@@ -1,3 +1,4 @@
+using DemoFl.Hosting.Telemetry;
 using DemoFl.Identity;
 using DemoFl.Relay;
 using Microsoft.Extensions.Logging;
@@ -16,4 +17,8 @@ internal sealed record ReadyServer(ServerSettings Settings, string? TokenFile, E
 
     /// <summary>The line that a service adds to its greeting.</summary>
     public string TokenLine => $"{Environment.NewLine}The admin token is in {TokenFile}.";
+
+    /// <summary>Exports this process's telemetry until disposed.</summary>
+    /// <param name="member">The server's name in its cluster; null for a single server.</param>
+    public OtlpExport Export(string? member = null) => new("demofl-server", member ?? Settings.Name);
 }

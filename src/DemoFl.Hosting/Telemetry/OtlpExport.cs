@@ -3,6 +3,7 @@ using DemoFl.Relay.Telemetry;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using OpenTelemetry.Exporter;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
@@ -15,27 +16,38 @@ namespace DemoFl.Hosting.Telemetry;
 /// </summary>
 internal sealed class OtlpExport : IDisposable
 {
+    private const string Prefix = "OTEL_EXPORTER_OTLP_";
     private const string AnyEndpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
+    private const string EndpointSetting = "ENDPOINT";
     private const string MetricsSignal = "METRICS";
     private const string TracesSignal = "TRACES";
 
-    private IHost? _host;
+    private readonly List<IHost> _hosts = [];
 
     /// <param name="service">What this process is, unless the environment names it.</param>
     /// <param name="instance">Which of them.</param>
     public OtlpExport(string service, string instance)
     {
-        if (Exports(MetricsSignal) || Exports(TracesSignal))
+        if (Exports(MetricsSignal))
         {
-            Begin(service, instance);
+            Begin(MetricsSignal, service, instance);
+        }
+
+        if (Exports(TracesSignal))
+        {
+            Begin(TracesSignal, service, instance);
         }
     }
 
     public void Dispose()
     {
-        _host?.StopAsync().GetAwaiter().GetResult();
-        _host?.Dispose();
-        _host = null;
+        foreach (var host in _hosts)
+        {
+            host.StopAsync().GetAwaiter().GetResult();
+            host.Dispose();
+        }
+
+        _hosts.Clear();
     }
 
     /// <summary>Whether a signal has an endpoint, and its list of exporters, which the .NET SDK ignores, is unset or has otlp.</summary>
@@ -49,7 +61,7 @@ internal sealed class OtlpExport : IDisposable
     private static bool Exports(string signal) => Exports(signal, Environment.GetEnvironmentVariable);
 
     /// <summary>All that names the library is here, so that it is not loaded where nothing is sent.</summary>
-    private void Begin(string service, string instance)
+    private void Begin(string signal, string service, string instance)
     {
         // The environment is read last, and so has the last word.
         var resource = ResourceBuilder
@@ -65,20 +77,34 @@ internal sealed class OtlpExport : IDisposable
         // Meters and activity sources are process-wide, and a process has no web host or several. So the providers get their own host.
         var builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = AppContext.BaseDirectory });
         builder.Configuration.AddEnvironmentVariables();
+
+        // An exporter for one signal reads only the general variables, so the signal's own replace them in this host.
+        var own = new ConfigurationBuilder().AddEnvironmentVariables($"{Prefix}{signal}_").Build();
+        var given = own.AsEnumerable().Where(variable => !string.IsNullOrEmpty(variable.Value));
+        builder.Configuration.AddInMemoryCollection(given.ToDictionary(variable => Prefix + variable.Key, variable => variable.Value));
         builder.Services.AddSingleton<IHostLifetime>(new CommandLifetime());
         var telemetry = builder.Services.AddOpenTelemetry();
-        if (Exports(MetricsSignal))
+        if (signal == MetricsSignal)
         {
-            telemetry.WithMetrics(metrics => metrics.SetResourceBuilder(resource).AddMeter([.. MetricsText.Meters]).AddOtlpExporter());
+            telemetry.WithMetrics(metrics => metrics.SetResourceBuilder(resource).AddMeter([.. MetricsText.Meters]).AddOtlpExporter(Address));
+        }
+        else
+        {
+            telemetry.WithTracing(tracing => tracing.SetResourceBuilder(resource).AddSource([.. MetricsText.Meters]).AddOtlpExporter(Address));
         }
 
-        if (Exports(TracesSignal))
-        {
-            telemetry.WithTracing(tracing => tracing.SetResourceBuilder(resource).AddSource([.. MetricsText.Meters]).AddOtlpExporter());
-        }
+        var host = builder.Build();
+        _hosts.Add(host);
+        host.Start();
 
-        _host = builder.Build();
-        _host.Start();
+        // A signal's own endpoint is used as it is, without the path that the general one gets.
+        void Address(OtlpExporterOptions options)
+        {
+            if (Uri.TryCreate(own[EndpointSetting], UriKind.Absolute, out var endpoint))
+            {
+                options.Endpoint = endpoint;
+            }
+        }
     }
 
     /// <summary>Leaves Ctrl-C and SIGTERM to the command. The default lifetime would intercept them.</summary>

@@ -47,6 +47,9 @@ internal sealed class JobAttendance : IAsyncDisposable
     /// <summary>Whether the node is connected and waits for a job that it can join. Thread-safe.</summary>
     public bool IsStandingBy => _isWaiting && _link.Now is not null;
 
+    /// <inheritdoc cref="PresenceLink.Refusal"/>
+    public string? Refusal => _link.Refusal;
+
     /// <summary>The trainer for the previewed job, or null.</summary>
     public ITrainer? Trainer => _previewed is { } run ? _jobs.DataOf(run)?.Trainer : null;
 

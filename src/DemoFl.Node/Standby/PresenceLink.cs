@@ -29,7 +29,11 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     /// </summary>
     private readonly ConcurrentDictionary<Hash256, bool> _connected = new();
     private volatile Standing? _standing;
+    private volatile string? _refusal;
     private int _connections;
+
+    /// <summary>The reason that a server refused this node, or the node that server, since the last connection; otherwise null.</summary>
+    public string? Refusal => _standing is null ? _refusal : null;
 
     /// <summary>The coordinator's latest notice; null while there is no connection.</summary>
     public Standing? Now => _standing;
@@ -91,6 +95,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             catch (Exception e) when (e is NodeRefusedException or RecordException or WireFormatException)
             {
                 pause = AfterRejection;
+                _refusal = e.Message;
                 if (e.Message != rejection)
                 {
                     owner.Tell(rejection = e.Message);
@@ -249,6 +254,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
             }
 
             _standing = next;
+            _refusal = null;
             _change.Raise();
             if ((before?.Connection, before?.Run, before?.Notice.Turn) != (next?.Connection, next?.Run, next?.Notice.Turn))
             {

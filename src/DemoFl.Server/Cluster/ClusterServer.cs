@@ -77,7 +77,7 @@ public sealed partial class ClusterServer : IAsyncDisposable
             }
         }
 
-        _host = new PeerHost(place, _origin.Greeting, Reached, loggers) { Greet = _origin.Greet };
+        _host = new PeerHost(place, _origin.Greeting, Reached, loggers) { Greet = _origin.Greet, IsClusterPort = true };
         _host.Others.PosesAsRelease3 = settings.PosesAsRelease3;
         _files = new ClusterFiles(work, new StagedFiles(settings.Server.Folder), _host.Others, _fatal, _logger, _stop.Token);
         var rules = new ConsensusRules(settings.Self!.Id, [settings.Self.Id], settings.Heartbeat * MissedBeats, settings.Heartbeat, Limits)

@@ -27,7 +27,7 @@ public sealed class Listener : IAsyncDisposable
     private static readonly TimeSpan ShutdownPatience = TimeSpan.FromSeconds(5);
 
     private readonly WebApplication _web;
-    private readonly ServerMeter _meter;
+    private readonly ServerMeter? _meter;
 
     private Listener(WebApplication web, ServerSettings settings)
     {
@@ -42,7 +42,12 @@ public sealed class Listener : IAsyncDisposable
 
         // Peers pin each other's keys, so the expiry of their self-signed certificates does not matter.
         var expiry = settings.ClientKeys is null ? CertificateEnds : null;
-        _meter = new ServerMeter(settings.Folder, Current, expiry, web.Services.GetRequiredService<TimeProvider>());
+        Readiness.CertificateEnds = expiry;
+        Readiness.Look();
+        if (!settings.IsClusterPort)
+        {
+            _meter = new ServerMeter(settings.Folder, Current, expiry, web.Services.GetRequiredService<TimeProvider>());
+        }
     }
 
     /// <summary>Where nodes connect, as http or https URL with the real port.</summary>
@@ -96,7 +101,6 @@ public sealed class Listener : IAsyncDisposable
         {
             await web.StartAsync();
             web.Services.GetRequiredService<HealthService>().SetStatus("", Grpc.Health.V1.HealthCheckResponse.Types.ServingStatus.Serving);
-            web.Services.GetRequiredService<Readiness>().Look();
             return new Listener(web, settings);
         }
         catch (Exception e)
@@ -144,7 +148,7 @@ public sealed class Listener : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        _meter.Dispose();
+        _meter?.Dispose();
         await _web.StopAsync();
         await _web.DisposeAsync();
     }

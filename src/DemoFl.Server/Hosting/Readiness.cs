@@ -29,6 +29,7 @@ internal sealed class Readiness : IDisposable
     private ITimer? _serversTimer;
     private string? _disk = "the disk has not been checked yet";
     private string? _servers;
+    private string? _certificate;
     private bool _ended;
     private int _looking;
 
@@ -44,9 +45,14 @@ internal sealed class Readiness : IDisposable
     /// <summary>Whether this server reaches a majority of its cluster and has caught up.</summary>
     public bool IsInSync => Volatile.Read(ref _servers) is null;
 
+    /// <summary>Returns the expiry of the certificate that clients verify; null without one.</summary>
+    public Func<DateTimeOffset>? CertificateEnds { get; set; }
+
     /// <summary>Looks now.</summary>
     public void Look()
     {
+        bool hasExpired = CertificateEnds?.Invoke() < _clock.GetUtcNow();
+        Say(ref _certificate, hasExpired ? "its TLS certificate has expired; install a renewed one" : null);
         if (Interlocked.Exchange(ref _looking, 1) != 0)
         {
             Say(ref _disk, "the disk has not answered since the last check");
@@ -101,7 +107,7 @@ internal sealed class Readiness : IDisposable
                 Log.NotReady(_logger, objection);
             }
 
-            Tell(_disk is null && _servers is null && !_ended);
+            Tell(_disk is null && _servers is null && _certificate is null && !_ended);
         }
     }
 

@@ -60,6 +60,9 @@ public sealed class PeerHost : IAsyncDisposable
     /// <summary>Supplies the greeting, where that can change; set before the links start.</summary>
     internal Func<Greeting>? Greet { get; set; }
 
+    /// <inheritdoc cref="ServerSettings.IsClusterPort"/>
+    internal bool IsClusterPort { get; init; }
+
     /// <summary>Calls and admits these peers from now on, and no others.</summary>
     internal void Change(IReadOnlyList<Peer> others)
     {
@@ -88,6 +91,7 @@ public sealed class PeerHost : IAsyncDisposable
             Name = Self.Name,
             Trust = new RosterTrust(_place.Peers.Roster),
             Folder = _place.Folder,
+            IsClusterPort = IsClusterPort,
         };
         var service = serve(_keys, _greeting);
         _listener = await Listener.StartAsync(

@@ -50,7 +50,7 @@ internal sealed class ServerMeter : IDisposable
         );
         _meter.CreateObservableGauge(
             "demofl.nodes.online",
-            () => current.Nodes.Count(node => !node.Left),
+            () => OnlineCount(current),
             "{node}",
             "Nodes connected to this server, in a run or waiting for a job."
         );
@@ -66,6 +66,12 @@ internal sealed class ServerMeter : IDisposable
     }
 
     public void Dispose() => _meter.Dispose();
+
+    private static int OnlineCount(CurrentRun current)
+    {
+        var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name);
+        return current.Presence.Online.Select(node => node.Name).Union(inRun).Count();
+    }
 
     private static IEnumerable<Measurement<int>> ByState(JobEntry[]? jobs) =>
         jobs?.ToLookup(job => JobStore.IsStalled(job) ? "stalled" : job.State.ToString().ToLowerInvariant()) is { } found

@@ -88,6 +88,23 @@ public sealed class MembershipTests : FolderTests
     }
 
     [Fact]
+    public async Task Node_ThatAnIdleServerRefuses_IsNotReady()
+    {
+        var first = Sign(null, Founders);
+        await using var federation = await StartAsync(first, forNodes: null);
+        var place = new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, ReservedPorts.ForRestarts());
+        var events = new EventLines(TextWriter.Null);
+        _ = federation.Start("dave", host => host with { Messages = new Lines(_said), Metrics = place, Events = events });
+        await UntilAsync(() => Said("is not in roster version 1") > 0);
+
+        using var client = new HttpClient();
+        using var answer = await client.GetAsync(new Uri($"http://{place}/readyz"));
+
+        Assert.Contains("is not in roster version 1", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.False(answer.IsSuccessStatusCode);
+    }
+
+    [Fact]
     public async Task Publish_OlderVersion_IsRefused()
     {
         var first = Sign(null, Founders);

@@ -19,6 +19,34 @@ public sealed class OtlpTests : FolderTests
         Assert.Contains(receiver.Received, m => m.AsSpan().IndexOf("demofl-market"u8) >= 0 && m.AsSpan().IndexOf("dotnet.gc"u8) >= 0);
     }
 
+    [UnixFact]
+    public async Task ClusterServer_WithVariablesForOneSignal_ExportsThereUnderItsName()
+    {
+        await using var general = await OtlpReceiver.StartAsync();
+        await using var own = await OtlpReceiver.StartAsync();
+        var environment = general.Environment("grpc");
+        environment["OTEL_EXPORTER_OTLP_METRICS_ENDPOINT"] = own.Environment("http/protobuf")["OTEL_EXPORTER_OTLP_ENDPOINT"];
+        environment["OTEL_EXPORTER_OTLP_METRICS_PROTOCOL"] = "http/protobuf";
+        using var ports = new ReservedPorts(3);
+        var peers = new List<string>();
+        for (int i = 0; i < 3; i++)
+        {
+            await KeysCommand.Create().RunAsync("node", "--name", $"hub-{i}", "--out", Folder["keys"]);
+            peers.Add($"{Folder["keys", $"hub-{i}.pub"]}=https://127.0.0.1:{ports[i]}");
+        }
+
+        await KeysCommand.Create().RunAsync(["peers", "--run", "spring", "--out", Folder["peers.yaml"], .. peers]);
+        string[] files = ["--cluster", Folder["peers.yaml"], "--key", Folder["keys", "hub-0.key"], "--folder", Folder["run"]];
+        using var server = Demofl.Start(environment, "server --service --json --port 0 --cluster-port 0", files);
+        await server.EventAsync("listening");
+        server.Signal("TERM");
+        await server.EndAsync().SucceededAsync();
+
+        // The attribute's key, the protobuf framing of a string of five bytes, and its value.
+        Assert.Contains(own.Received, m => m.AsSpan().IndexOf("service.instance.id\u0012\u0007\n\u0005hub-0"u8) >= 0);
+        Assert.Empty(general.Received);
+    }
+
     [Theory]
     [InlineData("grpc")]
     [InlineData("http/protobuf")]

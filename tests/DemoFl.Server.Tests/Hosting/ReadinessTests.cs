@@ -70,6 +70,22 @@ public sealed class ReadinessTests : FolderTests
         Assert.False(listener.Readiness.IsReady);
     }
 
+    [Fact]
+    public async Task Ready_TheCertificateExpires_IsNot()
+    {
+        var now = DateTimeOffset.UtcNow;
+        var clock = new Microsoft.Extensions.Time.Testing.FakeTimeProvider(now);
+        using var key = IdentityKey.Create();
+        using var authority = FederationAuthority.CreateAuthority("owners", TimeSpan.FromDays(1), now);
+        using var certificate = FederationAuthority.IssueServer(authority, ["127.0.0.1"], TimeSpan.FromMinutes(1), now);
+        var settings = TestServer.Settings(Folder.Path, key) with { Certificate = certificate };
+        await using var listener = await Listener.StartAsync(settings, Folder["audit.jsonl"], _ => { }, clock);
+        Assert.True(listener.Readiness.IsReady);
+
+        clock.Advance(TimeSpan.FromMinutes(1) + Readiness.Interval);
+        Assert.False(listener.Readiness.IsReady);
+    }
+
     private static async Task<(ServingStatus Health, int Page)> ProbeAsync(TestServer server)
     {
         using var http = new HttpClient { BaseAddress = server.Server.Pages };

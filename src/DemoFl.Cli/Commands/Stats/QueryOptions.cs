@@ -76,6 +76,7 @@ internal sealed class QueryOptions(string task)
 
         return _server.RunAsync(parsed, hasOperators: false, async ready =>
         {
+            using var export = ready.Export();
             int exitCode = await RunHost.RunAsync(ready, values);
             if (exitCode == ExitCode.Success && parsed.GetValue(_page) is { } page)
             {
