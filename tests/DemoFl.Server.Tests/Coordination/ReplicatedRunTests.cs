@@ -5,7 +5,7 @@ using Google.Protobuf;
 
 namespace DemoFl.Relay.Tests.Coordination;
 
-public sealed class ReplicatedRunTests
+public sealed partial class ReplicatedRunTests
 {
     private const int Servers = 3;
 
