@@ -162,6 +162,22 @@ public sealed class MapTests(Chromium chromium) : IAsyncLifetime
         Assert.Equal(["1", "2"], await page.Page.Locator("#timeline [role=option] > span").AllTextContentsAsync());
     }
 
+    [BrowserFact]
+    public async Task Members_OfflineOrWaitingForTheirOwner_AreToldApart()
+    {
+        const string Results = """
+            {"jobs": [], "online": [{"name": "clinic-0007", "datasets": [], "holds": ["job 1: its owner has not decided"]}],
+             "members": [{"name": "lakeside", "lastSeen": 1700000000000, "version": "0.4.0", "reasons": []}]}
+            """;
+        var made = new MadeFederation(10).With(7, new { present = false });
+        await using var page = await OpenAsync(made);
+        await page.Page.EvaluateAsync("async text => { (await import('./console/session.js')).session.results = JSON.parse(text) }", Results);
+
+        await SaysAsync(page.Page.Locator("#online-title"), "1 node online, 1 offline");
+        await SaysAllAsync(page.Page.Locator("#online-list li").First, "lakeside", "last seen", "version 0.4.0", "offline");
+        await SaysAllAsync(page.Page.Locator("#reasons li"), "its owner has not decided", "joins by itself");
+    }
+
     private Task<WatchedPage> OpenAsync(MadeFederation made) => chromium.OpenAsync(_server.Server.Pages!, prepare: made.AnswerAsync);
 
     private static async Task SaysAllAsync(ILocator element, params string[] texts)

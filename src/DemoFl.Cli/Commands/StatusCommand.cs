@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DemoFl.Coordinator.Reports;
 using DemoFl.V1;
-using DemoFl.Wire;
 using Google.Protobuf;
 
 namespace DemoFl.Cli.Commands;
@@ -48,9 +47,6 @@ internal static class StatusCommand
     /// <summary>For people. A server's words do not steer their terminal.</summary>
     public static string TextOf(FederationStatus status) => string.Join('\n', LinesOf(status).Select(TextTable.Printable));
 
-    private static string VersionOf(OnlineNode node, FederationStatus status) =>
-        node.Roster is { Version: > 0 and var version } && version != status.RosterVersion ? $"; roster version {version}" : "";
-
     private static IEnumerable<string> LinesOf(FederationStatus status)
     {
         yield return $"phase     {status.Phase}";
@@ -68,26 +64,14 @@ internal static class StatusCommand
             yield return $"roster    version {status.RosterVersion}";
         }
 
-        for (int i = 0; i < status.Waiting.Count; i++)
+        foreach (var (i, job) in status.Waiting.Concat(status.Queued).Index())
         {
-            yield return $"{(i == 0 ? "waiting" : "       ")}   {status.Waiting[i]}";
+            yield return $"{(i == 0 ? "waiting" : "       ")}   {job}";
         }
 
-        for (int i = 0; i < status.Nodes.Count; i++)
+        foreach (var (i, line) in SiteLines.Of(status).Index())
         {
-            var node = status.Nodes[i];
-            string state = node.InRun ? "in the run" : node.Left ? "offline" : "online";
-            string datasets = node.Datasets.Count > 0 ? $"; datasets {string.Join(", ", node.Datasets)}" : "";
-            yield return $"{(i == 0 ? "sites" : "     ")}     {node.Name}: {state}{datasets}{VersionOf(node, status)}";
-            if (RosterMessages.Words(node.Roster) is not "" and var roster)
-            {
-                yield return $"            {roster}";
-            }
-
-            foreach (var hold in node.Holds)
-            {
-                yield return $"            has not joined {(hold.Job == 0 ? "the job" : $"job {hold.Job}")}: {hold.Reason}";
-            }
+            yield return $"{(i == 0 ? "sites" : "     ")}     {line}";
         }
 
         for (int i = 0; i < status.Servers.Count; i++)

@@ -19,6 +19,8 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
     /// <summary>The time between two looks at the version and approval of a signed roster.</summary>
     private static readonly TimeSpan RosterPace = TimeSpan.FromSeconds(1);
 
+    private static readonly string ProgramVersion = typeof(PresenceLink).Assembly.GetName().Version!.ToString(3);
+
     private readonly Lock _gate = new();
     private readonly ChangeSignal _change = new();
     private readonly ChangeSignal _turn = new();
@@ -202,6 +204,7 @@ internal sealed class PresenceLink(NodeOptions options, IReadOnlyList<ServerConn
                 Datasets = { datasets },
                 Holds = { holds.ToWire() },
                 Roster = RosterExchange.StandingOf(options.Trust),
+                Version = ProgramVersion,
             },
         };
         if (!frame.Report.Equals(sent))

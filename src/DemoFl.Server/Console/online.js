@@ -1,4 +1,4 @@
-// The nodes that are connected to a service, and the datasets that their owners list.
+// A service's nodes, connected or only in its roster, and the datasets that their owners list.
 
 import { html, keyed, set } from './draw.js'
 import { coordinates } from './servers.js'
@@ -7,14 +7,22 @@ import { count } from './words.js'
 const $ = id => document.getElementById(id)
 
 export function drawOnline(state, results) {
-  const nodes = results?.online ?? []
+  const online = new Map((results?.online ?? []).map(node => [node.name, node]))
+  const members = new Map((results?.members ?? []).map(member => [member.name, member]))
+  const absent = [...members.keys()].filter(name => !online.has(name))
   set($('online'), { hidden: !results || !state.takesJobs || !coordinates(state.servers) })
-  set($('online-title'), { text: `${count(nodes.length, 'node')} online` })
-  keyed($('online-list'), nodes, node => node.name, () => html('li', {}, html('strong'), html('span'), html('span')), (item, node) => {
-    const [name, datasets, status] = item.children
-    set(item, { 'data-state': node.holds.length > 0 ? 'holds' : 'ready' })
-    set(name, { text: node.name })
-    set(datasets, { text: node.datasets.length > 0 ? `datasets: ${node.datasets.join(', ')}` : 'lists no datasets' })
-    set(status, { text: [...(node.inRun ? ['in the running job'] : []), ...node.holds].join('; ') || 'idle' })
+  set($('online-title'), { text: `${count(online.size, 'node')} online${absent.length > 0 ? `, ${absent.length} offline` : ''}` })
+  keyed($('online-list'), [...absent, ...online.keys()], name => name, () => html('li', {}, html('strong'), html('span'), html('span')), (item, name) => {
+    const [title, facts, status] = item.children
+    const [node, member] = [online.get(name), members.get(name)]
+    const reasons = [...(node?.holds ?? ['offline']), ...(member?.reasons ?? [])]
+    set(item, { 'data-state': reasons.length > 0 ? 'holds' : 'ready' })
+    set(title, { text: name })
+    set(facts, { text: `${node ? datasetsOf(node) : lastSeenOf(member)}${member?.version ? `; version ${member.version}` : ''}` })
+    set(status, { text: [...(node?.inRun ? ['in the running job'] : []), ...reasons].join('; ') || 'idle' })
   })
 }
+
+const datasetsOf = ({ datasets }) => (datasets.length > 0 ? `datasets: ${datasets.join(', ')}` : 'lists no datasets')
+
+const lastSeenOf = ({ lastSeen }) => (lastSeen > 0 ? `last seen ${new Date(lastSeen).toLocaleString()}` : 'not seen by this server since it started')

@@ -1,6 +1,7 @@
 // Explains why a node is not participating or is delaying the round, and what to do about it.
 
 import { html, keyed, set } from './draw.js'
+import { session } from './session.js'
 import { doing, openRound } from './words.js'
 
 /** Maximum number of reasons shown, and of names per reason. The node table lists all. */
@@ -9,7 +10,8 @@ const [REASONS, NAMES] = [6, 4]
 /** Advice for each cause that the server knows. Details that a node's owner keeps private never reach it. */
 const NEXT = {
   Declined: 'Its owner’s settings refuse this round, for the reason shown. The node takes part again in the next round that they allow.',
-  Left: 'It reconnects automatically while its process runs. Otherwise its owner should read its last log line and restart it.',
+  Left: 'It reconnects automatically while its process runs. Its last log line tells its owner whether it waits for an approval or needs a restart.',
+  Held: 'It is online, and joins by itself once its owner has approved or fixed this.',
   Returned: 'No action needed: it takes part again from the next round.',
   Late: 'If this happens in every round, raise upload-deadline to twice what the slowest owner needs and set deadline-cap above it, or lower fraction.',
   Unheld: 'No action needed if it happened once. Otherwise its connection to a leader is slow or broken; the node’s log names the leader.',
@@ -22,6 +24,8 @@ const NEXT = {
 /** Returns `{ kind, why, next }`, or null for a healthy node. The kind is the drawn state, or silent, awaited or keyless. */
 export function reasonOf(node, round, run, now) {
   const does = doing(node, round, now)
+  const holds = does === 'gone' ? session.results?.online.find(n => n.name === node.name)?.holds ?? [] : []
+  if (holds.length > 0) return { kind: 'gone', why: sentence(holds.join('; ')), next: NEXT.Held }
   if (does === 'gone') return { kind: 'gone', why: away(node), next: NEXT[node.cause] ?? NEXT.Left }
   if (node.slot !== undefined && node.silent) {
     return { kind: 'silent', why: 'leader is not responding', next: 'No action yet: if it stays silent, another node takes its slot. If that happens often, raise heartbeat or missed-beats.' }

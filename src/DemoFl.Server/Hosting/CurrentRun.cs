@@ -57,6 +57,9 @@ internal sealed class CurrentRun
     /// <inheritdoc cref="NodePresence"/>
     public NodePresence Presence { get; } = new();
 
+    /// <summary>Set when the server starts; null without a roster.</summary>
+    public RosterAttendance? Attendance { get; set; }
+
     /// <inheritdoc cref="OnlineNodes"/>
     public IReadOnlyList<OnlineNode> Nodes => OnlineNodes.Of(this);
 

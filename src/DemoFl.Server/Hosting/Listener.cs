@@ -36,6 +36,11 @@ public sealed class Listener : IAsyncDisposable
         // Once and here: what outlives the listener by a moment, such as a timer that looks after connections, may still ask for them.
         (Current, Readiness) = (web.Services.GetRequiredService<CurrentRun>(), web.Services.GetRequiredService<Readiness>());
         Members = web.Services.GetRequiredService<ServerMembers>();
+        if (settings is { Trust: Identity.RosterTrust roster, ClientKeys: null })
+        {
+            Current.Attendance = new Presence.RosterAttendance(roster, Current, web.Services.GetRequiredService<TimeProvider>());
+        }
+
         var addresses = web.Urls.Select(url => new Uri(url)).ToArray();
         Address = addresses[0];
         Pages = settings.HttpPort is null ? null : addresses[1];
@@ -149,6 +154,7 @@ public sealed class Listener : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _meter?.Dispose();
+        Current.Attendance?.Dispose();
         await _web.StopAsync();
         await _web.DisposeAsync();
     }

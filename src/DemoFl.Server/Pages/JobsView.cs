@@ -45,6 +45,13 @@ internal sealed class JobsView
     /// <summary>The oldest stalled jobs, each as a line with its reason.</summary>
     public IEnumerable<string> Stalled => _store.All.Where(JobStore.IsStalled).Take(MaxStalled).Select(j => $"job {j.Number}: {j.Waiting}");
 
+    /// <summary>The oldest jobs that wait only for other jobs, each as a line with its reason.</summary>
+    public IEnumerable<string> Queued(DateTimeOffset now) =>
+        _store.All.Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job)).Take(MaxStalled)
+            .Select(job => _store.WithPlaceInQueue(job, now))
+            .Where(job => job.Waiting.Length > 0)
+            .Select(job => $"job {job.Number}: {job.Waiting}");
+
     /// <summary>Sequence number of the latest change to any job.</summary>
     public long LastChange => Since(long.MaxValue).Last;
 

@@ -13,7 +13,7 @@ using Microsoft.Net.Http.Headers;
 namespace DemoFl.Relay.Pages;
 
 /// <summary>The HTTP routes that show or download results, all guarded by <see cref="PageAccess"/>. Thread-safe.</summary>
-internal sealed class ResultPages(CurrentRun current, PageAccess access)
+internal sealed class ResultPages(CurrentRun current, PageAccess access, TimeProvider clock)
 {
     private const string Overview = "/results.json";
     private const string Jobs = "/jobs/";
@@ -61,7 +61,7 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
             caller?.Name,
             caller?.Role.Name(),
             current.Run?.Window.Plot,
-            current.Jobs is { } jobs ? [.. jobs.Listed.Select(job => _details.SummaryOf(jobs, job))] : [],
+            current.Jobs is { } jobs ? [.. jobs.Listed.Select(job => SummaryOf(jobs, job))] : [],
             [
                 .. current
                     .Nodes.Where(node => !node.Left)
@@ -76,8 +76,12 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access)
                                 .Where(t => t != ""),
                         ]
                     )),
-            ]
+            ],
+            [.. (current.Attendance?.List() ?? []).Select(m => new MemberRow(m.Name, m.Online, m.LastSeenUnixMs, m.Version, m.Reasons))]
         );
+
+    private JobSummary SummaryOf(JobsView jobs, JobEntry job) =>
+        _details.SummaryOf(jobs, job) with { Waiting = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow()).Waiting };
 
     private async Task JobAsync(HttpContext http, string[] route, Caller? caller)
     {

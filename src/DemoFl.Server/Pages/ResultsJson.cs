@@ -21,8 +21,12 @@ internal sealed record ResultsOverview(
     string? Role,
     Plot? Plot,
     IReadOnlyList<JobSummary> Jobs,
-    IReadOnlyList<OnlineRow> Online
+    IReadOnlyList<OnlineRow> Online,
+    IReadOnlyList<MemberRow> Members
 );
+
+/// <summary>A node of the roster, as in <see cref="V1.MemberStatus"/>.</summary>
+internal sealed record MemberRow(string Name, bool Online, long LastSeen, string Version, IReadOnlyList<string> Reasons);
 
 /// <summary>A connected node, the datasets that its owner lists, and its reasons for staying out of jobs.</summary>
 internal sealed record OnlineRow(string Name, IReadOnlyList<string> Datasets, bool InRun, IReadOnlyList<string> Holds);

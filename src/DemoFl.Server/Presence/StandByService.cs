@@ -69,7 +69,7 @@ internal sealed class StandByService(
     )
     {
         var origin = CallOrigin.Of(context);
-        var handshake = new JoinHandshake(settings, run: default, clock) { Members = members, Keep = current.Admission };
+        var handshake = new JoinHandshake(settings, run: default, clock) { Members = members, Keep = current.Admission, Refuses = (node, reason) => current.Attendance?.Refused(node.Credentials.Name, reason) };
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
             // Either side may have missed a change of servers, and know no coordinator. The two exchange rosters before the refusal.
@@ -117,7 +117,9 @@ internal sealed class StandByService(
                 continue;
             }
 
-            var news = current.Presence.Report(session, NodeReports.Checked(requests.Current.Report));
+            var report = NodeReports.Checked(requests.Current.Report);
+            current.Attendance?.Reported(session.Credentials.Name, report);
+            var news = current.Presence.Report(session, report);
             if (
                 Array.FindLast(news, hold => hold.Kind != HoldKind.Loading) is { } held
                 && (logged is null || clock.GetElapsedTime(logged.Value) >= LogInterval)

@@ -9,7 +9,7 @@ namespace DemoFl.Relay.Services;
 
 /// <summary>Routes calls to the run coordinated here. A follower still answers status requests.</summary>
 [BindServiceMethod(typeof(CoordinatorCalls), nameof(Bind))]
-internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy, ServerMembers members, ServerSettings settings)
+internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy, ServerMembers members, ServerSettings settings, TimeProvider clock)
     : V1.Coordinator.CoordinatorBase
 {
     private CoordinatorService Run => current.Require().Coordinator;
@@ -64,6 +64,8 @@ internal sealed class CoordinatorCalls(CurrentRun current, StandByService standB
         status.CoordinatorUrl = listed?.Url.OriginalString ?? "";
         status.Nodes.Add(current.Nodes);
         status.Waiting.Add(current.Jobs?.Stalled ?? []);
+        status.Queued.Add(current.Jobs?.Queued(clock.GetUtcNow()) ?? []);
+        status.Members.Add(current.Attendance?.List() ?? []);
         return Task.FromResult(status);
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
+using DemoFl.Relay.Presence;
 using DemoFl.V1;
 
 namespace DemoFl.Relay.Telemetry;
@@ -50,7 +51,7 @@ internal sealed class ServerMeter : IDisposable
         );
         _meter.CreateObservableGauge(
             "demofl.nodes.online",
-            () => OnlineCount(current),
+            () => OnlineNodes.Names(current).Count,
             "{node}",
             "Nodes connected to this server, in a run or waiting for a job."
         );
@@ -66,12 +67,6 @@ internal sealed class ServerMeter : IDisposable
     }
 
     public void Dispose() => _meter.Dispose();
-
-    private static int OnlineCount(CurrentRun current)
-    {
-        var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name);
-        return current.Presence.Online.Select(node => node.Name).Union(inRun).Count();
-    }
 
     private static IEnumerable<Measurement<int>> ByState(JobEntry[]? jobs) =>
         jobs?.ToLookup(job => JobStore.IsStalled(job) ? "stalled" : job.State.ToString().ToLowerInvariant()) is { } found

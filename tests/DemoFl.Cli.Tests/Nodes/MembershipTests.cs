@@ -11,6 +11,7 @@ public sealed class MembershipTests : FolderTests
     private const string Job = "dataset=trial model=linear solver=sgd lr=0.5";
     private const string Endless = $"{Job} rounds=100000";
 
+    private static readonly string ProgramVersion = typeof(NodeHost).Assembly.GetName().Version!.ToString(3);
     private static readonly IdentityKey Organiser = IdentityKey.Create();
     private static readonly string[] Founders = ["hub", .. StandingFederation.Names];
 
@@ -102,6 +103,24 @@ public sealed class MembershipTests : FolderTests
 
         Assert.Contains("is not in roster version 1", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.False(answer.IsSuccessStatusCode);
+    }
+
+    [Fact]
+    public async Task Status_OfAbsentMembers_HasTheirLastContactAndRefusal()
+    {
+        var first = Sign(null, Founders);
+        await using var federation = await StartAsync(first, forNodes: null);
+        Start(federation, "alice", Signed("alice", first));
+        await federation.UntilAsync(presence => presence.Online.Count == 1);
+
+        // The roster gets a new key for alice, whose node still runs with the old one.
+        File.Delete(Folder["keys", "alice.key"]);
+        _trusts["hub"].Store!.Offer(Sign(first, Founders));
+        await UntilAsync(() => StatusOf(federation).Contains("a node of this name was refused"));
+
+        Assert.Matches($@"alice: offline; last seen \S+ \S+; version {ProgramVersion}\n.*revokes its key", StatusOf(federation));
+        Assert.Contains("bob: offline; not seen by this server", StatusOf(federation), StringComparison.Ordinal);
+        Assert.Empty(federation.Current.Nodes);
     }
 
     [Fact]
@@ -224,7 +243,9 @@ public sealed class MembershipTests : FolderTests
         Start(federation, "alice", RosterTrust.Follow(Folder["old.txt"], _ => { }));
         Array.ForEach(["bob", "carol"], name => Start(federation, name, new RosterTrust(all.Content.Members)));
         var running = federation.RunAsync(1, $"{Job} rounds=1 key-deadline=2s");
-        await UntilAsync(() => StatusOf(federation).Contains("alice: in the run; datasets trial\n            its roster does not list "));
+        string alice = $"alice: in the run; datasets trial; version {ProgramVersion}";
+        await UntilAsync(() => StatusOf(federation).Contains($"{alice}\n            its roster does not list "));
+        await UntilAsync(() => StatusOf(federation).Contains("the roster in force at alice does not list it"));
 
         all.Content.Members.Save(Folder["old.txt"]);
         Assert.NotNull(await running);
@@ -255,7 +276,7 @@ public sealed class MembershipTests : FolderTests
     }
 
     private static string StatusOf(StandingFederation federation) =>
-        StatusCommand.TextOf(new V1.FederationStatus { Nodes = { federation.Current.Nodes } });
+        StatusCommand.TextOf(new V1.FederationStatus { Nodes = { federation.Current.Nodes }, Members = { federation.Current.Attendance!.List() } });
 
     private static async Task UntilAsync(Func<bool> holds)
     {

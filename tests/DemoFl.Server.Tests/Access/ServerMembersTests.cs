@@ -68,6 +68,25 @@ public sealed class ServerMembersTests : FolderTests
     }
 
     [Fact]
+    public async Task Status_OfWaitingJobs_TellsAbsentMembersFromUnknownNamesAndOtherJobs()
+    {
+        using var key = IdentityKey.Create();
+        var roster = Roster.Empty.With(new RosterEntry("south", key.PublicKey));
+        await using var service = await TestService.StartAsync(Folder.Path, new RosterTrust(roster));
+        service.Sites = ["south", "suoth"];
+        await service.SubmitAsync();
+        await service.SubmitAsync();
+        await service.UntilAsync(1, job => job.Waiting.Length > 0, TimeSpan.FromMilliseconds(20));
+
+        var status = await service.StatusAsync();
+
+        Assert.Contains("south (offline); suoth (not in the roster;", status.Waiting[0], StringComparison.Ordinal);
+        Assert.Equal("job 2: queued behind job 1", Assert.Single(status.Queued));
+        Assert.Equal(new MemberStatus { Name = "south" }, Assert.Single(status.Members));
+        Assert.Empty(status.Nodes);
+    }
+
+    [Fact]
     public async Task MutualTls_CertificateOfARevokedKey_IsRefused()
     {
         var (now, day) = (DateTimeOffset.UtcNow, TimeSpan.FromDays(1));

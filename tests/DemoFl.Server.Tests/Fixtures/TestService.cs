@@ -30,6 +30,9 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
             UploadDeadline = TimeSpan.FromDays(1),
         };
 
+    /// <summary>The sites that every job names.</summary>
+    public string[] Sites { get; set; } = [];
+
     public V1.Jobs.JobsClient Jobs => new(_channel);
 
     public AccessTokens.AccessTokensClient Tokens => new(_channel);
@@ -94,7 +97,7 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     public Job Make(IReadOnlyDictionary<string, string> settings) =>
         Some.Job(Rules) with
         {
-            Description = new() { GatherDeadline = GatherDeadline },
+            Description = new() { GatherDeadline = GatherDeadline, Sites = [.. Sites] },
         };
 
     public IRunObserver Observe(TextWriter events) => new Lines(this, events);
