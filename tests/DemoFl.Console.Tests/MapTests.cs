@@ -171,7 +171,10 @@ public sealed class MapTests(Chromium chromium) : IAsyncLifetime
             """;
         var made = new MadeFederation(10).With(7, new { present = false });
         await using var page = await OpenAsync(made);
-        await page.Page.EvaluateAsync("async text => { (await import('./console/session.js')).session.results = JSON.parse(text) }", Results);
+        await page.Page.EvaluateAsync(
+            "async text => { (await import('./console/session.js')).session.results = JSON.parse(text) }",
+            Results
+        );
 
         await SaysAsync(page.Page.Locator("#online-title"), "1 node online, 1 offline");
         await SaysAllAsync(page.Page.Locator("#online-list li").First, "lakeside", "last seen", "version 0.4.0", "offline");

@@ -94,7 +94,9 @@ public sealed class SignedRosterTests : FolderTests
         foreach (var copy in new[] { equal, higher })
         {
             var complaints = new List<string>();
-            Assert.True(RosterStore.Follow(Folder.Write("roster.txt", copy.Text), Folder["store"], complaints.Add).Current.IsSameAs(inForce));
+            Assert.True(
+                RosterStore.Follow(Folder.Write("roster.txt", copy.Text), Folder["store"], complaints.Add).Current.IsSameAs(inForce)
+            );
             Assert.Single(complaints);
         }
 

@@ -37,7 +37,9 @@ internal static class SiteLines
         if (member is { Online: false, LastSeenUnixMs: var seen })
         {
             bool isKnown = seen > 0 && seen <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
-            yield return isKnown ? $"last seen {DateTimeOffset.FromUnixTimeMilliseconds(seen):u}" : "not seen by this server since it started";
+            yield return isKnown
+                ? $"last seen {DateTimeOffset.FromUnixTimeMilliseconds(seen):u}"
+                : "not seen by this server since it started";
         }
 
         if (node.Datasets.Count > 0)

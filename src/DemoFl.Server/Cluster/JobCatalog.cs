@@ -153,9 +153,7 @@ internal sealed class JobCatalog(JobStore store, StagedFiles staged)
         var known = store.Find(job.Number);
         if (known is not null && known.SubmittedUnixMs != job.SubmittedUnixMs)
         {
-            throw new InvalidDataException(
-                $"{known.Folder} differs from the cluster's job with this number. {Remedy}"
-            );
+            throw new InvalidDataException($"{known.Folder} differs from the cluster's job with this number. {Remedy}");
         }
 
         // A restart replays entries that were applied before. They must neither reopen a finished job nor end a resumed one.

@@ -182,7 +182,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 ? (hold.Kind == HoldKind.Refused ? Refused(hold.Reason) : hold.Reason)
                 : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : AbsenceOf(name));
 
-        string AbsenceOf(string name) => current.Attendance?.Excludes(name) == true ? "not in the roster; check the job's sites" : "offline";
+        string AbsenceOf(string name) =>
+            current.Attendance?.Excludes(name) == true ? "not in the roster; check the job's sites" : "offline";
 
         string CauseOf(string name) =>
             holds.GetValueOrDefault(name)?.Kind switch

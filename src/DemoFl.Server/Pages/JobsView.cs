@@ -47,7 +47,9 @@ internal sealed class JobsView
 
     /// <summary>The oldest jobs that wait only for other jobs, each as a line with its reason.</summary>
     public IEnumerable<string> Queued(DateTimeOffset now) =>
-        _store.All.Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job)).Take(MaxStalled)
+        _store
+            .All.Where(job => job.State == JobState.Waiting && !JobStore.IsStalled(job))
+            .Take(MaxStalled)
             .Select(job => _store.WithPlaceInQueue(job, now))
             .Where(job => job.Waiting.Length > 0)
             .Select(job => $"job {job.Number}: {job.Waiting}");

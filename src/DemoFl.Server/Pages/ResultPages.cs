@@ -81,7 +81,10 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
         );
 
     private JobSummary SummaryOf(JobsView jobs, JobEntry job) =>
-        _details.SummaryOf(jobs, job) with { Waiting = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow()).Waiting };
+        _details.SummaryOf(jobs, job) with
+        {
+            Waiting = jobs.Store.WithPlaceInQueue(job, clock.GetUtcNow()).Waiting,
+        };
 
     private async Task JobAsync(HttpContext http, string[] route, Caller? caller)
     {

@@ -69,7 +69,12 @@ internal sealed class StandByService(
     )
     {
         var origin = CallOrigin.Of(context);
-        var handshake = new JoinHandshake(settings, run: default, clock) { Members = members, Keep = current.Admission, Refuses = (node, reason) => current.Attendance?.Refused(node.Credentials.Name, reason) };
+        var handshake = new JoinHandshake(settings, run: default, clock)
+        {
+            Members = members,
+            Keep = current.Admission,
+            Refuses = (node, reason) => current.Attendance?.Refused(node.Credentials.Name, reason),
+        };
         if (settings.Colleagues.Count > 0 && handshake.Keep is null)
         {
             // Either side may have missed a change of servers, and know no coordinator. The two exchange rosters before the refusal.

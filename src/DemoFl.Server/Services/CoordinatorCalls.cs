@@ -9,8 +9,13 @@ namespace DemoFl.Relay.Services;
 
 /// <summary>Routes calls to the run coordinated here. A follower still answers status requests.</summary>
 [BindServiceMethod(typeof(CoordinatorCalls), nameof(Bind))]
-internal sealed class CoordinatorCalls(CurrentRun current, StandByService standBy, ServerMembers members, ServerSettings settings, TimeProvider clock)
-    : V1.Coordinator.CoordinatorBase
+internal sealed class CoordinatorCalls(
+    CurrentRun current,
+    StandByService standBy,
+    ServerMembers members,
+    ServerSettings settings,
+    TimeProvider clock
+) : V1.Coordinator.CoordinatorBase
 {
     private CoordinatorService Run => current.Require().Coordinator;
 

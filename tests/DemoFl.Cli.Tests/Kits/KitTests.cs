@@ -118,7 +118,14 @@ public sealed class KitTests : ConfiguredTests
         using var key = IdentityKey.Load(Folder["s1", "keys", "s1.key"]);
         using var chain = PemFiles.LoadOwnCertificate(Folder["s1", "s1-tls.crt"], Folder["s1", "keys", "s1-tls.key"]);
         using var run = new TemporaryFolder();
-        var settings = new Relay.ServerSettings { Key = key, Trust = new RosterTrust(store), Folder = run.Path, Port = port, Chain = chain };
+        var settings = new Relay.ServerSettings
+        {
+            Key = key,
+            Trust = new RosterTrust(store),
+            Folder = run.Path,
+            Port = port,
+            Chain = chain,
+        };
         await using var server = await Relay.Hosting.Listener.StartAsync(settings, run["audit.jsonl"], _ => { }, TimeProvider.System);
         string[] saved = [Federation, Folder["ada.request"], Folder["organiser", "roster.txt"]];
         var backup = saved.ToDictionary(path => path, File.ReadAllText);

@@ -276,7 +276,9 @@ public sealed class MembershipTests : FolderTests
     }
 
     private static string StatusOf(StandingFederation federation) =>
-        StatusCommand.TextOf(new V1.FederationStatus { Nodes = { federation.Current.Nodes }, Members = { federation.Current.Attendance!.List() } });
+        StatusCommand.TextOf(
+            new V1.FederationStatus { Nodes = { federation.Current.Nodes }, Members = { federation.Current.Attendance!.List() } }
+        );
 
     private static async Task UntilAsync(Func<bool> holds)
     {

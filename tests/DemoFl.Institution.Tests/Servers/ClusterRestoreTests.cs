@@ -50,7 +50,16 @@ public sealed class ClusterRestoreTests
     }
 
     private static void Restore(string folder) =>
-        JobStore.Open(folder).Take(new JobEntry { Number = 1, State = JobState.Waiting, Settings = { ["rounds"] = "1" } });
+        JobStore
+            .Open(folder)
+            .Take(
+                new JobEntry
+                {
+                    Number = 1,
+                    State = JobState.Waiting,
+                    Settings = { ["rounds"] = "1" },
+                }
+            );
 
     private static async Task AssertRestoredAsync(ServerCluster cluster)
     {

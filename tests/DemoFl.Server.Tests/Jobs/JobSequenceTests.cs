@@ -34,7 +34,15 @@ public sealed class JobSequenceTests
             else if (seed % 2 == 0 && !jobs.Any(job => job.IsQuery && CanRun(job)))
             {
                 // An analyst who never stops asking.
-                jobs.Add(new JobEntry { Number = step, State = JobState.Waiting, IsQuery = true, Parties = 2 });
+                jobs.Add(
+                    new JobEntry
+                    {
+                        Number = step,
+                        State = JobState.Waiting,
+                        IsQuery = true,
+                        Parties = 2,
+                    }
+                );
             }
 
             if (jobs.Count > 0)
@@ -52,7 +60,15 @@ public sealed class JobSequenceTests
             {
                 case 0 or 1:
                     uint parties = (uint)random.Next(2, 6);
-                    jobs.Add(new JobEntry { Number = number, State = JobState.Waiting, IsQuery = random.Next(2) == 0, Parties = parties });
+                    jobs.Add(
+                        new JobEntry
+                        {
+                            Number = number,
+                            State = JobState.Waiting,
+                            IsQuery = random.Next(2) == 0,
+                            Parties = parties,
+                        }
+                    );
                     break;
                 case 2:
                     int count = random.Next(2, 6);

@@ -115,7 +115,9 @@ internal static class KitIssue
         var published = await PublishedRosters.FetchAsync(organiser, url => Connect(parsed, organiser, url), cancellation);
         if (published is [] && !parsed.GetValue(Json))
         {
-            await parsed.InvocationConfiguration.Output.WriteLineAsync("No server has sent its roster, so this compares with the folder's.");
+            await parsed.InvocationConfiguration.Output.WriteLineAsync(
+                "No server has sent its roster, so this compares with the folder's."
+            );
         }
 
         return published;
