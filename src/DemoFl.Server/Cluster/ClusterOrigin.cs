@@ -117,6 +117,11 @@ internal sealed class ClusterOrigin : IDisposable
             throw new RpcException(new Status(StatusCode.Unavailable, "The server is adopting the newer server list."));
         }
 
+        if (isBlank && met.Peers != own.Greeting.Peers && met.Joins == own.Servers.Run && met.Proposed?.Version < own.Servers.Version)
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "The caller has yet to adopt the newer server list."));
+        }
+
         if (met.Peers == own.Greeting.Peers || (isBlank ? met.Founders?.Name : met.Joins) != own.Servers.Run)
         {
             return own.Greeting;

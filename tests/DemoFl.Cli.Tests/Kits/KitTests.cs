@@ -1,5 +1,8 @@
 using DemoFl.Cli.Tests.Errors;
 using DemoFl.Identity;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 
 namespace DemoFl.Cli.Tests.Kits;
 
@@ -170,6 +173,52 @@ public sealed class KitTests : ConfiguredTests
 
         File.WriteAllText(Folder["north.request"], request);
         await RefusesAsync(Undoes, "kit", "issue", Federation, "--no-publish");
+    }
+
+    [Fact]
+    public async Task Issue_BehindAServerThatSendsOnlyItsVersion_IsRefused()
+    {
+        System.Security.Cryptography.X509Certificates.X509Certificate2? certificate = null;
+        await using var server = await LocalWeb.StartAsync(
+            web => web.Run(AnswerAsync),
+            listen: listen => listen.UseHttps(https => https.ServerCertificateSelector = (_, _) => certificate)
+        );
+        await FoundAsync($"s1: {{host: 127.0.0.1, port: {new Uri(server.Urls.Single()).Port}}}");
+        await InstallAsync("s1");
+        using var chain = PemFiles.LoadOwnCertificate(Folder["s1", "s1-tls.crt"], Folder["s1", "keys", "s1-tls.key"]);
+        certificate = chain.Certificate;
+        const string Behind =
+            "A server has roster version {version}, which this folder lacks, and cannot send it. "
+            + "Upgrade the server, or copy the file in its folder run/rosters over {file}.";
+
+        await RefusesAsync(Behind, "kit", "issue", Federation);
+
+        // A gRPC frame with a receipt for version 2.
+        static async Task AnswerAsync(HttpContext http)
+        {
+            await http.Request.Body.CopyToAsync(Stream.Null);
+            http.Response.ContentType = "application/grpc";
+            await http.Response.Body.WriteAsync(Convert.FromHexString("00000000020802"));
+            http.Response.AppendTrailer("grpc-status", "0");
+        }
+    }
+
+    [Fact]
+    public async Task Issue_RosterWithAMalformedHistory_IsRefused()
+    {
+        await FoundAsync();
+        using var key = IdentityKey.Load(Folder["organiser", "organiser.key"]);
+        string statement = Roster.Text.Split("#: signature")[0] + "#: history 00 many\n";
+        byte[] signature = key.Sign("roster", System.Text.Encoding.UTF8.GetBytes(statement));
+        Folder.Write("organiser/roster.txt", $"{statement}#: signature {Convert.ToBase64String(signature)}\n");
+
+        await RefusesAsync(
+            "The file '{file}' is not a valid roster. A line 'history' is repeated, or has no count.",
+            "kit",
+            "issue",
+            Federation,
+            "--no-publish"
+        );
     }
 
     [Fact]
