@@ -86,11 +86,13 @@ internal sealed class OtlpExport : IDisposable
         var telemetry = builder.Services.AddOpenTelemetry();
         if (signal == MetricsSignal)
         {
-            telemetry.WithMetrics(metrics => metrics.SetResourceBuilder(resource).AddMeter([.. MetricsText.Meters]).AddOtlpExporter(Address));
+            telemetry.WithMetrics(metrics =>
+                metrics.SetResourceBuilder(resource).AddMeter([.. MetricsText.Meters]).AddOtlpExporter(Address));
         }
         else
         {
-            telemetry.WithTracing(tracing => tracing.SetResourceBuilder(resource).AddSource([.. MetricsText.Meters]).AddOtlpExporter(Address));
+            telemetry.WithTracing(tracing =>
+                tracing.SetResourceBuilder(resource).AddSource([.. MetricsText.Meters]).AddOtlpExporter(Address));
         }
 
         var host = builder.Build();

@@ -109,7 +109,7 @@ internal sealed class ClusterFollower : IAgreementListener, IDisposable
     /// <summary>Number of servers that have proposed an initial state.</summary>
     public int Arrived => _shared.Arrived;
 
-    /// <summary>Compares the folder's jobs with the cluster's, once this server is a voter and has applied its log. From any thread.</summary>
+    /// <summary>Compares the folder's jobs with the cluster's, once this server is a voter and has applied its log.</summary>
     /// <exception cref="InvalidDataException">The folder has jobs that the cluster never had.</exception>
     public void RequireSharedJobs(MemberStanding standing)
     {

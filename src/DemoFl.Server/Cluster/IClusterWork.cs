@@ -35,7 +35,7 @@ internal interface IClusterWork
     /// <summary>Whether the folder holds jobs or a run. With an empty log, they are from a backup or a single server.</summary>
     bool HasStoredWork { get; }
 
-    /// <summary>Checks that following the cluster hides no job. Called only while this server has applied all that it ever stored.</summary>
+    /// <summary>Checks that following the cluster hides no job. Called once this server has applied its whole log.</summary>
     /// <exception cref="InvalidDataException">The folder has jobs that the cluster never had.</exception>
     void RequireSharedJobs();
 

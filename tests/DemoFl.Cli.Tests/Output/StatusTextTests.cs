@@ -39,6 +39,7 @@ public sealed class StatusTextTests
             round     5 of 20 committed, round number 6
             term      2
             accuracy  50.00 %, loss 1.000
+            sites     listed by the coordinator, s1; add its address to --server
             servers   s1: coordinates
                       s2: up to date
             advice    Start s3� again.

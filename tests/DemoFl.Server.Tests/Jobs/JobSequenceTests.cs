@@ -2,7 +2,7 @@ using DemoFl.Relay.Jobs;
 
 namespace DemoFl.Relay.Tests.Jobs;
 
-/// <summary>Drives the schedule as the job loop does, through seeded submissions, outages and failovers, and then demands progress.</summary>
+/// <summary>Drives the schedule through seeded submissions, outages and failovers, and then demands progress.</summary>
 public sealed class JobSequenceTests
 {
     private const int TroubledSteps = 100;
