@@ -117,6 +117,9 @@ public sealed class CoordinatedRun : IDisposable
     /// <summary>Requests a graceful stop, giving the open round the specified time to finish.</summary>
     public void Stop(TimeSpan patience) => _ = Loop.PostAsync(new CoordinatorInput.StopRequested(patience)).AsTask();
 
+    /// <summary>Stores with each commit of a query who took part in it.</summary>
+    internal void RecordParticipation(Func<IEnumerable<NodeId>, Reports.Participation> describe) => _work.ParticipationOf = describe;
+
     /// <inheritdoc cref="RoundWork.Fail"/>
     internal void Fail(IOException failure) => _work.Fail(failure);
 

@@ -38,6 +38,9 @@ public sealed class Institution : IAsyncDisposable
     /// <summary>The newest model that was agreed on, or null before the first.</summary>
     public string? NewestCheckpoint => _parts.Models.NewestCheckpoint;
 
+    /// <inheritdoc cref="RunCompletion.LastCommit"/>
+    internal V1.RoundCommittedRecord? LastCommit => _parts.Completion.LastCommit;
+
     /// <summary>The best model by this institution's judgement, and its round, or null.</summary>
     public (string Path, Round Round)? Best => _parts.ModelEvaluation.Best;
 

@@ -27,6 +27,9 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
     /// <summary>Completes when this institution has the final model and only its evaluation is outstanding.</summary>
     public Task Trained => _trained.Task;
 
+    /// <summary>The last commit before a logged end; null until then.</summary>
+    public V1.RoundCommittedRecord? LastCommit { get; private set; }
+
     /// <summary>A committed round's files are stored here.</summary>
     public void Stored(Agreement.RoundCommitted round, int committedRounds)
     {
@@ -68,7 +71,9 @@ internal sealed class RunCompletion(Job job, CommittedProgress progress)
             return;
         }
 
-        var next = job.Definition.NextAfter(progress.Of(state));
+        var reached = progress.Of(state);
+        LastCommit = reached.LastCommit;
+        var next = job.Definition.NextAfter(reached);
         var question = (next as NextStep.Ask)?.Question;
         NextStep?[] earlyEnds = [(question as TrainingQuestion)?.IfSkipped, question?.Until?.End, _announced];
         var end = next as NextStep.End ?? earlyEnds.OfType<NextStep.End>().FirstOrDefault(e => Agreement.RunEnded.For(e.Reason) == entry);

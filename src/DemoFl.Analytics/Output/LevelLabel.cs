@@ -1,4 +1,3 @@
-using System.Net;
 using DemoFl.Learning;
 
 namespace DemoFl.Analytics.Output;
@@ -16,20 +15,6 @@ internal static class LevelLabel
     public static TaskResult Labelled(this TaskResult result, string level, string note)
     {
         result.Details["level"] = level;
-        var warnings = result.Warnings.Select(warning => TextTable.Printable($"WARNING: {warning}")).ToList();
-        string html = $"{ResultHtml.Warnings(result.Warnings)}<p>{WebUtility.HtmlEncode(note)}</p>\n";
-        return result with
-        {
-            Notes = [.. result.Notes, note],
-            Page = result.Page?.Replace("</h1>", $"</h1>{html}", StringComparison.Ordinal),
-            Text = result.Text is null ? null : Write,
-        };
-
-        void Write(TextWriter output)
-        {
-            warnings.ForEach(output.WriteLine);
-            result.Text!(output);
-            output.WriteLine(note);
-        }
+        return (result with { Warnings = [] }).With(result.Warnings, note);
     }
 }

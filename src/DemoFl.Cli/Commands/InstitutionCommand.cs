@@ -136,7 +136,8 @@ internal static class InstitutionCommand
         }
 
         var (succeeded, reason) = await institution.Completion;
-        return new RunEnd(values.Task, succeeded, reason, institution.NewestCheckpoint) { Best = institution.Best }.Conclude(events);
+        var end = new RunEnd(values.Task, succeeded, reason, institution.NewestCheckpoint);
+        return (end with { Best = institution.Best, LastCommit = institution.LastCommit }).Conclude(events);
     }
 
     /// <summary>The party's handlers, which must include the job's task.</summary>

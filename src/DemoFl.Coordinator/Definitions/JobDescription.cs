@@ -12,6 +12,9 @@ internal sealed record JobDescription
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
 
+    /// <summary>Whether the job begins only once every member of the federation has joined.</summary>
+    public bool NeedsAllMembers { get; init; }
+
     /// <summary>The study plan that is announced for the owners' approval; empty if the job has none.</summary>
     public string Plan { get; init; } = "";
 

@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Checks;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Coordinator.Vectors;
 using DemoFl.Learning;
@@ -26,6 +27,7 @@ public sealed class RoundWork(
     private Release? _release;
     private readonly RoundCosts _costs = new(traffic);
     private Clipping? _clipping;
+    private Participation? _participation;
 
     /// <summary>What parties answer now: the newest committed model.</summary>
     public ModelSnapshot Model { get; private set; } = progress.Model!;
@@ -41,6 +43,9 @@ public sealed class RoundWork(
 
     /// <summary>The checks that warn the analyst, or null for none.</summary>
     internal TrainingChecks? Checks { get; init; }
+
+    /// <summary>Names the parties of a query, and the members that are missing; null for other jobs.</summary>
+    internal Func<IEnumerable<NodeId>, Participation>? ParticipationOf { get; set; }
 
     /// <summary>Takes the end of a run that was stopped or has failed.</summary>
     internal void Interrupted() => Enqueue(() =>
@@ -142,6 +147,14 @@ public sealed class RoundWork(
         Checks?.OnSum(order, sum);
         var step = _subject.Take(before, order, sum);
         var commit = job.Definition.CommitOf(order.Round, parties, step);
+        if (ParticipationOf is { } describe)
+        {
+            // A query keeps its parties, or loses some. The reasons are those at the time at which a member was left out.
+            var known = _participation ?? Participation.In(progress.LastCommit);
+            _participation = known?.Asked.Length == parties ? known : describe(effect.Intersection.Contributions.Select(c => c.Party));
+            commit.Record.Beside = _participation.ToBytes();
+        }
+
         var (best, received) = (Task.CompletedTask, Model);
         if (commit.Received is var (round, quality))
         {

@@ -10,10 +10,13 @@ internal sealed record RunEnd(JobTask Task, bool Succeeded, string Reason, strin
 
     public (string Path, Protocol.Round Round)? Best { get; init; }
 
+    /// <summary>The last commit of a run that has no journal in its folder.</summary>
+    public V1.RoundCommittedRecord? LastCommit { get; init; }
+
     /// <summary>Writes the result files, reports them as events or else as text, and returns the exit code.</summary>
     public int Conclude(EventLines? events)
     {
-        var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded);
+        var (file, answer) = RunResults.Write(Task, Checkpoint, Succeeded, LastCommit);
         if (events is null)
         {
             Console.Write(answer?.ToText());

@@ -1,5 +1,6 @@
 using System.Text;
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Storage;
 using DemoFl.Reporting;
 using DemoFl.Storage;
 using DemoFl.Tables;
@@ -18,7 +19,8 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
     /// <param name="task">The run's task.</param>
     /// <param name="checkpoint">The last committed checkpoint, in a subfolder of the run folder, or null.</param>
     /// <param name="succeeded">Whether the run reached its end.</param>
-    public static RunResults Write(JobTask task, string? checkpoint, bool succeeded)
+    /// <param name="commit">The last commit of a run that has no journal in its folder.</param>
+    public static RunResults Write(JobTask task, string? checkpoint, bool succeeded, V1.RoundCommittedRecord? commit = null)
     {
         if (checkpoint is null)
         {
@@ -33,6 +35,11 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         }
 
         var answer = succeeded ? task.Result(checkpoint) : null;
+        if (answer is not null && Participation.In(commit ?? JobFolder.ProgressIn(folder)?.LastCommit) is { } sites)
+        {
+            answer = sites.AddTo(answer);
+        }
+
         foreach (var (name, content) in answer is null ? [] : FilesOf(task.Name, answer))
         {
             DurableFile.Write(Path.Combine(folder, name), stream => stream.Write(Encoding.UTF8.GetBytes(content)));

@@ -77,6 +77,11 @@ public abstract partial record CoordinatorInput
     /// <summary>The operator wants no other round to open once the present one is over; or, with false, wants the run to go on.</summary>
     public sealed record HoldRequested(bool Hold) : CoordinatorInput;
 
+    /// <summary>The sites that the first election waits for, even if enough others are there. Replaces the earlier list.</summary>
+    /// <param name="Names">Their names.</param>
+    /// <param name="Patience">The longest wait, from the moment at which enough nodes are there; null for no limit.</param>
+    public sealed record SitesExpected(ValueList<string> Names, TimeSpan? Patience) : CoordinatorInput;
+
     /// <summary>Time has passed.</summary>
     public sealed record Tick : CoordinatorInput;
 }

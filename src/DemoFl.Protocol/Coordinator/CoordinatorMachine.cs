@@ -16,6 +16,7 @@ public sealed class CoordinatorMachine
     private readonly Membership _members = new();
     private readonly Candidacy _candidacy;
     private readonly Gathering _gathering;
+    private readonly ExpectedSites _expected;
     private readonly LeaderTerm _leaders;
     private readonly Tenure _tenure;
     private readonly RoundCourse _round;
@@ -38,6 +39,7 @@ public sealed class CoordinatorMachine
         _rules = rules;
         _leaderDraw = new SplitMix64(entropy);
         _candidacy = new Candidacy(rules, _members);
+        _expected = new ExpectedSites(_members);
         _gathering = new Gathering(
             rules, _members, _candidacy, isOver: progress.LastTerm > default(Term) || progress.LastRound > default(Round));
         _leaders = new LeaderTerm(rules, _candidacy, progress.LastTerm);
@@ -84,6 +86,7 @@ public sealed class CoordinatorMachine
         : _unfinished is not null || (Phase == CoordinatorPhase.Gathering && (_run.Outcome is not null || _run.NeedsDeadline))
             ? TimeSpan.Zero
         : new[] { _gathering.Deadline, _opening?.Deadline, _round.Deadline, _heartbeats.Deadline, _stop.Deadline, _run.Deadline }
+            .Append(_expected.Deadline)
             .Append(_run.Backoff.Deadline).Append(Phase == CoordinatorPhase.Regrouping ? _pace.Deadline : _pace.Overdue).Min();
 
     /// <summary>Takes one input. <paramref name="now"/> is monotonic. Effects are appended in the order they must happen.</summary>
@@ -95,6 +98,7 @@ public sealed class CoordinatorMachine
         }
 
         _gathering.Wait(now);
+        _expected.Step(input, now);
         _run.Backoff.Step(input, now);
         _run.Outages.Step(input);
         if (_unfinished is { } unfinished)
@@ -233,7 +237,7 @@ public sealed class CoordinatorMachine
             case CoordinatorPhase.Gathering when _run.Outcome is { } outcome:
                 Finish(outcome, effects);
                 break;
-            case CoordinatorPhase.Gathering when _gathering.IsEnough:
+            case CoordinatorPhase.Gathering when _gathering.IsEnough && !_expected.AreAwaited(now):
                 _pace.Regather(now);
                 BeginTerm(now, effects);
                 break;

@@ -37,6 +37,30 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>Replaces the default HTML page.</summary>
     public string? Page { get; init; }
 
+    /// <summary>The result with further warnings and a last note, also in a text and a page that have their own layout.</summary>
+    public TaskResult With(IReadOnlyList<string> warnings, string note)
+    {
+        string html = $"{ResultHtml.Warnings(warnings)}<p>{System.Net.WebUtility.HtmlEncode(note)}</p>\n";
+        return this with
+        {
+            Warnings = [.. warnings, .. Warnings],
+            Notes = [.. Notes, note],
+            Page = Page?.Replace("</h1>", $"</h1>{html}", StringComparison.Ordinal),
+            Text = Text is null ? null : Write,
+        };
+
+        void Write(TextWriter output)
+        {
+            foreach (string warning in warnings)
+            {
+                output.WriteLine(TextTable.Printable($"WARNING: {warning}"));
+            }
+
+            Text!(output);
+            output.WriteLine(TextTable.Printable(note));
+        }
+    }
+
     public JsonObject ToJson(string task)
     {
         var json = Details.DeepClone().AsObject();

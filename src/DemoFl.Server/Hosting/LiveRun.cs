@@ -10,6 +10,7 @@ using DemoFl.Relay.Audit;
 using DemoFl.Relay.Cluster;
 using DemoFl.Relay.Jobs;
 using DemoFl.Relay.Pages;
+using DemoFl.Relay.Presence;
 using DemoFl.Relay.Services;
 using DemoFl.Relay.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -22,6 +23,7 @@ namespace DemoFl.Relay.Hosting;
 internal sealed class LiveRun : IDisposable
 {
     private readonly RelayMeter _meter = new(new Meter(RelayMeter.Name));
+    private readonly CancellationTokenSource _disposal = new();
     private readonly CoordinatedRun _run;
     private readonly RosterWatch? _roster;
     private readonly FinalModelDelivery _finalModel;
@@ -114,8 +116,21 @@ internal sealed class LiveRun : IDisposable
             _ = loop.PostAsync(new CoordinatorInput.HoldRequested(true)).AsTask();
         }
 
+        Members = new MemberWatch(settings, job, listener.Current.Presence, Contacts);
+        if (!job.Definition.Task.HasModel)
+        {
+            _run.RecordParticipation(Members.ParticipationOf);
+        }
+
+        if (progress.CommittedRounds == 0)
+        {
+            _ = Members.ReportAsync(loop.PostAsync, clock, _disposal.Token);
+        }
+
         _meter.Watch(_run);
     }
+
+    public MemberWatch Members { get; }
 
     /// <inheritdoc cref="CoordinatedRun.Sessions"/>
     public SessionTable Sessions => _run.Sessions;
@@ -163,6 +178,12 @@ internal sealed class LiveRun : IDisposable
 
     public void Dispose()
     {
+        if (!_disposal.IsCancellationRequested)
+        {
+            _disposal.Cancel();
+        }
+
+        _disposal.Dispose();
         _roster?.Dispose();
         _meter.Dispose();
         _run.Dispose();

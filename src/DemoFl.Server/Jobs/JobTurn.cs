@@ -141,13 +141,24 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         var present = run.Sessions.All.Select(s => s.Credentials.Name).ToHashSet();
         var online = sites.Names.ToHashSet();
         var holds = sites.HoldsOf(job.Submission.Number);
-        var absent = (job.Description.Sites.Count > 0 ? job.Description.Sites : online.Union(holds.Keys)).Except(present).ToArray();
+        bool hasEnough =
+            status is { Phase: nameof(CoordinatorPhase.Gathering), RoundsCommitted: 0 }
+            && _lack is CoordinatorEvent.WaitingForNodes(_, var needed)
+            && present.Count >= needed;
+        string[] awaited = hasEnough ? [.. run.Members.Expected.Except(present)] : [];
+        var known = job.Description.Sites.Count > 0 ? job.Description.Sites : online.Union(holds.Keys);
+        var absent = known.Union(awaited).Except(present).ToArray();
 
         // A resumed run starts by itself when its wait for the previous parties ends.
         bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
         string lack = lacksKeys
             ? $"the nodes cannot agree on keys{(doubts.Count > 0 ? "" : "; their rosters may differ")}"
             : Lack(present.Count);
+        bool waitsBriefly = awaited is not [] && !job.Description.NeedsAllMembers;
+        if (awaited is not [])
+        {
+            lack = waitsBriefly ? "the question waits a few seconds for the other members" : "the job needs every member";
+        }
 
         // Without named sites, a few refusals may come from nodes that the job is not meant for.
         bool isBeginning = status is { Term: 0, Round: 0 };
@@ -166,7 +177,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             .. absent.Select(name => new JobWait(name, CauseOf(name))),
             .. doubts.Keys.Select(name => new JobWait(name, JobWait.Roster)),
         ];
-        if (isRegrouping)
+        if (isRegrouping || waitsBriefly)
         {
             // This wait ends by itself, so the job neither yields nor fails for it.
             return (state with { Deadline = null }, waiting);

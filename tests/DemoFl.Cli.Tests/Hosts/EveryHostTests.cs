@@ -53,6 +53,10 @@ public sealed class EveryHostTests : IDisposable
             string expected = ResultIn(_folder[$"run-{number}"], sample);
             Assert.Matches("[1-9]", expected);
             Assert.All(folders.SelectMany(host => host), folder => AssertSame(expected, ResultIn(folder, sample), sample));
+            foreach (string result in folders.SelectMany(host => host).SelectMany(folder => Directory.GetFiles(folder, RunResults.Text)))
+            {
+                Assert.Contains("Sites asked: party-0, party-1, party-2.", File.ReadAllLines(result));
+            }
         }
     }
 

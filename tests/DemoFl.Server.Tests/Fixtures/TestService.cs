@@ -33,6 +33,9 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     /// <summary>The sites that every job names.</summary>
     public string[] Sites { get; set; } = [];
 
+    /// <summary>Changes every job.</summary>
+    public Func<Job, Job> Adapt { get; set; } = job => job;
+
     public V1.Jobs.JobsClient Jobs => new(_channel);
 
     public AccessTokens.AccessTokensClient Tokens => new(_channel);
@@ -95,10 +98,7 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     }
 
     public Job Make(IReadOnlyDictionary<string, string> settings) =>
-        Some.Job(Rules) with
-        {
-            Description = new() { GatherDeadline = GatherDeadline, Sites = [.. Sites] },
-        };
+        Adapt(Some.Job(Rules) with { Description = new() { GatherDeadline = GatherDeadline, Sites = [.. Sites] } });
 
     public IRunObserver Observe(TextWriter events) => new Lines(this, events);
 

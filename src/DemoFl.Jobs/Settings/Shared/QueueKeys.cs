@@ -11,6 +11,7 @@ internal static class QueueKeys
     public const string Dataset = "dataset";
     public const string Purpose = "purpose";
 
+    private const string AllSites = "all";
     private const int MaxPurposeLength = 300;
 
     private static readonly JobSetting<TimeSpan> GatherDeadline = JobSetting.Duration(
@@ -26,14 +27,14 @@ internal static class QueueKeys
         QueryKey.Text(
             Sites,
             "NAME[,NAME...]",
-            "the nodes that a server admits to the job (none: any); parties defaults to their number",
+            "the nodes that a server admits to the job (none: any; all: it waits for every member); parties defaults to their number",
             ','
         ) with
         {
             Shapes = false,
             Parse = text =>
                 SitesIn(text) is { Length: > 0 } names ? (text, string.Join(',', names))
-                : text == QueryKey.None ? (text, text)
+                : text is QueryKey.None or AllSites ? (text, text)
                 : null,
         },
         QueryKey.Text(Dataset, "NAME", "the dataset that each node offers by --dataset NAME=DATA (none: its --data or --trainer)") with
@@ -59,7 +60,7 @@ internal static class QueueKeys
 
     /// <summary>The names in the key's value; empty unless it is a valid list.</summary>
     public static string[] SitesIn(string? text) =>
-        text?.Split(',', StringSplitOptions.TrimEntries) is { } names and not [QueryKey.None]
+        text?.Split(',', StringSplitOptions.TrimEntries) is { } names and not [QueryKey.None or AllSites]
         && names.Where(NodeName.IsValid).Distinct().Count() == names.Length
             ? names
             : [];
@@ -73,6 +74,7 @@ internal static class QueueKeys
         job with
         {
             Sites = values.Task.SitesOf(values),
+            NeedsAllMembers = values.TextOf(Sites) == AllSites && values.Task.SitesOf(values) is [],
             Dataset = values.TextOf(Dataset) ?? "",
             Purpose = values.TextOf(Purpose) ?? "",
             GatherDeadline = values.Get(GatherDeadline),

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using DemoFl.Reporting;
+using DemoFl.V1;
+using Google.Protobuf;
+
+namespace DemoFl.Coordinator.Reports;
+
+/// <summary>A member of the federation whose rows are not in a query.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Reason">The cause, for people.</param>
+/// <param name="IsIntended">Whether the job's list of sites leaves it out.</param>
+internal sealed record AbsentMember(string Name, string Reason, bool IsIntended);
+
+/// <summary>The sites that a query asked, and the members that it did not. It is stored and replicated with each commit.</summary>
+internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
+{
+    /// <summary>The room in a replicated commit, which is enough for thousands of names. A longer list is not stored.</summary>
+    private const int MaxBytes = 128 * 1024;
+
+    private const int NamesShown = 20;
+
+    /// <summary>Reads a query's commit; null if it lists no sites.</summary>
+    /// <exception cref="InvalidDataException">The list is malformed.</exception>
+    public static Participation? In(RoundCommittedRecord? commit)
+    {
+        try
+        {
+            return commit is { Beside.IsEmpty: false }
+                ? JsonSerializer.Deserialize(commit.Beside.Span, ParticipationJson.Default.Participation)
+                : null;
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException("The run's list of sites is damaged. Ask the question again.", e);
+        }
+    }
+
+    public ByteString ToBytes()
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(this, ParticipationJson.Default.Participation);
+        return json.Length <= MaxBytes ? ByteString.CopyFrom(json) : ByteString.Empty;
+    }
+
+    /// <summary>Names the sites in every format of a result, and warns of members that the job did not mean to leave out.</summary>
+    public TaskResult AddTo(TaskResult result)
+    {
+        result.Details["sitesAsked"] = JsonOutput.ArrayOf(Asked);
+        result.Details["sitesNotAsked"] = JsonSerializer.SerializeToNode(NotAsked, ParticipationJson.Default.AbsentMemberArray);
+        string note = $"Sites asked: {Listed(Asked)}.{(NotAsked is [] ? "" : $" Not asked: {WithReasons(NotAsked)}.")}";
+        var missing = Array.FindAll(NotAsked, member => !member.IsIntended);
+        string warning = $"The result lacks {WithReasons(missing)}. To wait for every member, set sites to all; or name the sites to ask.";
+        return result.With(missing is [] ? [] : [warning], note);
+    }
+
+    private static string WithReasons(AbsentMember[] members) =>
+        Listed([.. members.GroupBy(member => member.Reason, member => member.Name, (reason, names) => $"{Listed([.. names])} ({reason})")]);
+
+    private static string Listed(string[] items) =>
+        string.Join(", ", items.Take(NamesShown)) + (items.Length > NamesShown ? $" and {items.Length - NamesShown} more" : "");
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
+[JsonSerializable(typeof(Participation))]
+internal sealed partial class ParticipationJson : JsonSerializerContext;

@@ -1,0 +1,39 @@
+namespace DemoFl.Protocol;
+
+/// <summary>The wait for named sites before a run begins. It starts once enough others are there, and happens only once.</summary>
+internal sealed class ExpectedSites(Membership members)
+{
+    private CoordinatorInput.SitesExpected? _expected;
+    private bool _isOver;
+
+    /// <summary>The end of the wait; null before it starts, after it, and without a limit.</summary>
+    public TimeSpan? Deadline { get; private set; }
+
+    public void Step(CoordinatorInput input, TimeSpan now)
+    {
+        _expected = input as CoordinatorInput.SitesExpected ?? _expected;
+        if (Deadline <= now)
+        {
+            End();
+        }
+    }
+
+    /// <summary>Whether a run that has enough nodes still waits.</summary>
+    public bool AreAwaited(TimeSpan now)
+    {
+        if (_isOver || _expected is null || !_expected.Names.Except(members.Everyone.Select(member => member.Name)).Any())
+        {
+            End();
+            return false;
+        }
+
+        Deadline ??= now + _expected.Patience;
+        return true;
+    }
+
+    private void End()
+    {
+        _isOver = true;
+        Deadline = null;
+    }
+}

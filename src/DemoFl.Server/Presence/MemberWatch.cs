@@ -1,0 +1,95 @@
+using DemoFl.Coordinator.Reports;
+using DemoFl.Identity;
+using DemoFl.Protocol;
+using DemoFl.V1;
+
+namespace DemoFl.Relay.Presence;
+
+/// <summary>
+/// Compares a job's parties with the federation's members: the roster's sites, and any other site that is online. Thread-safe.
+/// </summary>
+/// <param name="settings">The server's settings, with its roster.</param>
+/// <param name="job">The job.</param>
+/// <param name="presence">The nodes that stand by.</param>
+/// <param name="contacts">The names of the sites that have asked to join the run.</param>
+internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence presence, IReadOnlyDictionary<NodeId, string> contacts)
+{
+    /// <summary>A query's wait for further members once it has enough. Nodes of earlier releases poll every 5 s at the slowest.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>A roster changes without a signal.</summary>
+    private static readonly TimeSpan RosterInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>The members that the job waits for before it begins, including those that have joined.</summary>
+    public string[] Expected
+    {
+        get
+        {
+            if (job.Description.NeedsAllMembers)
+            {
+                return [.. Members];
+            }
+
+            return WaitsBriefly ? [.. Members.Except(Holds.Where(h => h.Value.Kind == HoldKind.Refused).Select(h => h.Key))] : [];
+        }
+    }
+
+    /// <summary>Institutions and resumed jobs have a wait of their own.</summary>
+    private bool WaitsBriefly => !job.Definition.Task.HasModel && job is { Description.Sites: [], Rules.GatheringPatience: null };
+
+    private Dictionary<string, JobHold> Holds => presence.HoldsOf(job.Submission.Number).DistinctBy(hold => hold.Name).ToDictionary();
+
+    private IEnumerable<string> Members
+    {
+        get
+        {
+            var listed = (settings.Trust as RosterTrust)?.Roster.Entries.Where(entry => entry.IsSite).Select(entry => entry.Name) ?? [];
+            return settings.IsLocalRun ? [] : listed.Union(presence.Online.Select(node => node.Name)).Union(Holds.Keys);
+        }
+    }
+
+    /// <summary>Tells the coordinator of <see cref="Expected"/>: at once, and then at each change until it is cancelled.</summary>
+    public async Task ReportAsync(Func<CoordinatorInput, ValueTask> post, TimeProvider clock, CancellationToken cancellation)
+    {
+        bool needsAll = job.Description.NeedsAllMembers;
+        string[] reported = [];
+        while ((needsAll || WaitsBriefly) && !cancellation.IsCancellationRequested)
+        {
+            var change = presence.Change;
+            string[] expected = Expected;
+            if (!expected.SequenceEqual(reported))
+            {
+                reported = expected;
+                await post(new CoordinatorInput.SitesExpected(new ValueList<string>(expected), needsAll ? null : Patience));
+            }
+
+            await Task.WhenAny(change, Task.Delay(RosterInterval, clock, cancellation));
+        }
+    }
+
+    /// <summary>Names a round's parties, and explains the absence of every other member.</summary>
+    public Participation ParticipationOf(IEnumerable<NodeId> parties)
+    {
+        string[] asked = [.. parties.Select(party => contacts.GetValueOrDefault(party) ?? $"{party}").Order(StringComparer.Ordinal)];
+        var (holds, named) = (Holds, job.Description.Sites);
+        var online = presence.Online.Select(node => node.Name).Concat(contacts.Values).ToHashSet();
+        var absent = Members.Union(online).Union(named).Except(asked).Order(StringComparer.Ordinal);
+        return new Participation(asked, [.. absent.Select(Explained)]);
+
+        AbsentMember Explained(string name)
+        {
+            if (named.Count > 0 && !named.Contains(name))
+            {
+                return new AbsentMember(name, "not among the job's sites", IsIntended: true);
+            }
+
+            string reason = holds.GetValueOrDefault(name) switch
+            {
+                { Kind: HoldKind.Refused } hold => $"refused: {hold.Reason}",
+                { } hold => hold.Reason,
+                null => online.Contains(name) ? "online, but did not join or answer in time" : "offline",
+            };
+            return new AbsentMember(name, reason.TrimEnd('.'), IsIntended: false);
+        }
+    }
+}

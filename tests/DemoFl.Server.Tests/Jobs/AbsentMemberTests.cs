@@ -1,0 +1,75 @@
+using DemoFl.Coordinator.Sessions;
+using DemoFl.Identity;
+using DemoFl.Relay.Presence;
+
+namespace DemoFl.Relay.Tests.Jobs;
+
+/// <summary>A query that one site could answer, in a federation of north and harbour.</summary>
+public sealed class AbsentMemberTests : FolderTests
+{
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
+
+    [Theory]
+    [InlineData(false, "the question waits a few seconds for the other members; harbour (offline)")]
+    [InlineData(true, "the job needs every member; harbour (offline)")]
+    public async Task Query_AMemberIsOffline_WaitsBrieflyUnlessItNeedsAll(bool needsAll, string reason)
+    {
+        using IdentityKey north = IdentityKey.Create(),
+            harbour = IdentityKey.Create();
+        await using var service = await TestService.StartAsync(Folder["server"], RosterOf(north, harbour));
+        service.Adapt = job => AsQuery(job) with { Description = new() { NeedsAllMembers = needsAll } };
+        await service.SubmitAsync();
+        await service.JoinAsync("north", north);
+        await service.UntilAsync(1, job => job.Waiting == reason, Step);
+
+        service.Clock.Advance(MemberWatch.Patience);
+        if (needsAll)
+        {
+            // Joining needs a run that is still gathering.
+            await service.JoinAsync("harbour", harbour);
+        }
+
+        await service.UntilAsync(async () => (await service.StatusAsync()).Round > 0, Step);
+    }
+
+    [Theory]
+    [InlineData(null, "offline", true)]
+    [InlineData(HoldKind.Approval, "its reason", true)]
+    [InlineData(HoldKind.Refused, "refused: its reason", false)]
+    public void Participation_AMemberIsMissing_GivesItsReason(HoldKind? hold, string reason, bool isAwaited)
+    {
+        using IdentityKey north = IdentityKey.Create(),
+            harbour = IdentityKey.Create();
+        var settings = TestServer.Settings(Folder["server"], north) with { Trust = RosterOf(north, harbour) };
+        var (presence, party, job) = (new NodePresence(), new NodeId(Hash256.Of([1])), AsQuery(Some.Job(Some.Rules(nodes: 1, rounds: 2))));
+        if (hold is { } kind)
+        {
+            var session = new Session(default, new("harbour", harbour.PublicKey, default), default, canLead: true);
+            presence.Report(
+                session,
+                new NodeReport
+                {
+                    Holds =
+                    {
+                        new JobHold { Kind = kind, Reason = "its reason" },
+                    },
+                }
+            );
+        }
+
+        var contacts = new Dictionary<NodeId, string> { [party] = "north" };
+        var any = new MemberWatch(settings, job, presence, contacts);
+        var named = new MemberWatch(settings, job with { Description = new() { Sites = ["north"] } }, presence, contacts);
+
+        Assert.Equal(isAwaited, any.Expected.Contains("harbour"));
+        Assert.Equal(["north"], any.ParticipationOf([party]).Asked);
+        Assert.Equal(new("harbour", reason, IsIntended: false), Assert.Single(any.ParticipationOf([party]).NotAsked));
+        Assert.Empty(named.Expected);
+        Assert.True(Assert.Single(named.ParticipationOf([party]).NotAsked).IsIntended);
+    }
+
+    private static Job AsQuery(Job job) => job with { Traits = new("query", HasModel: false, RunsBetweenRounds: true) };
+
+    private static RosterTrust RosterOf(IdentityKey north, IdentityKey harbour) =>
+        new(Roster.Empty.With(new RosterEntry("north", north.PublicKey)).With(new RosterEntry("harbour", harbour.PublicKey)));
+}
