@@ -55,7 +55,8 @@ public sealed record Job(
             }
 
             var begin = Begin ?? new SubjectState(Blob.CopyOf(Start.Span));
-            return new SumsDefinition(Subject, begin, Parameters.Length) { Task = Traits, Rules = Rules };
+            var rounds = Submission.GivenKeys is { } keys ? Subject.WithGivenKeys(keys) : Subject;
+            return new SumsDefinition(rounds, begin, Parameters.Length) { Task = Traits, Rules = Rules };
         }
     }
 

@@ -26,4 +26,7 @@ public interface IRoundSubject
 
     /// <summary>The progress of a state in the task's own unit; null to count protocol rounds. Thread-safe.</summary>
     TaskProgress? ProgressOf(SubjectState state) => null;
+
+    /// <summary>The task for a job whose author has set only these keys. A server's stored settings include the defaults.</summary>
+    internal IRoundSubject WithGivenKeys(IReadOnlyList<string> keys) => this;
 }

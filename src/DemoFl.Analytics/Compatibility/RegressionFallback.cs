@@ -10,14 +10,15 @@ namespace DemoFl.Learning;
 /// </summary>
 /// <param name="question">The question.</param>
 /// <param name="level">The level that the job names; null for strict with a fallback to release 2.</param>
-internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel? level) : IRoundSubject
+/// <param name="minSites">The job's k-min.</param>
+internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel? level, int? minSites = null) : IRoundSubject
 {
-    private readonly StudyRun _study = new(question with { IsStrict = level != ProtectionLevel.Audited });
+    private readonly StudyRun _study = new(question with { IsStrict = level != ProtectionLevel.Audited }, minSites: minSites);
     private readonly RegressionRun _earlier = new();
 
     public string Name => QueryLevels.SubjectOf(TargetRegression.Name, level);
 
-    public SubjectState Begin { get; } = (RegressionState.Of(question) with { Level = level }).ToState();
+    public SubjectState Begin => field ??= (RegressionState.Of(question) with { Level = level }).ToState();
 
     public int LongestAnswer => RegressionRun.LongestAnswer(Begin);
 
@@ -38,6 +39,9 @@ internal sealed class RegressionFallback(StudyQuestion question, ProtectionLevel
             : EngineOf(state).Take(state, order, sum);
 
     public SubjectReport Show(SubjectState state) => new();
+
+    IRoundSubject IRoundSubject.WithGivenKeys(IReadOnlyList<string> keys) =>
+        keys.Contains(StudyRun.MinSitesKey) ? this : new RegressionFallback(question, level);
 
     private IRoundSubject EngineOf(SubjectState state) => StudyState.Find(state.Content) is null ? _earlier : _study;
 }

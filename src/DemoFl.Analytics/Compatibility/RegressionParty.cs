@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -31,14 +32,16 @@ public sealed class RegressionParty(Func<OwnerTableSource> source, int least = S
         var bytes = await content.BytesAsync(cancellation);
         if (StudyState.Find(bytes) is { } study)
         {
-            return await _study.AnswerAsync(order, study, cancellation);
+            return await _study.AnswerAsync(order, study, first: null, cancellation);
         }
 
         var state = RegressionState.In(bytes);
-        if (state.Parties is [] && QueryLevels.Of(order) != Protection.Release2 && order.Length == Release3Study.OfferLength)
+        var first = state.Parties is [] ? SiteChangeRound.Of(order, content, bytes) : null;
+        int length = first?.DryRun.Length ?? order.Length;
+        if (state.Parties is [] && QueryLevels.Of(order) != Protection.Release2 && length == Release3Study.OfferLength)
         {
             _study = new StudyParty(source, least);
-            return await _study.AnswerAsync(order, StudyState.Of(state.ToQuestion()), cancellation);
+            return await _study.AnswerAsync(order, StudyState.Of(state.ToQuestion()), first, cancellation);
         }
 
         return await HeavyWork.OnThreadOfItsOwn(() =>

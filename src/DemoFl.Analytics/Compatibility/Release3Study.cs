@@ -42,6 +42,7 @@ internal static class Release3Study
         PoolsEventMinimum = false,
         SupportsPropensityAndPhTest = false,
         SupportsValidation = false,
+        RequiresSitesWithRows = false,
         RefusesSmallStrata = false,
         CountsEmptyFollowUp = false,
         SkipsWeightedPhSums = false,

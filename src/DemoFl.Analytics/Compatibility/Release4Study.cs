@@ -5,6 +5,7 @@ internal static class Release4Study
 {
     private static readonly StudyRules Rules = StudyRules.Current with
     {
+        RequiresSitesWithRows = false,
         RefusesSmallStrata = false,
         CountsEmptyFollowUp = false,
         SkipsWeightedPhSums = false,

@@ -34,6 +34,28 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         Refuse(RefusalOf(question, pending, denied: $"{rule}. Its owner has denied the question"));
     }
 
+    /// <summary>Requires approval of a changed set of sites.</summary>
+    /// <param name="sites">The request; null if the set is adopted already.</param>
+    /// <param name="ofQuestion">The refusal that the question meets even so, or null.</param>
+    public void RequireSites(OwnerRequest? sites, string? ofQuestion)
+    {
+        const string Otherwise = "query exactly the same parties as before";
+        string? ofSites = null;
+        if (sites is not null)
+        {
+            string pending = $"the set of sites has changed; {Otherwise}, or {sites.HowToApprove}";
+            ofSites = RefusalOf(sites, pending, denied: $"its owner has denied the changed set of sites; {Otherwise}");
+        }
+
+        Refuse(ofSites, ofQuestion);
+    }
+
+    /// <summary>Removes the approvals of all other sets of sites, so that a return to one needs a new approval.</summary>
+    public void RetireSitesExcept(OwnerRequest adopted) =>
+        source.Approvals.RemoveAll(request =>
+            request is { Kind: RequestKind.Sites, State: RequestState.Approved } && request.Id != adopted.Id
+        );
+
     /// <summary>Requires approval of the way in which a job reads the table. The owner gets both requests at once.</summary>
     /// <param name="reading">The request for the readings of columns that the owner has not accepted, or null.</param>
     /// <param name="filter">The filter of training or trees, or null.</param>

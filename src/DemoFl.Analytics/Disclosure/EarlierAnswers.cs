@@ -23,6 +23,9 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
     /// <summary>The schema that the job reads with.</summary>
     public string Schema { get; set; } = "";
 
+    /// <summary>The question that new sites have tested on their rows alone, as their signatures show; or null.</summary>
+    public string? TestedByNewcomers { get; set; }
+
     public CancellationToken Cancellation { get; set; }
 
     /// <summary>Checks a question, and the digest of its noisy counts if it has any. Records nothing.</summary>
@@ -69,7 +72,25 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         source.Consent.RequireQuestion(request, reason);
     }
 
-    private static ExactAnswers EntryOf(RoundOrder order, TableQuery query) =>
+    /// <summary>Tests a question that the other sites have answered without this one, as if no other site's rows were in it.</summary>
+    /// <inheritdoc cref="Check(RoundOrder, TableQuery, ulong?)" path="/exception"/>
+    public void RequireSafeAlone(RoundOrder order, TableQuery query)
+    {
+        if (source.AsksOwner && !IsSafeAlone(query))
+        {
+            const string Reason = "the other sites have answered it before, and the difference could expose a few of this site's rows";
+            RequireApproval(order, query, $"{Reason}; use other columns");
+        }
+    }
+
+    private bool IsSafeAlone(TableQuery query) =>
+        !query.HasBins
+        && Located(query.Provisional, query) is { } weights
+        && _weights.Test([], [weights], query.Table, Cancellation).Test is { } test
+        && !test.HasSmallCell(query.MinRows)
+        && !test.Alone().Concat(test.Combined()).Any();
+
+    public static ExactAnswers EntryOf(RoundOrder order, TableQuery query) =>
         new(ExactGroup.Of(order), query.MinRows, query.Sketches ?? query.Table.VersionOfRows(query.Fields, query.Rows, areNearlyAll: true));
 
     private static QuestionWeights? WeightsOf(TableQuery query) => Located(query.Weights, query);
@@ -83,6 +104,12 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
         if (query.IsApproved)
         {
             return true;
+        }
+
+        if (book.CheckedGroup == ExactGroup.Of(order))
+        {
+            string? ofSites = new SiteHistory(source, book, order).ObjectionTo(query, TestedByNewcomers == query.Text);
+            reason = ofSites is not null && reason is not null ? $"{ofSites}. Also, {reason}" : ofSites ?? reason;
         }
 
         if ((reason ?? ObjectionTo(query, earlier)) is not { } failed)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Tables;
@@ -39,6 +40,7 @@ internal sealed class QueryLog(OwnerTableSource source)
     public OwnerTable Read(RoundOrder order, string text, TableSchema schema, ImmutableArray<int> fields, CancellationToken cancellation)
     {
         Earlier.Schema = schema.ToJson();
+        Book.CheckedGroup = Book.AdoptedGroup;
         using var rows = source.Open(schema, fields);
         if (source.KeepsBook)
         {
@@ -57,6 +59,10 @@ internal sealed class QueryLog(OwnerTableSource source)
             }
         }
     }
+
+    /// <summary>Answers a question's first dry run at level strict, or a round that a changed set of sites adds to it.</summary>
+    public PartyAnswer Begin(SiteChangeRound round, TableQuery query, ulong noisyQuestion) =>
+        new SiteChangeParty(source, this, round, query, noisyQuestion).Answer();
 
     /// <summary>A dry run of <see cref="Record"/> and, given a digest, of <see cref="RecordNoisy"/>.</summary>
     public void Check(RoundOrder order, TableQuery? query, ulong? noisyQuestion = null) =>
@@ -95,6 +101,7 @@ internal sealed class QueryLog(OwnerTableSource source)
             ExactGroup.Enter(() => Earlier.Record(order, query));
         }
 
+        var names = QueryLevels.PartiesOf(order).ToDictionary(party => party, source.NameOfSite);
         var question = new LoggedQuestion(
             order.Run.ToString(),
             source.Author,
@@ -103,7 +110,10 @@ internal sealed class QueryLog(OwnerTableSource source)
             query.MinRows,
             QueryLevels.PartiesOf(order),
             [.. query.Subsets.Prepend(query.Rows).Select(rows => query.Table.SketchOf(query.Fields, rows))]
-        );
+        )
+        {
+            SiteNames = names.Values.Any(name => name is not null) ? names : null,
+        };
         ExactGroup.Enter(() => Book.EnterQuestion(question));
         _recorded = current;
     }

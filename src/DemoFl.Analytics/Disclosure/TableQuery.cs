@@ -25,6 +25,9 @@ internal sealed record TableQuery(Protection Level, string Text, int MinRows, Ow
     /// <summary>Whether it is part of an approved plan: never refused, but binding for later questions at level strict.</summary>
     public bool IsApproved { get; init; }
 
+    /// <summary>Whether it counts rows in bins that follow from all sites' rows, so that no site can test them beforehand.</summary>
+    public bool HasBins { get; init; }
+
     /// <summary>The sketches to compare at level strict; null to compare the rows with every earlier subset and the whole table.</summary>
     public ImmutableSortedDictionary<string, ColumnVersion>? Sketches { get; init; }
 }

@@ -6,9 +6,9 @@ namespace DemoFl.Analytics.Output;
 /// <summary>A regression as a task's result.</summary>
 internal static class RegressionResult
 {
-    public static TaskResult Of(Regression regression, RegressionPlan plan, Protection level, int sites)
+    public static TaskResult Of(Regression regression, RegressionPlan plan, Protection level, int sites, params IEnumerable<string> found)
     {
-        var warnings = OpenQuestions.WarningsFor(plan.Schema, plan.Fields).Concat(RegressionText.Warnings(regression));
+        var warnings = OpenQuestions.WarningsFor(plan.Schema, plan.Fields).Concat(RegressionText.Warnings(regression)).Concat(found);
         string dropped =
             $"{regression.Spared} of {regression.Rows + regression.Spared} rows were dropped at random to prevent differencing: an earlier "
             + "answer covered nearly the same rows. To use all rows, ask at level audited, or fix a cohort before the first question.";

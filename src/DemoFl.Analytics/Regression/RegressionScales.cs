@@ -15,13 +15,19 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// <summary>A standard deviation below this fraction of the mean is the rounding error of a constant column.</summary>
     private const double MinRelativeStdDev = 1e-12;
 
+    /// <summary>The sites without rows share a word with the incomplete rows, so that nodes of release 4 can answer. They send 0.</summary>
+    private const long EmptySite = 1L << 36;
+
     public RegressionPlan Plan => plan;
 
     /// <summary>The number of rows n.</summary>
     public long Rows => (long)moments[0];
 
     /// <summary>The exact number of incomplete rows, if the plan reveals it.</summary>
-    public long Incomplete => (long)moments[1];
+    public long Incomplete => (long)moments[1] % EmptySite;
+
+    /// <summary>The number of sites without rows, if they were counted.</summary>
+    public long EmptySites => (long)moments[1] / EmptySite;
 
     /// <summary>The log-likelihood of the saturated model.</summary>
     public double SaturatedLogLikelihood => moments[^1];
@@ -85,11 +91,14 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     /// </summary>
     public sealed record Moments(RegressionPlan Plan) : StudyRound(5 + (2 * Plan.Numbers.Length), IsExact: true)
     {
+        public bool CountsEmptySites { get; init; }
+
         public override int Words => 2 + ((Plan.Numbers.Length + 1) * ColumnMoments.Words) + ExactSum.Words;
 
         public override long[] Answer(StudyRows rows)
         {
             long[] answer = [rows.Count, Plan.RevealsIncomplete ? rows.Missing : 0, .. new long[Words - 2]];
+            answer[1] += CountsEmptySites && rows.Count == 0 ? EmptySite : 0;
             foreach (var (index, term) in Plan.Numbers.Select(column => Plan.Columns[column].Term).Append(Plan.Target).Index())
             {
                 ColumnMoments.Write(rows.ValuesOf(term.Field), answer.AsSpan(2 + (index * ColumnMoments.Words)));

@@ -88,12 +88,21 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         RowExpression[] design = [.. RegressionScales.Unscaled(_plan), .. target.HasLevels ? [target] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, design, Variables.Where(variable => !variable.HasLevels));
         await study.DeclareWeightsAsync();
-        var scales = new RegressionScales(_plan, await study.AskAsync(new RegressionScales.Moments(_plan)));
+        var moments = new RegressionScales.Moments(_plan) { CountsEmptySites = study.Rules.RequiresSitesWithRows };
+        var scales = new RegressionScales(_plan, await study.AskAsync(moments));
         Refuse(scales.Refusal);
+        long sitesWithRows = _plan.Screening.Sites - scales.EmptySites;
+        SitesWithRows.Check(study, sitesWithRows);
         var fit = scales.Begin();
         await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
-        return RegressionResult.Of(Fitted, _plan, study.IsStrict ? Protection.Strict : Protection.Audited, _plan.Screening.Sites);
+        var result = RegressionResult.Of(Fitted, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Warnings);
+        if (moments.CountsEmptySites)
+        {
+            result.Details[SitesWithRows.Field] = sitesWithRows;
+        }
+
+        return result;
     }
 
     private static void Refuse(string? reason)

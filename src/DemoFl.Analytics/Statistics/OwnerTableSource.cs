@@ -36,6 +36,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>Whether the owner has started the job, as an institution does, and has thereby approved its filter.</summary>
     internal bool IsOwnJob { get; init; }
 
+    /// <summary>The roster's name for a party's id, or null.</summary>
+    internal Func<string, string?> NameOfSite { get; init; } = _ => null;
+
     /// <summary>Tells the owner of a new request.</summary>
     internal Action<OwnerRequest>? OnRequest { get; init; }
 

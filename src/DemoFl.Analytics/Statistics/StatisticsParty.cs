@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -24,16 +25,19 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
     /// <exception cref="NoAnswerException">The owner does not allow it.</exception>
     public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
     {
-        var state = StatisticsState.In(await content.BytesAsync(cancellation));
+        var bytes = await content.BytesAsync(cancellation);
+        var state = StatisticsState.In(bytes);
+        var first = state is { Parties: [], IsNoised: false } ? SiteChangeRound.Of(order, content, bytes) : null;
+        order = first?.DryRun ?? order;
         return await HeavyWork.OnThreadOfItsOwn(() =>
-            TableAdmission.LoggingRefusal(source, order.Run, "statistics", state.Schema, () => Answer(order, state, cancellation))
+            TableAdmission.LoggingRefusal(source, order.Run, "statistics", state.Schema, () => Answer(order, state, first, cancellation))
         );
     }
 
     /// <inheritdoc/>
     public void Committed(RoundOrder order, int parties, RoundTotals totals) { }
 
-    private PartyAnswer Answer(RoundOrder order, StatisticsState state, CancellationToken cancellation)
+    private PartyAnswer Answer(RoundOrder order, StatisticsState state, SiteChangeRound? first, CancellationToken cancellation)
     {
         bool isDryRun = state.Parties is [] && QueryLevels.Of(order) != Protection.Release2;
         state = isDryRun ? state with { Level = state.Level ?? ProtectionLevel.Strict } : state;
@@ -49,6 +53,11 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         query = query with { Level = state.Level.ToProtection(), MinRows = state.Least, Text = TextOf(plan) };
         log.Earlier.Cancellation = cancellation;
         ulong question = plan.Fields.Aggregate(plan.Question, (digest, field) => digest + query.Table.DigestOf(field));
+        if (first is not null)
+        {
+            return log.Begin(first, query with { HasBins = true }, question);
+        }
+
         if (isDryRun)
         {
             log.Check(order, isExact ? query : null, state.Level == ProtectionLevel.Audited ? null : question);

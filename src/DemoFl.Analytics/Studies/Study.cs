@@ -266,12 +266,14 @@ internal sealed class Study
             throw new StudyRefusal("all rows are at one site, whose own numbers the answer would show; widen the filter");
         }
 
+        SitesWithRows.Check(this, sizes.Sites);
         Missing = missing;
         Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
         EmptyFollowUp.Warn(this, sizes.WithoutFollowUp);
         await UndefinedRows.WarnAsync(this);
         string[] weighting = Analysis.Propensity is { } propensity ? [await propensity.FitAsync(this)] : [];
         var result = await Analysis.RunAsync(this);
+        result.Details[SitesWithRows.Field] = sizes.Sites;
         return WithProvenance(result with { Notes = [.. weighting, .. result.Notes] }, missing, sites);
     }
 

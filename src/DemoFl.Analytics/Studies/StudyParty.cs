@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -22,16 +23,20 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
 
     public string? Objection(RoundOrder order) => order.RingBits == 64 ? null : $"a query needs the 64-bit ring, not {order.RingBits} bits";
 
-    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation) =>
-        await AnswerAsync(order, StudyState.In(await content.BytesAsync(cancellation)), cancellation);
+    public async Task<PartyAnswer> AnswerAsync(RoundOrder order, IRoundContent content, CancellationToken cancellation)
+    {
+        var bytes = await content.BytesAsync(cancellation);
+        var state = StudyState.In(bytes);
+        return await AnswerAsync(order, state, state.Sums is [] ? SiteChangeRound.Of(order, content, bytes) : null, cancellation);
+    }
 
-    public Task<PartyAnswer> AnswerAsync(RoundOrder order, StudyState state, CancellationToken cancellation) =>
+    public Task<PartyAnswer> AnswerAsync(RoundOrder order, StudyState state, SiteChangeRound? first, CancellationToken cancellation) =>
         HeavyWork.OnThreadOfItsOwn(() =>
         {
             lock (_turn)
             {
                 return TableAdmission.LoggingRefusal(source, order.Run, $"{state.Question}", state.Question.Schema, () =>
-                    Answer((SubjectOrder)order, Replay(state), cancellation)
+                    Answer(first?.DryRun ?? (SubjectOrder)order, Replay(state), first, cancellation)
                 );
             }
         });
@@ -50,7 +55,7 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         }
     }
 
-    private PartyAnswer Answer(SubjectOrder order, Study study, CancellationToken cancellation)
+    private PartyAnswer Answer(SubjectOrder order, Study study, SiteChangeRound? first, CancellationToken cancellation)
     {
         var (question, isFirst) = (study.State.Question, study.State.Sums is []);
         var round = study.Next ?? throw new NoAnswerException(study.Refusal ?? "the question has been answered");
@@ -87,6 +92,18 @@ internal sealed class StudyParty(Func<OwnerTableSource> source, int minRows) : I
         _snapshot = new Snapshot(question, log, table, selection);
         var rows = selection.Rows;
         (rows.Supplier, rows.Runner) = (variable => study.SiteVariables.GetValueOrDefault(variable.Key)?.Invoke(rows), Runner);
+        if (first is not null)
+        {
+            log.Earlier.Cancellation = cancellation;
+            return log.Begin(first, selection.Query with { HasBins = study.Analysis is SurvivalAnalysis }, selection.Digest);
+        }
+
+        rows.Cancellation = cancellation;
+        if (round.OwnFinding?.Invoke(rows) is { } finding)
+        {
+            source().Tell($"WARNING: in '{question}', {finding}");
+        }
+
         if (round.OwnFigures is not { } figuresOf)
         {
             return selection.Answer(order, round, log, cancellation);

@@ -20,6 +20,9 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>For a round of zeros that ends a validation: the figures that each site shows to its owner alone. Otherwise null.</summary>
     public Func<StudyRows, Privacy.OwnFigure[]>? OwnFigures { get; init; }
 
+    /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
+    public Func<StudyRows, string?>? OwnFinding { get; init; }
+
     /// <summary>The length of an answer in 64-bit words.</summary>
     public abstract int Words { get; }
 

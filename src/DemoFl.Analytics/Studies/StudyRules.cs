@@ -32,6 +32,7 @@ internal sealed record StudyRules
         RefusesSmallStrata = true,
         CountsEmptyFollowUp = true,
         SkipsWeightedPhSums = true,
+        RequiresSitesWithRows = true,
     };
 
     /// <summary>Whether level strict tests that a model's columns single out no row and no event.</summary>
@@ -96,6 +97,9 @@ internal sealed record StudyRules
 
     /// <summary>Whether sites count the rows whose entry equals their exit, apart from the other missing ones.</summary>
     public required bool CountsEmptyFollowUp { get; init; }
+
+    /// <summary>Whether level strict needs k-min sites with rows, and a regression without a formula counts them too.</summary>
+    public required bool RequiresSitesWithRows { get; init; }
 
     /// <summary>Whether a weighted Cox model ends before the sums of the test of proportional hazards, which is not shown.</summary>
     public required bool SkipsWeightedPhSums { get; init; }

@@ -12,12 +12,14 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
     /// <summary>The typical number of rounds.</summary>
     public const int Rounds = 12;
 
+    public const string MinSitesKey = "k-min";
+
     public string Name => question.Subject;
 
     public SubjectState Begin => StudyState.Of(question).ToState();
 
     /// <summary>The maximum answer length of any round. Computing it validates the question.</summary>
-    public int LongestAnswer { get; } = new Study(StudyState.Of(question)).MaxWords;
+    public int LongestAnswer => new Study(StudyState.Of(question)).MaxWords;
 
     public NextStep Next(SubjectState state)
     {
@@ -47,4 +49,7 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
     }
 
     public SubjectReport Show(SubjectState state) => new();
+
+    IRoundSubject IRoundSubject.WithGivenKeys(IReadOnlyList<string> keys) =>
+        keys.Contains(MinSitesKey) ? this : new StudyRun(question, notes);
 }

@@ -159,6 +159,10 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
         }
     }
 
+    /// <summary>The roster's name for a party's id, or null.</summary>
+    public string? NameOf(string party) =>
+        (host.Trust as RosterTrust)?.Roster.Entries.FirstOrDefault(entry => $"{Hash256.Of(entry.PublicKey.Span)}" == party)?.Name;
+
     private bool IsListed(string site, NodeId party) =>
         host.Trust is not RosterTrust trust
         || (trust.Roster.Find(site) is { } entry ? Hash256.Of(entry.PublicKey.Span) == party.Value : trust.Authority is not null);

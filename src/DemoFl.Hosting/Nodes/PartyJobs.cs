@@ -94,6 +94,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         {
             Author = offer.Brief.Author,
             Filter = offer.Terms.Filter,
+            NameOfSite = Consent.NameOf,
             Plan = Consent.OfferIn(offer),
         };
 

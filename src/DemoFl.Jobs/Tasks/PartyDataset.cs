@@ -13,8 +13,18 @@ internal sealed record PartyDataset(Func<string, IReadOnlyList<double>> Column, 
     /// <summary>The job's author; empty if unknown.</summary>
     public string Author { get; init; } = "";
 
+    /// <inheritdoc cref="OwnerTableSource.NameOfSite"/>
+    public Func<string, string?> NameOfSite { get; init; } = _ => null;
+
     /// <summary>The table for a <see cref="QueryLog"/>.</summary>
-    public OwnerTableSource LoggedSource() => Source() with { Author = Author, KeepsBook = KeepsBook, IsOwnJob = IsOwnJob };
+    public OwnerTableSource LoggedSource() =>
+        Source() with
+        {
+            Author = Author,
+            KeepsBook = KeepsBook,
+            IsOwnJob = IsOwnJob,
+            NameOfSite = NameOfSite,
+        };
 
     /// <summary>The row filter of training or trees that the job announced, and the owner has seen; null for none.</summary>
     public string? Filter { get; init; }

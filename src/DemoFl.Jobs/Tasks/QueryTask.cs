@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Reporting;
@@ -87,6 +88,10 @@ internal abstract class QueryTask : JobTask
         succeeded && checkpoint is not null
             ? $"Result: {Path.GetFullPath(Path.Combine(checkpoint, "..", "..", RunResults.Json))}"
             : "Result: none committed";
+
+    /// <summary>The job of a question whose exact answers are tied to one set of sites at level strict.</summary>
+    protected static Relay.Job JobOf(JobValues values, IRoundSubject run, SubjectState begin, int longest, int rounds, string title) =>
+        JobFactory.Make(values, new SiteChangeRun(run, begin, longest), begin, longest, rounds, title, Attempts);
 
     /// <summary>One handler for each of the task's declarations, made for its level.</summary>
     protected IEnumerable<PartyHandler> HandlersByLevel(Func<ProtectionLevel?, PartyDataset, IPartySubject> create) =>

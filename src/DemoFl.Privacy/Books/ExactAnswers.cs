@@ -8,17 +8,15 @@ namespace DemoFl.Privacy;
 /// <param name="Columns">Sketches of the columns read, by name.</param>
 public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictionary<string, ColumnVersion> Columns)
 {
+    internal const string OtherGroup =
+        "its dataset has answered exact sums together with other parties, and differencing would expose one party's data; "
+        + $"query exactly the same parties as before, {OtherLevels}";
+
     private const string OtherLevels = "or ask at level dp or audited";
 
-    /// <summary>Returns a refusal if differencing against the earlier entry would expose a few rows or one party; otherwise null.</summary>
+    /// <summary>Returns a refusal if differencing against the earlier entry would expose a few rows; otherwise null.</summary>
     internal string? RefusalAfter(ExactAnswers earlier)
     {
-        if (Group != earlier.Group)
-        {
-            return "its dataset has answered exact sums together with other parties, and differencing would expose one party's data; "
-                + $"query exactly the same parties as before, {OtherLevels}";
-        }
-
         string[] shared = [.. Columns.Keys.Where(earlier.Columns.ContainsKey)];
         var compared = shared.Except(shared.SelectMany(SketchKeys.SupersededBy)).ToList();
 

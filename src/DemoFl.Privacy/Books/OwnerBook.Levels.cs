@@ -147,11 +147,18 @@ public sealed partial class OwnerBook
     }
 
     /// <summary>An answer that an entry covers adds nothing, even if an approved one is close to it.</summary>
-    private static string? RefusalOf(ExactAnswers answers, ImmutableArray<ExactAnswers> entries) =>
-        entries.Any(answers.AreIn) ? null : entries.Select(answers.RefusalAfter).FirstOrDefault(reason => reason is not null);
+    private string? RefusalOf(ExactAnswers answers, ImmutableArray<ExactAnswers> entries)
+    {
+        if (RefusesGroup(answers, entries))
+        {
+            return ExactAnswers.OtherGroup;
+        }
+
+        return entries.Any(answers.AreIn) ? null : entries.Select(answers.RefusalAfter).FirstOrDefault(reason => reason is not null);
+    }
 
     /// <summary>The entries with a new one; null if they already cover it.</summary>
-    private static ImmutableArray<ExactAnswers>? With(ExactAnswers answers, ImmutableArray<ExactAnswers> entries, bool isApproved = false)
+    private ImmutableArray<ExactAnswers>? With(ExactAnswers answers, ImmutableArray<ExactAnswers> entries, bool isApproved = false)
     {
         if (!isApproved && RefusalOf(answers, entries) is { } refusal)
         {

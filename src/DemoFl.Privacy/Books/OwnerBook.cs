@@ -186,7 +186,7 @@ public sealed partial class OwnerBook
     private void WriteNext(DisclosureLogFile pages) =>
         Store(pages with { Marks = pages.Marks.Add(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)))) });
 
-    private static string? RefusalOf(ExactAnswers answers, DisclosureLogFile pages) => RefusalOf(answers, pages.Answers);
+    private string? RefusalOf(ExactAnswers answers, DisclosureLogFile pages) => RefusalOf(answers, pages.Answers);
 
     private DisclosureLogFile Load() => _transient ?? DisclosureLogFile.Read(_path);
 

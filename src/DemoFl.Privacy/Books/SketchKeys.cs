@@ -18,6 +18,15 @@ internal static class SketchKeys
     /// <summary>A schema field's values as training reads them: in single precision.</summary>
     public static string Feature(string field) => $"\u0002{string.Concat(field.ToUpperInvariant().Where(char.IsLetterOrDigit))}";
 
+    /// <summary>The file's column that a key refers to; null for the rows and for a feature.</summary>
+    public static string? ColumnOf(string key) =>
+        key switch
+        {
+            Rows or ['\u0002', ..] => null,
+            ['\0', .. var column] => column,
+            _ => SupersededBy(key).FirstOrDefault(key),
+        };
+
     public static bool IsFeature(string key) => key.StartsWith('\u0002');
 
     /// <summary>The keys that a shared key makes redundant: different rows can have nearly the same values, but not positions.</summary>

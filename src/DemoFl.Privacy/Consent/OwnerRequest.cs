@@ -21,6 +21,7 @@ internal static class RequestKind
     public const string Reading = "reading";
     public const string Filter = "filter";
     public const string Roster = "roster";
+    public const string Sites = "sites";
 }
 
 /// <summary>Something that happens only if an owner approves.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace DemoFl.Privacy;
 
 /// <summary>An entry of the <see cref="QuestionLog"/>.</summary>
@@ -22,6 +24,10 @@ internal sealed record LoggedQuestion(
     public int Number { get; init; }
 
     public DateTimeOffset Time { get; init; }
+
+    /// <summary>The roster's name for each of the sites' ids, if any, since a later roster lacks a site that has left.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string?>? SiteNames { get; init; }
 
     public DifferencingFlag[] Flags { get; init; } = [];
 

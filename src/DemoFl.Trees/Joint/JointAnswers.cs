@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -71,6 +72,11 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
             var book = keepsBook ? OwnerBook.Open(from.Book) : null;
             RunId? beginning = progress.Trees is null ? order.Run : null;
             _read = (PartyTable.Read(from, progress.Task, book?.Salt, cancellation, clamps: false, least, beginning), book);
+        }
+
+        if (_read is (var table, { } log))
+        {
+            SiteHistory.AdmitTrees(source, log, order, EntryOf(order, progress, table));
         }
 
         return _read.Value;

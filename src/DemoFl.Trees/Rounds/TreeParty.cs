@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Disclosure;
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
@@ -59,6 +60,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         if (own is not null)
         {
             var entry = new ExactAnswers(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
+            SiteHistory.AdmitTrees(source, own, order, entry);
             TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => own.Enter(entry)));
         }
 

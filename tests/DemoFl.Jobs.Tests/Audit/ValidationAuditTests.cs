@@ -52,7 +52,9 @@ public sealed class ValidationAuditTests : FolderTests
         Assert.DoesNotContain(TaskRegistry.Handlers, handler => handler.Subject == question.Subject);
         foreach (var claimed in new[] { question, question with { IsStrict = false, IsApproved = true } })
         {
-            await Assert.ThrowsAsync<NoAnswerException>(() => party.AnswerAsync(sites.OrderOf(terms), StudyState.Of(claimed), default));
+            await Assert.ThrowsAsync<NoAnswerException>(() =>
+                party.AnswerAsync(sites.OrderOf(terms), StudyState.Of(claimed), first: null, default)
+            );
         }
     }
 

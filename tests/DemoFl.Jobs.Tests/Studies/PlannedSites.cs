@@ -65,7 +65,7 @@ internal sealed class PlannedSites(TemporaryFolder folder)
             foreach (var (party, id) in parties.Zip(ids))
             {
                 var vector = new RingVector(RingWidth.Bits64, order.Length);
-                var answer = await party.AnswerAsync(order, new Broadcast(state, id), default);
+                var answer = await party.AnswerAsync(order, new SigningNode(state, id), default);
                 Assert.False(Declarations.Of(order).LacksEntry(answer));
                 answer.Write(vector, lanes);
                 sum.Add(vector);
@@ -86,24 +86,4 @@ internal sealed class PlannedSites(TemporaryFolder folder)
 
     private PlanParty PartyOf(StudyPlan plan, string name, OwnerTableSource source) =>
         new(new PlanOffer(plan, name) { IsListed = IsListed, Tell = Told.Add }, () => source, minRows: 10);
-
-    private sealed class Broadcast(SubjectState state, NodeId id) : INodeContent, IPartyNode
-    {
-        public IPartyNode Node => this;
-
-        public NodeId Id => id;
-
-        public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(state.Content);
-
-        public Task<(ReadOnlyMemory<float> Values, bool IsSpare)> ValuesAsync(CancellationToken cancellation) =>
-            throw new NotSupportedException();
-
-        public byte[] Sign(Hash256 result) => throw new NotSupportedException();
-
-        public NodeId? SignerOf(Hash256 result, ReadOnlySpan<byte> signature) => throw new NotSupportedException();
-
-        public void DeriveSecret(Hash256 context, Span<byte> secret) => throw new NotSupportedException();
-
-        public void SaveModel(RunId run, string name, Action<Stream> write, bool isFinal) => throw new NotSupportedException();
-    }
 }

@@ -53,6 +53,11 @@ public sealed class TargetRegressionTests : FolderTests
                 actual["rounds"] = (int)expected["rounds"]!;
             }
 
+            if (!sites.HasRelease3Node)
+            {
+                expected["result"]![SitesWithRows.Field] = JsonNode.Parse("3");
+            }
+
             AssertSame(expected, actual);
             Assert.Equal(sites.HasRelease3Node, StudyState.Find(sites.Seen[^1].State.Content) is null);
         }

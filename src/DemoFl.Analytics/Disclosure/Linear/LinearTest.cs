@@ -84,6 +84,13 @@ internal sealed class LinearTest
             (int)distance
         );
 
+    /// <summary>Whether a group, or the intersection of two, has 1 to m - 1 rows.</summary>
+    public bool HasSmallCell(int minRows)
+    {
+        int[] groups = [.. Enumerable.Range(0, _vectors.Count).Where(_vectors.IsIndicator)];
+        return groups.SelectMany(_ => groups, (a, b) => _gram[a][b]).Any(rows => rows > 0 && rows < minRows);
+    }
+
     private static IEnumerable<IEnumerable<WeightUse>> SetsOf(IEnumerable<WeightUse> uses) =>
         uses.Where(use => use.Set is not null).OrderBy(use => use.Question).GroupBy(use => use.Set);
 

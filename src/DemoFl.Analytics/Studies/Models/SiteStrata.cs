@@ -9,6 +9,10 @@ internal sealed record SiteStrata(RowExpression[] Factors)
 {
     public const string Unadjusted = "Not adjusted for site. If sites differ in outcome and exposure, add strata(site) to a formula.";
 
+    private const string Uninformative =
+        "the outcome does not vary within this site's strata, so its rows add nothing to the estimates. The result still counts them, "
+        + "and the analyst is not told.";
+
     /// <summary>The schema's column named site, of any type; null if it has none.</summary>
     public RowExpression? Centre { get; init; }
 
@@ -71,7 +75,7 @@ internal sealed record SiteStrata(RowExpression[] Factors)
             int[][] all = Of(rows).Rows;
             int compared = all.Where(isInformative(rows)).Sum(stratum => stratum.Length - 1);
             return [all.Length, Math.Sign(compared), compared];
-        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= needed ? 1 : 0] };
+        }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
         return await study.AskAsync(round) switch
         {
             [_, 0, _] => throw new StudyRefusal(

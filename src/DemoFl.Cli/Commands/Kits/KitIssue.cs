@@ -9,6 +9,10 @@ namespace DemoFl.Cli.Commands;
 /// <summary><c>demofl kit issue</c>: the organiser's one command.</summary>
 internal static class KitIssue
 {
+    private const string ChangedSites =
+        "The set of sites changes, also with a new key. If exact questions were answered at level strict, the next one is refused until "
+        + "every owner has approved the new set with `demofl approve`. Repeating a question of a removed site or key needs an approval too.";
+
     private static readonly Argument<string> Federation = new("FILE")
     {
         Description = "The federation file, with each NAME.request beside it.",
@@ -198,6 +202,14 @@ internal static class KitIssue
             }
 
             table.Write(output);
+            if (
+                organiser.Previous is not null
+                && organiser.Changes.Any(m => m is { Kind: ParticipantKind.Site, Change: not ("" or "changed") })
+            )
+            {
+                output.WriteLine(ChangedSites);
+            }
+
             if (roster is null)
             {
                 output.WriteLine("Nothing was signed or written.");

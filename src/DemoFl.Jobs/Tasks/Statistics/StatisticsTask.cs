@@ -47,7 +47,7 @@ internal sealed class StatisticsTask : QueryTask
         var (run, longest) = (new TableStatisticsRun { Level = state.Level }, TableStatisticsRun.LongestAnswer(begin));
         return values.IsPrivate
             ? PrivateQueryJob.Create(values, new PrivateQuery(state.Schema, state.Crossed, Bins: 0), Title)
-            : JobFactory.Make(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title, Attempts);
+            : JobOf(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title);
     }
 
     public override TaskResult Result(string checkpoint)

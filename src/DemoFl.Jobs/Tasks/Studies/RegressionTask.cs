@@ -62,9 +62,10 @@ internal sealed class RegressionTask : StudyTask
             : null;
         var run = new RegressionFallback(
             TargetRegression.QuestionOf(schema, columns, family, values.Get(TreeKeys.MinRows)),
-            values.NamedLevel()
+            values.NamedLevel(),
+            NamedKMin(values)
         );
-        return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, TargetRegression.Rounds, Name, Attempts);
+        return JobOf(values, run, run.Begin, run.LongestAnswer, TargetRegression.Rounds, Name);
     }
 
     public override TaskResult Result(string checkpoint) =>

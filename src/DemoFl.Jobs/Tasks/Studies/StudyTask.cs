@@ -46,7 +46,7 @@ internal abstract class StudyTask : QueryTask
     public override Job Create(JobValues values)
     {
         var run = new StudyRun(QuestionOf(values), [.. values.ReadSchema(values.Schema).Fields.Select(ColumnNotes.Of)], NamedKMin(values));
-        return JobFactory.Make(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name, Attempts);
+        return JobOf(values, run, run.Begin, run.LongestAnswer, StudyRun.Rounds, Name);
     }
 
     public override TaskResult Result(string checkpoint) =>

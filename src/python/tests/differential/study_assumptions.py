@@ -96,7 +96,31 @@ def large_weights(random, is_broken):
     return Case(rows, keys, call, "not valid with weights", paths=("proportional-hazards:p",))
 
 
-KINDS = (matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights)
+def _model(random, rows, terms, **keys):
+    """A linear, logistic or Cox model of these terms."""
+    task, formula, call = random.choice([
+        ("regression", f"time ~ {terms}", "lm({})"), ("regression", f"event ~ {terms}", "glm({}, binomial, epsilon = 1e-14)"),
+        ("cox", f"Surv(time, event) ~ {terms}", "coxph({} + strata(site))")])
+    return Case(rows, {"task": task, "formula": formula, **keys}, call.format(formula))
+
+
+def unmeasured_column(random, is_broken):
+    """One site lacks every value of a covariate. In the twin, as many are missing at all sites."""
+    rows = _cohort(random)
+    is_missing = rows.site == random.integers(SITES) if is_broken else random.random(len(rows)) < 1 / SITES
+    rows["lactate"] = np.where(is_missing, np.nan, random.uniform(0.5, 6, len(rows)).round(1))
+    return dataclasses.replace(_model(random, rows, "lactate + x"), required_warning="2 of the 3 sites" if is_broken else "")
+
+
+def absent_site(random, is_broken):
+    """The job names a fourth site, whose node never starts."""
+    rows, count = _cohort(random), SITES + is_broken
+    rows["site"] = random.integers(0, count, len(rows))
+    case = _model(random, rows, "x", sites=",".join(f"site-{site}" for site in range(count)))
+    return dataclasses.replace(case, excuse=f"lacks site-{SITES} (offline)")
+
+
+KINDS = (matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights, unmeasured_column, absent_site)
 
 
 def _field_of(name, values):

@@ -1,0 +1,158 @@
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+
+namespace DemoFl.Analytics.Disclosure;
+
+/// <summary>
+/// Compares a round's parties with those of a dataset's earlier exact answers. The same sums over two sets of sites differ by the totals of
+/// the sites that are in only one. Questions are compared by their columns, because another wording can ask for the same sums.
+/// </summary>
+/// <param name="source">The dataset.</param>
+/// <param name="book">Its disclosure log.</param>
+/// <param name="order">The round request.</param>
+internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, RoundOrder order)
+{
+    /// <summary>Stands for the parties of an answer whose log entry has only their hash.</summary>
+    private const string Unrecorded = "";
+
+    private const int KeyDigits = 8;
+
+    private readonly string[] _parties = QueryLevels.PartiesOf(order);
+    private readonly string _group = ExactGroup.Of(order);
+
+    private LoggedQuestion[] Questions =>
+        field ??= Array.FindAll(QuestionLog.Read(source.Book), q => q.Sites is not [] && q.Level != ProtectionLevel.Audited.Name());
+
+    /// <summary>The earlier answers, oldest first; none if the set of sites has never changed.</summary>
+    private Answer[] Answers =>
+        field ??= book.Answers.All(entry => entry.Group == _group)
+            ? []
+            : [.. book.Answers.Select(AnswerOf), .. Questions.Select(q => new Answer(q.Text, q.Sites, [.. q.Subsets[0].Columns.Keys]))];
+
+    /// <summary>The ids of the parties that were missing from an answer which the question repeats, wholly or in part.</summary>
+    public string[] NewcomersTo(TableQuery query) =>
+        [.. RepeatedBy(query, includesParts: true).SelectMany(answer => _parties.Except(answer.Parties)).Distinct()];
+
+    /// <summary>The rule that a question to the adopted set fails, or null.</summary>
+    /// <param name="query">The question.</param>
+    /// <param name="isTested">Whether the newcomers have signed that their rows alone pass it.</param>
+    public string? ObjectionTo(TableQuery query, bool isTested)
+    {
+        string[] left = [.. RepeatedBy(query, includesParts: false).SelectMany(answer => answer.Parties).Except(_parties)];
+        if (left is not [])
+        {
+            return $"with an earlier answer it reveals the totals of {NamesOf(left)}, which can no longer be asked; use other columns";
+        }
+
+        return !isTested && NewcomersTo(query) is [_, ..] joined
+            ? $"with an earlier answer it reveals the totals of {NamesOf(joined)}, whose consent is missing; upgrade the server and nodes"
+            : null;
+    }
+
+    /// <summary>Admits trees with the adopted set. No site can test their sums beforehand, so known columns need an approval.</summary>
+    /// <exception cref="NoAnswerException">The approval is missing.</exception>
+    public static void AdmitTrees(Func<OwnerTableSource> dataset, OwnerBook log, RoundOrder round, ExactAnswers trees)
+    {
+        if (log.CheckedGroup != trees.Group && log.AdoptedGroup == trees.Group)
+        {
+            new SiteHistory(dataset(), log, round).RequireApprovalOf(trees);
+            log.CheckedGroup = trees.Group;
+        }
+    }
+
+    private void RequireApprovalOf(ExactAnswers trees)
+    {
+        var columns = ColumnsOf(trees);
+        string[] exposed = [.. Answers.Where(answer => answer.Columns.Overlaps(columns)).SelectMany(DifferenceTo).Distinct()];
+        if (exposed is not [])
+        {
+            string title = $"trees on {string.Join(", ", columns.Order(StringComparer.Ordinal))}";
+            string rule = $"with earlier answers, trees reveal the totals of {NamesOf(exposed)}; set an epsilon";
+            var request = new OwnerRequest(RequestKind.Question, $"question: {TextTable.Printable(title)}\nsites: {_group}\n", title)
+            {
+                Details = [$"It was refused: {rule}."],
+            };
+            source.Consent.RequireQuestion(request, rule);
+        }
+    }
+
+    /// <summary>The request to adopt the round's parties. It has the same ID at every site.</summary>
+    public OwnerRequest AdoptionRequest()
+    {
+        string[] before = Answers.LastOrDefault(answer => !IsCurrent(answer) && answer.Text is not null)?.Parties ?? _parties;
+        string[] joined = [.. _parties.Except(before)];
+        string[] left = [.. before.Except(_parties)];
+        string[] renewed = [.. joined.Select(NameOf).Intersect(left.Select(NameOf)).OfType<string>()];
+        List<string> details = [$"The sites are now {NamesOf(_parties)}."];
+        details.AddRange(joined.Select(party => $"New: {NamesOf([party])}."));
+        details.AddRange(left.Select(party => $"No longer asked: {NamesOf([party])}."));
+        details.AddRange(renewed.Select(name => $"'{name}' has a new key. Confirm with that site that the name is still its own."));
+        if (Answers is [])
+        {
+            details.Add("Other sites have answered with another set. If you were not in it, your own totals are the difference.");
+        }
+
+        details.Add("The same question to the earlier and the new set gives the own answer of a site that is in only one of them.");
+        details.Add("Such a question is first tested on a new site's rows alone. If a site has left, it needs an approval of its own.");
+        details.Add("Once every owner has approved, the new set is adopted, and the earlier one is retired.");
+        return new OwnerRequest(RequestKind.Sites, $"sites: {_group}\n", $"A changed set of {_parties.Length} sites for exact answers")
+        {
+            Details = [.. details],
+        };
+    }
+
+    private static HashSet<string> ColumnsOf(ExactAnswers entry) => [.. entry.Columns.Keys.Select(SketchKeys.ColumnOf).OfType<string>()];
+
+    private Answer AnswerOf(ExactAnswers entry)
+    {
+        var known = Questions.Select(question => question.Sites).Prepend(_parties);
+        string[]? parties = known.FirstOrDefault(ids => $"{Hash256.Of(Convert.FromHexString(string.Concat(ids)))}" == entry.Group);
+        return new Answer(Text: null, parties ?? [Unrecorded], ColumnsOf(entry));
+    }
+
+    private bool IsCurrent(Answer answer) => answer.Parties.SequenceEqual(_parties);
+
+    private IEnumerable<string> DifferenceTo(Answer answer) =>
+        answer.Parties is [Unrecorded] ? answer.Parties : answer.Parties.Except(_parties).Concat(_parties.Except(answer.Parties));
+
+    /// <summary>
+    /// The answers of other sets from which the question takes a new difference: it sums one of their columns for the first time with
+    /// these sites, or it has all columns of one that these sites have not given again.
+    /// </summary>
+    /// <param name="query">The question.</param>
+    /// <param name="includesParts">Whether to include an answer that has all columns of the question, and more.</param>
+    private IEnumerable<Answer> RepeatedBy(TableQuery query, bool includesParts)
+    {
+        var current = Array.FindAll(Answers, IsCurrent);
+        var columns = query.Fields.Select(query.Table.NameOf).ToHashSet();
+        if (Array.Exists(current, answer => answer.Text == query.Text && answer.Columns.SetEquals(columns)))
+        {
+            return [];
+        }
+
+        string[] unsummed = [.. columns.Except(current.SelectMany(answer => answer.Columns))];
+        return Answers.Except(current).Where(answer => answer.Columns.Overlaps(unsummed) || (IsOpen(answer) && IsNested(answer)));
+
+        bool IsOpen(Answer answer) => answer.Text is not null && !Array.Exists(current, again => again.Text == answer.Text);
+
+        bool IsNested(Answer answer) =>
+            answer.Columns.Count > 0 && (columns.IsSupersetOf(answer.Columns) || (includesParts && columns.IsSubsetOf(answer.Columns)));
+    }
+
+    private string? NameOf(string party) =>
+        source.NameOfSite(party) ?? Questions.Select(q => q.SiteNames?.GetValueOrDefault(party)).LastOrDefault(name => name is not null);
+
+    private string NamesOf(string[] parties) =>
+        string.Join(
+            ", ",
+            parties
+                .Select(party => party == Unrecorded ? "an earlier site" : $"{NameOf(party) ?? "a site"} (key {party[..KeyDigits]})")
+                .Order(StringComparer.Ordinal)
+        );
+
+    /// <param name="Text">The question; null for an entry of the disclosure log, which trees leave too.</param>
+    /// <param name="Parties">The parties' ids.</param>
+    /// <param name="Columns">The file's columns.</param>
+    private sealed record Answer(string? Text, string[] Parties, HashSet<string> Columns);
+}

@@ -1,0 +1,28 @@
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>The rules on the number of sites that have rows in a question. No party learns which they are.</summary>
+internal static class SitesWithRows
+{
+    /// <summary>The number's field in a result.</summary>
+    public const string Field = "sitesWithRows";
+
+    /// <summary>Warns of sites without rows. Of two sites with rows, each could subtract its own sums from the answer.</summary>
+    /// <exception cref="StudyRefusal">Too few sites have rows for level strict.</exception>
+    public static void Check(Study study, long count)
+    {
+        int asked = study.State.Parties.Length;
+        string finding = $"{count} of the {asked} sites {(count == 1 ? "has" : "have")} usable rows";
+        if (study.IsStrict && study.Rules.RequiresSitesWithRows && count < study.MinSites)
+        {
+            throw new StudyRefusal(
+                $"only {finding}, and level strict needs {study.MinSites} (k-min) to hide a site's own numbers; "
+                    + "widen the filter, leave out the column that a site lacks, or ask in a plan"
+            );
+        }
+
+        if (count < asked)
+        {
+            study.Warnings.Add($"Only {finding}. Elsewhere, every row fails the filter or lacks a value that the question needs.");
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Learning;
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Jobs.Tests.Levels;
+
+/// <summary>The sites a to d, of which any can be asked. A capital letter is the same site with a new key.</summary>
+internal sealed class ChangingSites(TemporaryFolder folder)
+{
+    private RunId _run;
+
+    public Hospitals Hospitals { get; } = new(folder, sites: 4);
+
+    /// <summary>Changes each state before the server broadcasts it.</summary>
+    public Func<SiteChange, SiteChange> Tamper { get; set; } = change => change;
+
+    /// <summary>A site that knows nothing of changed sets, like a node of an earlier release.</summary>
+    public char? Unaware { get; set; }
+
+    /// <summary>The last question's answers that depended on rows.</summary>
+    public int Answers { get; private set; }
+
+    public OwnerTableSource SourceOf(char site) => Hospitals.SourceOf(char.ToLowerInvariant(site) - 'a');
+
+    public OwnerRequest[] Pending(char site) => [.. SourceOf(site).Approvals.All.Where(request => request.State == RequestState.Pending)];
+
+    public void Approve(string sites, string kind = RequestKind.Sites)
+    {
+        foreach (char site in sites)
+        {
+            SourceOf(site).Approvals.Decide(Pending(site).Last(request => request.Kind == kind), RequestState.Approved);
+        }
+    }
+
+    /// <summary>Returns the letters of the sites that refuse; empty if the job succeeds.</summary>
+    public async Task<string> AskAsync(string sites, string job)
+    {
+        var made = JobFactory.Make(Hospitals.ValuesOf(job));
+        var handlers = sites.ToDictionary(site => site, site => HandlersOf(SourceOf(site), sites));
+        var state = made.Begin!;
+        (Answers, _run) = (0, new RunId(_run.Value + 1));
+        while (made.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question })
+        {
+            var order = Hospitals.OrderOf(question.Terms) with { Run = _run, Participants = [.. sites.Select(IdOf)], KMin = sites.Length };
+            Assert.InRange(order.Length, 1, made.Parameters.Length);
+            var (sum, lanes) = (new RingVector(RingWidth.Bits64, order.Length), new RingVector(RingWidth.Bits64, Lanes.Count));
+            string refusing = "";
+            foreach (char site in sites)
+            {
+                try
+                {
+                    IRoundContent content = site == Unaware ? new Hospitals.Broadcast(state) : new SigningNode(state, IdOf(site));
+                    var answer = await handlers[site][order.Terms.Subject].AnswerAsync(order, content, default);
+                    var vector = new RingVector(RingWidth.Bits64, order.Length);
+                    Assert.False(Declarations.Of(order).LacksEntry(answer));
+                    answer.Write(vector, lanes);
+                    sum.Add(vector);
+                    Answers += answer is BlankAnswer or { Exemption: LogExemption.NoData } ? 0 : 1;
+                }
+                catch (NoAnswerException)
+                {
+                    refusing += site;
+                }
+            }
+
+            if (refusing != "")
+            {
+                return refusing;
+            }
+
+            state = made.About.Take(state, order, new RoundSum(sites.Length, sum, lanes, [])).State;
+            state = made.About is SiteChangeRun && SiteChange.Find(state.Content) is { } change ? Tamper(change).AddedTo(state) : state;
+        }
+
+        Assert.True(made.About.Next(state) is NextStep.End { Succeeded: true }, $"{made.About.Next(state)}");
+        return "";
+    }
+
+    private static NodeId IdOf(char site) => new(Hash256.Of([(byte)site]));
+
+    private static Dictionary<string, IPartySubject> HandlersOf(OwnerTableSource source, string roster)
+    {
+        var names = roster.ToDictionary(site => $"{IdOf(site).Value}", site => $"site-{char.ToLowerInvariant(site)}");
+        var dataset = new PartyDataset(_ => [], () => source, 10, KeepsBook: true) { NameOfSite = names.GetValueOrDefault };
+        return TaskRegistry.HandlersFor(TaskRegistry.Consents, dataset);
+    }
+}

@@ -1,0 +1,153 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Privacy;
+
+namespace DemoFl.Jobs.Tests.Levels;
+
+/// <summary>The same question to two sets of sites gives the answer of a site that is in only one.</summary>
+public sealed class SiteChangeTests : FolderTests
+{
+    private const string BySex = "regression formula=y~sex";
+    private const string ByAge = "regression formula=y~age";
+    private const string ByJob = "regression formula=y~job";
+
+    private ChangingSites Sites => field ??= new(Folder);
+
+    [Theory]
+    [InlineData(BySex)]
+    [InlineData("regression columns=sex")]
+    public async Task Newcomer_EveryOwnerApprovesOnce_TheNewSetAnswersAndTheOldIsRetired(string question)
+    {
+        Assert.Empty(await Sites.AskAsync("abc", question));
+        Assert.Equal("abcd", await Sites.AskAsync("abcd", question));
+        var request = Assert.Single(Sites.Pending('a'));
+        Assert.Equal(request.Id, Assert.Single(Sites.Pending('d')).Id);
+        Assert.Contains(request.Details, line => line.StartsWith("New: site-d", StringComparison.Ordinal));
+
+        Sites.Approve("abc");
+        Assert.Equal("d", await Sites.AskAsync("abcd", question));
+        Assert.Equal(0, Sites.Answers);
+        Assert.Empty(await Sites.AskAsync("abc", question));
+
+        Sites.Approve("d");
+        Assert.Empty(await Sites.AskAsync("abcd", question));
+        Assert.Empty(await Sites.AskAsync("abcd", ByAge));
+        Assert.Equal("abc", await Sites.AskAsync("abc", question));
+    }
+
+    [Theory]
+    [InlineData(ByJob, ByJob)]
+    [InlineData(ByJob, "table-one columns=y by=job")]
+    [InlineData("statistics", "statistics")]
+    public async Task Newcomer_HasOneCook_MustApproveWhatTheOthersHaveAnswered(string earlier, string repeated)
+    {
+        await AdoptNewcomerWithOneCookAsync(earlier);
+
+        Assert.Equal("d", await Sites.AskAsync("abcd", repeated));
+        Assert.Equal(0, Sites.Answers);
+        Sites.Approve("d", RequestKind.Question);
+        Assert.Empty(await Sites.AskAsync("abcd", repeated));
+    }
+
+    [Fact]
+    public async Task Newcomer_HasOneCook_AnswersWhatNobodyHasAnswered()
+    {
+        await AdoptNewcomerWithOneCookAsync(ByAge);
+        Assert.Empty(await Sites.AskAsync("abcd", ByJob));
+    }
+
+    [Theory]
+    [InlineData("unmarked")]
+    [InlineData("marked after signing")]
+    [InlineData("unsigned")]
+    [InlineData("unsupported")]
+    public async Task Server_BypassesTheNewcomersTest_OwnersRefuse(string way)
+    {
+        await AdoptNewcomerWithOneCookAsync(ByJob);
+        Sites.Tamper = change =>
+            (way, change.Stage) switch
+            {
+                ("unsupported", _) => change with { Stage = SiteChangeStage.Unsupported },
+                ("unsigned", SiteChangeStage.Consent) => change with { Stage = SiteChangeStage.Adoption },
+                (_, SiteChangeStage.Consent) => change with { Marks = [0, 0, 0, 0] },
+                ("marked after signing", SiteChangeStage.Adoption) => change with { Marks = [0, 0, 0, 3] },
+                _ => change,
+            };
+
+        Assert.StartsWith("abc", await Sites.AskAsync("abcd", ByJob), StringComparison.Ordinal);
+        Assert.Equal(0, Sites.Answers);
+    }
+
+    [Theory]
+    [InlineData("abc")]
+    [InlineData("abcD")]
+    public async Task SiteLeavesOrHasANewKey_ItsQuestionsNeedTheirOwnApproval(string now)
+    {
+        Assert.Empty(await Sites.AskAsync("abcd", BySex));
+        Assert.Empty(await Sites.AskAsync("abcd", ByAge));
+        Assert.Equal(now, await Sites.AskAsync(now, BySex));
+        string told = string.Join('\n', Sites.Pending('a').SelectMany(request => request.Details));
+        Assert.Contains("reveals the totals of site-d", told, StringComparison.Ordinal);
+        Assert.Equal(now == "abcD", told.Contains("'site-d' has a new key", StringComparison.Ordinal));
+
+        Sites.Approve(now);
+        Assert.Equal(now, await Sites.AskAsync(now, BySex));
+        Sites.Approve(now, RequestKind.Question);
+        Assert.Empty(await Sites.AskAsync(now, BySex));
+        Assert.Empty(await Sites.AskAsync(now, ByJob));
+        Assert.Equal(now, await Sites.AskAsync(now, ByAge));
+        Assert.Equal(now, await Sites.AskAsync(now, "table-one columns=age"));
+    }
+
+    [Fact]
+    public async Task RetiredSet_WasApprovedBefore_NeedsANewApproval()
+    {
+        await AdoptNewcomerWithOneCookAsync(ByAge);
+        Assert.Equal("abc", await Sites.AskAsync("abc", ByAge));
+        Sites.Approve("abc");
+        Assert.Empty(await Sites.AskAsync("abc", ByAge));
+
+        Assert.Equal("abc", await Sites.AskAsync("abcd", BySex));
+    }
+
+    [Fact]
+    public async Task EarlierNode_CannotConsent_SoEachQuestionIsApproved()
+    {
+        Sites.Unaware = 'd';
+        Assert.Empty(await Sites.AskAsync("abc", BySex));
+        Assert.Equal("abc", await Sites.AskAsync("abcd", BySex));
+        Sites.Approve("abc", RequestKind.Question);
+
+        Assert.Empty(await Sites.AskAsync("abcd", BySex));
+        Assert.Equal("abc", await Sites.AskAsync("abcd", ByAge));
+    }
+
+    [Fact]
+    public async Task Trees_AfterAnAdoption_NeedOneApproval()
+    {
+        const string Trees = "trees rounds=1 max-depth=1 evaluate=false";
+        await AdoptNewcomerWithOneCookAsync(ByAge);
+
+        Assert.Equal("abc", await Sites.AskAsync("abcd", Trees));
+        Sites.Approve("abc", RequestKind.Question);
+        Assert.Empty(await Sites.AskAsync("abcd", Trees));
+    }
+
+    [Fact]
+    public async Task Adoption_KeepsTheRuleOnChangedRows()
+    {
+        await AdoptNewcomerWithOneCookAsync(ByAge);
+        Sites.Hospitals.Rows[0][0] = "99" + Sites.Hospitals.Rows[0][0][2..];
+
+        Assert.Equal("a", await Sites.AskAsync("abcd", ByAge));
+    }
+
+    private async Task AdoptNewcomerWithOneCookAsync(string earlier)
+    {
+        Sites.Hospitals.Rows[3].RemoveAll(row => row.Contains("cook", StringComparison.Ordinal));
+        Sites.Hospitals.Rows[3].Add("50,,cook,f,50");
+        Assert.Empty(await Sites.AskAsync("abc", earlier));
+        Assert.Equal("abcd", await Sites.AskAsync("abcd", BySex));
+        Sites.Approve("abcd");
+        Assert.Empty(await Sites.AskAsync("abcd", BySex));
+    }
+}

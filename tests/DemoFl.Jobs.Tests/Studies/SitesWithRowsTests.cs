@@ -1,0 +1,92 @@
+using DemoFl.Analytics.Studies;
+using DemoFl.Coordinator.Reports;
+using DemoFl.Jobs.Tests.Levels;
+using DemoFl.Learning;
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Jobs.Tests.Studies;
+
+public sealed class SitesWithRowsTests : FolderTests
+{
+    [Theory]
+    [InlineData(3, "regression formula=y~age level=audited")]
+    [InlineData(3, "regression columns=age level=audited")]
+    [InlineData(3, "regression formula=y~age k-min=2")]
+    [InlineData(4, "regression columns=age")]
+    [InlineData(4, "table-one columns=age")]
+    public async Task Ask_OneSiteLacksAColumn_CountsTheOthersAndWarns(int sites, string job)
+    {
+        var result = await WithoutAgesAtOne(sites).AskAsync(job);
+
+        Assert.Equal(sites, (int)result.Details["sites"]!);
+        Assert.Equal(sites - 1, (long)result.Details["sitesWithRows"]!);
+        Assert.Contains($"WARNING: Only {sites - 1} of the {sites} sites have usable rows", result.ToText(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(3, "regression formula=y~age")]
+    [InlineData(3, "regression columns=age")]
+    [InlineData(4, "regression formula=y~age parties=4 k-min=4")]
+    [InlineData(4, "regression columns=age parties=4 k-min=4")]
+    public async Task Ask_TooFewSitesWithRowsAtStrict_IsRefused(int sites, string job) =>
+        Assert.Contains($"level strict needs {sites}", await WithoutAgesAtOne(sites).RefusalAsync(job), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("k-min", 4)]
+    [InlineData("parties", null)]
+    public void StoredSettings_HaveKMin_ItCountsOnlyIfTheAuthorGaveIt(string given, int? expected)
+    {
+        var sites = new Hospitals(Folder, 4);
+        var job = JobFactory.Make(sites.ValuesOf("table-one parties=4 k-min=4")) with { Submission = new() { GivenKeys = [given] } };
+        var order = sites.OrderOf(((SubjectQuestion)((NextStep.Ask)job.About.Next(job.Begin!)).Question).Terms);
+
+        var step = job.About.Take(job.Begin!, order, new RoundSum(4, new RingVector(RingWidth.Bits64, order.Length), null, []));
+
+        Assert.Equal(expected, StudyState.In(step.State.Content).MinSites);
+    }
+
+    [Fact]
+    public async Task Strata_OutcomeIsConstantAtOneSite_TellsOnlyItsOwner()
+    {
+        var sites = new Hospitals(Folder, 4);
+        sites.Rows[2].RemoveAll(row => row.Contains(",f,", StringComparison.Ordinal));
+
+        var result = await sites.AskAsync("regression formula=sex~age+strata(site) level=audited");
+
+        Assert.Equal(2, Assert.Single(sites.Findings, told => told.Line.Contains("does not vary", StringComparison.Ordinal)).Site);
+        Assert.DoesNotContain("does not vary", result.ToText(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("statistics", false)]
+    [InlineData("table-one columns=age", false)]
+    [InlineData("table-one columns=age", true)]
+    public async Task Result_AMemberWasNotAsked_NamesItAndWarnsUnlessThatWasMeant(string job, bool isIntended)
+    {
+        var sites = new Participation(["east", "north", "south"], [new AbsentMember("harbour", "offline", isIntended)]);
+
+        var result = sites.AddTo(await new Hospitals(Folder).AskAsync(job));
+
+        foreach (string format in new[] { result.ToText(), result.ToPage(), result.ToJson("query").ToJsonString() })
+        {
+            Assert.Contains("Sites asked: east, north, south. Not asked: harbour (offline).", format, StringComparison.Ordinal);
+            Assert.Equal(!isIntended, format.Contains("The result lacks harbour (offline)", StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public void SitesKey_All_NamesNoSiteAndNeedsEveryMember()
+    {
+        var job = JobFactory.Make(new Hospitals(Folder).ValuesOf("table-one sites=all"));
+
+        Assert.True(job.Description is { NeedsAllMembers: true, Sites: [] });
+    }
+
+    private Hospitals WithoutAgesAtOne(int count)
+    {
+        var sites = new Hospitals(Folder, count);
+        sites.Rows[1] = sites.Rows[1].ConvertAll(row => row[row.IndexOf(',', StringComparison.Ordinal)..]);
+        return sites;
+    }
+}
