@@ -5,31 +5,36 @@ import warnings
 
 import numpy as np
 import torch
-from owners import LOOPS, LR, MODULES, NETWORKS, PARTIES, Net, Owner, Setup, data_of, estimator_of, keys_of, start_of, trainer_of
+from owners import (
+    LOOPS, LR, MODULES, NETWORKS, PARTIES, TRAINERS, Net, Owner, Setup, data_of, estimator_of, keys_of, start_of, trainer_of)
 from training_run import flat
 
 import demofl
 
+_AVERAGED_ESTIMATORS = ["sgd", "perceptron"]
+
 SLIPS = {
-    "none": ([*NETWORKS, "logistic"], None),
+    "none": (TRAINERS, None),
     "other-base": (MODULES, "frozen"),
     "copy": (NETWORKS, "returns the weights that it received"),
     "unshuffled": (LOOPS, "same first batches"),
     "ignored-key": ([*NETWORKS, "logistic"], r"\blr\b"),
+    "ignored-config": ([*_AVERAGED_ESTIMATORS, "logistic"], "sets config"),
     "default-rate": (["pytorch"], "default lr"),
     "restart": (LOOPS, "restarts in each round"),
     "plateau": (LOOPS, "ReduceLROnPlateau.*patience"),
     "best-by-error": (NETWORKS, None),
     "unlisted-metric": (NETWORKS, "mae"),
     "class-weights": (LOOPS, None),
-    "interrupt": (LOOPS, None),
+    "interrupt": ([*LOOPS, *_AVERAGED_ESTIMATORS], None),  # a script's module ends with its process
 }
 """Each slip's trainers, and the words of a fitting refusal or warning. Without such words, the result must be right."""
 
 _KEYS = {
     "ignored-key": {"lr": LR, "config": None}, "default-rate": {"lr": None}, "best-by-error": {"best_by": "mae"},
-    "unlisted-metric": {"metrics": None}, "class-weights": {"batch": 3}, "interrupt": {"rounds": 1000}}
-_NEVER_RIGHT = ("other-base", "copy", "unshuffled", "ignored-key", "default-rate", "restart", "plateau")
+    "unlisted-metric": {"metrics": None}, "class-weights": {"batch": 3}, "interrupt": {"rounds": 1000},
+    "ignored-config": {"config": {"rate": LR}}}
+_NEVER_RIGHT = ("other-base", "copy", "unshuffled", "ignored-key", "ignored-config", "default-rate", "restart", "plateau")
 
 
 def draws(seed):
@@ -81,6 +86,13 @@ def _require_right(setup, trainers, result):
         rows, labels = map(torch.cat, zip(*(data_of(setup, party) for party in PARTIES)))
         _require_close(trainers[0].estimator.coef_, estimator_of(setup).fit(rows[:, :4].double(), labels).coef_, "the coefficients")
         return
+    if setup.trainer in _AVERAGED_ESTIMATORS:
+        if setup.slip != "interrupt":
+            _require_close(flat(result.model), flat(_plain_estimator_loop(setup)), "the model")
+        for trainer in trainers:
+            for name, array in _weights_of(trainer.estimator).items():
+                _require_close(array, result.model[name], f"{name} of the trainer's estimator")
+        return
     if setup.slip == "interrupt":
         for trainer in trainers:
             _require_close(flat(trainer.model.shared()), flat(result.model), "the module after the interruption")
@@ -105,6 +117,28 @@ def _plain_loop(setup):
             owner.step(LR)
         models.append({name: np.average([owner.model.shared()[name] for owner in owners], 0, sizes) for name in models[0]})
     return models
+
+
+def _plain_estimator_loop(setup):
+    """Federated averaging of partial_fit, from the run's start file."""
+    model = demofl.safetensors.load("run/start.safetensors")
+    parts = [(rows[:, :4].double().numpy(), labels.numpy()) for rows, labels in (data_of(setup, party) for party in PARTIES)]
+    for _ in range(keys_of(setup)["rounds"]):
+        trained = []
+        for rows, labels in parts:
+            estimator = estimator_of(setup).partial_fit(rows, labels, [0, 1])  # creates the arrays
+            vars(estimator).pop("_optimizer", None)  # momentum begins anew in each round
+            for name, array in _weights_of(estimator).items():
+                array[...] = model[name]
+            trained.append(_weights_of(estimator.partial_fit(rows, labels)))
+        model = {name: np.average([own[name] for own in trained], 0, [len(labels) for _, labels in parts]) for name in model}
+    return model
+
+
+def _weights_of(estimator):
+    if hasattr(estimator, "coef_"):
+        return {"coef": estimator.coef_, "intercept": estimator.intercept_}
+    return {f"{kind}.{layer}": array for kind in ("coefs", "intercepts") for layer, array in enumerate(getattr(estimator, f"{kind}_"))}
 
 
 def _figure(setup, model, name):
