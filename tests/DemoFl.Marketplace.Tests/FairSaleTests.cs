@@ -62,10 +62,13 @@ public sealed class FairSaleTests
         await market.Until(market.Buyer, m => m.Sales.Any(s => s.Facts.Away?.Contains("clinic 1") == true));
         Assert.DoesNotContain(await market.Buyer.OthersAsync(default), table => table.Owner == owners[0].Account);
 
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        market.MaySettle = ended.Task;
         await market.AgreeAsync(sale);
         await market.Until(market.Buyer, m => m.Known(sale).Facts.Stage == SaleStage.Training);
         await LeaveAsync(owners[1]);
         var end = await market.EndOfAsync(sale);
+        ended.SetResult();
         Assert.Equal(("clinic 1 was offline for too long.", "clinic 2 was offline for too long."), (end.Dropped![0].Reason, end.Reason));
         Assert.Equal(5, (await market.Buyer.PayAsync(sale, default))[^1].Earned);
         Assert.True((await new ViewOfMember(market.Buyer).ReadAsync(0, default)).Orders.Single(o => o.Id == sale).Status.IsRefunded);
