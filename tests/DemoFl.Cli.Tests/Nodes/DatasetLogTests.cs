@@ -14,6 +14,7 @@ public sealed class DatasetLogTests : FolderTests
         ["other column names"] = lines => ["a,b,c,d,e,f", .. lines[1..]],
         ["columns in another order"] = lines => lines.Select(line => string.Join(',', Enumerable.Reverse(line.Split(',')))),
         ["a new column"] = lines => lines.Select((line, i) => i == 0 ? $"bed,{line}" : $"{i % 7},{line}"),
+        ["a broken line"] = lines => [.. lines[..3], "7,f", .. lines[3..]],
         ["no identifiers"] = lines => lines.Select(line => line.Split(',', 2)[1]),
         ["longer follow-up"] = lines => lines.Select((line, i) => i == 0 ? line : $"{line}1"),
     };
@@ -155,7 +156,8 @@ public sealed class DatasetLogTests : FolderTests
         return ["id,sex,stroke,age,weight,days", .. Enumerable.Range(1, 600).Select(Row)];
 
         string Row(int id) =>
-            $"{id},{(random.Next(5) == 0 ? 'f' : 'm')},{random.Next(10) / 9},{random.Next(20, 90)},{random.Next(50, 99)}.5,{random.Next(1, 900)}";
+            $"{id},{(random.Next(5) == 0 ? 'f' : 'm')},{random.Next(10) / 9},{random.Next(20, 90)},"
+            + $"{random.Next(50, 99)}.5,{random.Next(1, 900)}";
     }
 
     private static string Spend(string log)

@@ -55,6 +55,9 @@ internal static class LogInheritance
             {
                 using var source = File.OpenRead(path);
                 DurableFile.Write(heir + extension, source.CopyTo, OperatingSystem.IsWindows() ? null : File.GetUnixFileMode(path));
+
+                // Of an owner's statements beside the table and in the state folder, the newer one counts.
+                File.SetLastWriteTimeUtc(heir + extension, File.GetLastWriteTimeUtc(path));
             }
         }
     }

@@ -38,7 +38,7 @@ internal sealed record TableSketch(string Version, ulong[] Columns, RowSample[] 
         ];
         var histograms = positions.SelectMany(columns => columns).Distinct().ToDictionary(column => column, _ => new int[Buckets]);
         ulong[] cells = new ulong[names.Length];
-        while (table.Read())
+        while (ReadSoundRow(table))
         {
             foreach (var (column, histogram) in histograms)
             {
@@ -81,6 +81,23 @@ internal sealed record TableSketch(string Version, ulong[] Columns, RowSample[] 
     public bool LacksSamplesOf(TableSketch other) =>
         !Columns.SequenceEqual(other.Columns)
         && other.Samples.Any(sample => sample.Columns is not [] && sample.Columns.All(Columns.Contains));
+
+    /// <summary>Skips rows with too few or too many cells, which are the job's to report.</summary>
+    private static bool ReadSoundRow(TableReader table)
+    {
+        while (true)
+        {
+            int before = table.RowsRead;
+            try
+            {
+                return table.Read();
+            }
+            catch (InvalidDataException) when (table.RowsRead > before)
+            {
+                // The reader has passed the row.
+            }
+        }
+    }
 
     private static List<ulong[]> ProjectionsOf(ulong[] names)
     {
