@@ -19,7 +19,7 @@ public static class JobFile
     public static JobValues Read(string? path, IReadOnlyList<string> overrides, IReadOnlyDictionary<string, string>? defaults = null)
     {
         var errors = new List<SettingError>();
-        return Check(path is null ? [] : ReadSome(path, errors), overrides, defaults, errors);
+        return Check(path is null ? [] : WithFilesBeside(path, ReadSome(path, errors)), overrides, defaults, errors);
     }
 
     /// <summary>Parses a job from text.</summary>
@@ -50,6 +50,24 @@ public static class JobFile
             : throw new SettingsException(
                 $"{path} is empty: it sets no key. Write 'key: value' lines or copy the file again; name no job file to run the defaults."
             );
+    }
+
+    /// <summary>A study plan's schema or model that is not in the working directory is looked for beside the plan.</summary>
+    private static IReadOnlyList<SettingEntry> WithFilesBeside(string path, IReadOnlyList<SettingEntry> entries)
+    {
+        return entries.Any(entry => entry.Key == QuestionsKey.Key) ? [.. entries.Select(Located)] : entries;
+
+        SettingEntry Located(SettingEntry entry)
+        {
+            bool namesFile = entry.Key == TableKeys.Schema.Key || entry.Key == ValidateTask.Fitted.Key;
+            if (!namesFile || entry.Texts is not [var file] || Path.Exists(file))
+            {
+                return entry;
+            }
+
+            string beside = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(path))!, file);
+            return File.Exists(beside) ? entry with { Texts = [beside] } : entry;
+        }
     }
 
     private static JobValues Check(

@@ -14,11 +14,19 @@ internal static class PlanReport
         string summary = $"{parts.Count(part => part.Failure is null)} of {PlanWords.Count(parts.Length, "question")} answered";
         string[] failed = [.. parts.Where(part => part.Failure is not null).Select(part => part.Planned.Name)];
         summary += failed is [] ? "." : $"; failed: {string.Join(", ", failed)}.";
+        var answered = Array.FindAll(parts, part => part.Study is not null);
+        var forests = SubgroupForest.Of(answered.Select(part => (part.Label, part.Study!)));
+        (string, TaskResult)[] sections =
+        [
+            .. parts.Select(part => (part.Planned.Name, part.Headed)),
+            .. forests.Select((forest, i) => ($"subgroups-{i + 1}", forest)),
+        ];
         return new TaskResult(title, [.. parts.SelectMany(part => part.Result.Tables.Select(part.Qualified))])
         {
             Shown = [.. parts.SelectMany(part => part.Result.ShownTables.Select(part.Qualified))],
-            Parts = [.. parts.Select(part => (part.Planned.Name, part.Result))],
-            Warnings = [.. parts.SelectMany(part => part.Result.Warnings.Select(warning => $"{part.Planned.Name}: {warning}"))],
+            Parts = sections,
+            Methods = StudyMethods.Join([.. answered.Select(part => (part.Label, part.Result))]),
+            Warnings = [.. TaskResult.WarningsOf(sections)],
             Notes = [summary],
             Details = new JsonObject
             {
@@ -31,21 +39,30 @@ internal static class PlanReport
                 Array.ForEach(parts, part => output.Write(output.NewLine + part.Named.ToText()));
                 output.WriteLine(output.NewLine + summary);
             },
-            Page = PageHead.Join(title, parts.Select(part => ResultHtml.Of(part.Named)).Prepend($"<p>{summary}</p>")),
         };
     }
 
-    private static Part PartOf(PlanState state, PlannedQuestion planned, FinishedQuestion finished) =>
-        new(
-            planned,
-            finished.Failure is { } failure
-                ? new TaskResult("no answer", []) { Warnings = [$"The question failed: {failure}."] }
-                : new Study(state.StateOf(planned, finished.Sums)).Result ?? throw StudyState.Invalid(),
-            finished.Failure
-        );
+    private static Part PartOf(PlanState state, PlannedQuestion planned, FinishedQuestion finished)
+    {
+        if (finished.Failure is { } failure)
+        {
+            return new Part(planned, new TaskResult("no answer", []) { Warnings = [$"The question failed: {failure}."] }, failure);
+        }
+
+        var study = new Study(state.StateOf(planned, finished.Sums));
+        return new Part(planned, study.Result ?? throw StudyState.Invalid(), Failure: null) { Study = study };
+    }
 
     private sealed record Part(PlannedQuestion Planned, TaskResult Result, string? Failure)
     {
+        /// <summary>Null if the question failed.</summary>
+        public Study? Study { get; init; }
+
+        /// <summary>The question's name as words.</summary>
+        public string Label => Prose.Capitalised(Planned.Name.Replace('_', ' '));
+
+        public TaskResult Headed => Result with { Heading = $"{Label}: {Result.Heading ?? Result.Title}" };
+
         public TaskResult Named => Result with { Title = $"{Planned.Name}: {Result.Title}" };
 
         public ResultTable Qualified(ResultTable table) =>

@@ -41,7 +41,7 @@ internal sealed class Study
         try
         {
             var run = RunAsync();
-            Result = run.IsCompleted ? run.GetAwaiter().GetResult() : null;
+            Result = run.IsCompleted ? StudyMethods.AddTo(run.GetAwaiter().GetResult(), this) : null;
         }
         catch (StudyRefusal refusal)
         {
@@ -68,6 +68,9 @@ internal sealed class Study
     public TaskResult? Result { get; }
 
     public string? Refusal { get; }
+
+    /// <summary>The effect of a finished model's first term; null if it cannot be compared between subgroups.</summary>
+    public ExposureEffect? Exposure { get; set; }
 
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }

@@ -36,6 +36,14 @@ internal sealed class StudyLabels(TableSchema schema, ColumnNotes[]? notes)
         return namesUnit || title.Equals(field.Unit, StringComparison.OrdinalIgnoreCase) ? title : $"{title} ({field.Unit})";
     }
 
+    /// <summary>For a heading: a derived column's name, or else the titles of the columns that a variable is computed from.</summary>
+    public string InWords(RowExpression variable)
+    {
+        bool isName = variable.Name.All(letter => char.IsLetterOrDigit(letter) || letter == '_');
+        bool isDerived = isName && variable.Fields.All(field => schema.Fields[field].Name != variable.Name);
+        return isDerived ? variable.Name : Prose.List(variable.Fields.Select(field => NotesAt(field).Title ?? schema.Fields[field].Name));
+    }
+
     /// <summary>The label of a category.</summary>
     public string Of(RowExpression factor, int level)
     {

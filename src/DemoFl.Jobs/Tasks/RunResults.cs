@@ -40,6 +40,7 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
             answer = sites.AddTo(answer);
         }
 
+        answer = answer is null ? null : answer with { Date = DateOnly.FromDateTime(File.GetLastWriteTimeUtc(checkpoint)) };
         foreach (var (name, content) in answer is null ? [] : FilesOf(task.Name, answer))
         {
             DurableFile.Write(Path.Combine(folder, name), stream => stream.Write(Encoding.UTF8.GetBytes(content)));

@@ -27,6 +27,8 @@ internal static class PageHead
         th, td { padding: .15rem .8rem; text-align: right; } th { vertical-align: bottom; }
         th:first-child, td:first-child { text-align: left; padding-left: .2rem; } .text { text-align: left; }
         td.text.indented { padding-left: 1.5rem; } td::after { content: attr(data-padding); visibility: hidden; }
+        .methods { max-width: 50rem; margin: 1rem 0; color: inherit; overflow-wrap: anywhere; }
+        .formula { margin-top: -.7rem; font: .9rem/1.45 ui-monospace, monospace; overflow-wrap: anywhere; }
         .note { max-width: 50rem; font-size: .85rem; overflow-wrap: anywhere; }
         .warning { max-width: 48rem; margin: .6rem 0; padding: .6rem 1rem; color: inherit; overflow-wrap: anywhere;
           border-left: 4px solid var(--warning); background: var(--warning-tint); } .warning strong { color: var(--warning); }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text;
 
@@ -6,19 +7,63 @@ namespace DemoFl.Reporting;
 /// <summary>Writes a result as HTML. Its download links hold their files, so that the page can be sent on alone.</summary>
 internal static class ResultHtml
 {
+    private const int MaxSitesNamed = 30;
+
+    /// <summary>The whole page. That of a result with parts has a section for each.</summary>
+    public static string PageOf(TaskResult result)
+    {
+        if (result.Page is { } page)
+        {
+            return page.Replace("</h1>", $"</h1>{FrontOf(result)}", StringComparison.Ordinal)
+                .Replace("</body>", $"{LatexLinks(result)}</body>", StringComparison.Ordinal);
+        }
+
+        if (result.Parts is [])
+        {
+            return PageHead.Around(result.Title, Of(result));
+        }
+
+        var ownWarnings = result.Warnings.Except(TaskResult.WarningsOf(result.Parts));
+        var sections = result.Parts.Select(part => Of(part.Result with { Methods = [] }));
+        return PageHead.Join(result.Title, [FrontOf(result), Warnings(ownWarnings), Notes(result), .. sections]);
+    }
+
     public static string Of(TaskResult result) =>
-        $"<h1>{Text(result.Title)}</h1>\n"
+        $"<h1>{Text(result.Heading ?? result.Title)}</h1>\n"
+        + (result.Subheading == "" ? "" : $"<p class=\"formula\">{Text(result.Subheading)}</p>\n")
+        + FrontOf(result)
         + Warnings(result.Warnings)
         + (result.Figure == "" ? "" : $"<figure>{result.Figure}</figure>\n{FigureLink(result.Figure)}")
         + string.Concat(result.ShownTables.Select(table => $"<h2>{Text(table.Title)}{LatexLink(result, table, "LaTeX")}</h2>\n{Of(table)}"))
-        + string.Concat(result.Notes.Select(note => $"<p class=\"note\">{Text(note)}</p>\n"));
+        + Notes(result);
 
     public static string Warnings(IEnumerable<string> warnings) =>
         string.Concat(warnings.Select(warning => $"<p class=\"warning\"><strong>Warning:</strong> {Text(warning)}</p>\n"));
 
     /// <summary>The links to all tables, for a page with a layout of its own.</summary>
-    public static string LatexLinks(TaskResult result) =>
+    private static string LatexLinks(TaskResult result) =>
         $"<p class=\"downloads\">LaTeX:{string.Concat(result.ShownTables.Select(table => LatexLink(result, table, table.Title)))}</p>\n";
+
+    private static string Notes(TaskResult result) => string.Concat(result.Notes.Select(note => $"<p class=\"note\">{Text(note)}</p>\n"));
+
+    /// <summary>The date, the sites and the methods, as far as the result has them.</summary>
+    private static string FrontOf(TaskResult result)
+    {
+        List<string> facts = [];
+        if (result.Date is { } date)
+        {
+            facts.Add(date.ToString("d MMMM yyyy", CultureInfo.InvariantCulture));
+        }
+
+        if (result.Details["sitesAsked"]?.AsArray() is { } sites)
+        {
+            facts.Add($"Sites: {Prose.List(sites.Select(site => $"{site}"), MaxSitesNamed)}");
+        }
+
+        string methods = string.Concat(result.Methods.Select(sentence => $" {sentence}."));
+        return (facts is [] ? "" : $"<p>{Text(string.Join(" · ", facts))}</p>\n")
+            + (methods is "" ? "" : $"<p class=\"methods\"><strong>Methods.</strong>{Text(methods)}</p>\n");
+    }
 
     private static string Of(ResultTable table)
     {

@@ -8,6 +8,18 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>The field of result.json that has <see cref="ShownToJson"/>.</summary>
     public const string ShownField = "shown";
 
+    /// <summary>The page's heading in words, if the title has a formula; otherwise null.</summary>
+    public string? Heading { get; init; }
+
+    /// <summary>The line beneath the heading, such as the formula; or empty.</summary>
+    public string Subheading { get; init; } = "";
+
+    /// <summary>The sentences of the page's paragraph of methods, without their full stops.</summary>
+    public IReadOnlyList<string> Methods { get; init; } = [];
+
+    /// <summary>The day of the last round, in UTC; null if unknown.</summary>
+    public DateOnly? Date { get; init; }
+
     /// <summary>Sentences that come before the tables.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
@@ -61,6 +73,10 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
         }
     }
 
+    /// <summary>The warnings of parts, as the result that joins them lists them.</summary>
+    public static IEnumerable<string> WarningsOf(IEnumerable<(string Name, TaskResult Result)> parts) =>
+        parts.SelectMany(part => part.Result.Warnings.Select(warning => $"{part.Name}: {warning}"));
+
     public JsonObject ToJson(string task)
     {
         var json = Details.DeepClone().AsObject();
@@ -83,8 +99,7 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     public JsonArray ShownToJson() => [.. ShownTables.Select(table => (table with { Rows = [.. table.Texts()] }).ToJson())];
 
     public string ToPage() =>
-        Page?.Replace("</body>", $"{(Parts is [] ? ResultHtml.LatexLinks(this) : "")}</body>", StringComparison.Ordinal)
-        ?? PageHead.Around(Title, ResultHtml.Of(this));
+        ResultHtml.PageOf(this);
 
     private void WriteText(TextWriter output)
     {

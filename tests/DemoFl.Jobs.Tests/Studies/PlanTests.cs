@@ -59,7 +59,7 @@ public sealed class PlanTests : FolderTests
         Assert.Equal(four, report.Column("all-coefficients", "coefficient"));
         Assert.NotEqual(three, four);
         Assert.Equal([3, 1], ((int[])[0, 3]).Select(site => Sites.Hospitals.QuestionsAt(site).Length));
-        Assert.Matches("(?s)Jobs and age.*jobs: Table 1.*model: .*<svg.*all: ", report.ToPage());
+        Assert.Matches("(?s)Jobs and age.*Jobs: Table 1.*Model: .*<svg.*All: ", report.ToPage());
         Assert.EndsWith("3 of 3 questions answered.", report.ToText().TrimEnd(), StringComparison.Ordinal);
 
         string[] files = ["result-model-coefficients.csv", "result-model-coefficients.tex", "result-all-figure.svg"];

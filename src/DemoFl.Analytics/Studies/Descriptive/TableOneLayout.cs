@@ -106,8 +106,24 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
         )
         {
             Shown = [printed],
+            Methods = [.. Methods()],
             Notes = by is null ? [quartiles] : [tests, quartiles],
         };
+    }
+
+    private IEnumerable<string> Methods()
+    {
+        if (_numbers.Count > 0)
+        {
+            yield return "Numeric variables were summarised by means, standard deviations and quartiles on a grid"
+                + (by is null ? "" : $", and compared by {(sizes.Length == 2 ? "Welch's t-test" : "analysis of variance")}");
+        }
+
+        if (_categories.Count > 0)
+        {
+            yield return "Categorical variables were summarised by counts and percentages"
+                + (by is null ? "" : ", and compared by chi-squared tests without continuity correction");
+        }
     }
 
     private void AddLine(string label, IEnumerable<string> cells) => _lines.Add([label, .. cells, .. by is null ? [] : (string[])["", ""]]);

@@ -297,4 +297,7 @@ internal sealed record ModelLine(string Label)
     public int? Column { get; init; }
 
     public bool IsReference { get; init; }
+
+    /// <summary>Whether the line is indented beneath its variable.</summary>
+    public bool IsCategory => Label is [' ', ' ', ..];
 }

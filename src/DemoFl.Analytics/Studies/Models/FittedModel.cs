@@ -63,6 +63,11 @@ internal sealed record FittedModel(
     /// <summary>The coefficients of the fit's columns.</summary>
     public double[] Estimates => Fit.Basis?.Original(Fit.Coefficients) ?? Fit.Coefficients;
 
+    /// <summary>The sentences on how the model was fitted, for <see cref="TaskResult.Methods"/>.</summary>
+    public string[] Methods { get; init; } = [];
+
+    public ModelFormula Formula => ((ModelAnalysis)Study.Analysis).Formula;
+
     private StudyQuestion Question => Study.State.Question;
 
     public TaskResult ToResult(string title, JsonObject details, params string[] notes)
@@ -88,11 +93,18 @@ internal sealed record FittedModel(
         (details["formula"], details["robust"], details["outcomeEvent"]) = (Question.Formula, IsRobust, Event);
         details["logLikelihood"] = JsonOutput.Number(Criterion(Fit.Deviance) / -2);
         ResultTable[] covariance = ShowsCovariance ? [CovarianceOf(all)] : [];
+        string formula = $"{Question.Formula}{(Event is null ? "" : $" (event: {Event})")}";
+        string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";
+        string predictors = Prose.List(Formula.Variables.Select(Study.Labels.InWords).Distinct(), limit: 3);
+        Study.Exposure = ExposureEffect.Of(this, lines, all);
         return new TaskResult(
-            $"{title}: {Question.Formula}{(Event is null ? "" : $" (event: {Event})")}",
+            $"{title}: {formula}",
             [coefficients, .. tests, .. FurtherTests, .. covariance]
         )
         {
+            Heading = predictors is "" ? subject : $"{subject} on {predictors}",
+            Subheading = formula,
+            Methods = [.. Methods, .. StudyMethods.OfInference(this)],
             Shown = [printed, .. FurtherTests.Prepend(tests[^1]).Where(table => table.Rows.Count > 0).Select(Printed)],
             Details = details,
             Notes = [.. notes, .. Remarks, .. Notes(all)],

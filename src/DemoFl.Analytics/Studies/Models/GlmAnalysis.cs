@@ -123,6 +123,11 @@ internal sealed class GlmAnalysis : ModelAnalysis
             Ratio = isLinear ? null : $"{(isCount ? "rate" : "odds")} ratio",
             Criterion = d => d + _constant,
             Remarks = [.. model.Remarks, .. SiteRemarks()],
+            Methods =
+            [
+                $"{TitleOf(_family)} was fitted by {(isLinear ? "least squares" : "maximum likelihood")}, "
+                    + (Strata is null ? "without an intercept for each site" : $"with an intercept for each {Strata.Name}"),
+            ],
         };
         if (Formula.Groups.Random is { } group)
         {

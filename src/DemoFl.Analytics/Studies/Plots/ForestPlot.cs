@@ -23,13 +23,13 @@ internal static class ForestPlot
         int bottom = RowHeight * (lines.Length + 1);
         var canvas = new SvgCanvas("Forest plot", bottom + 50);
         var ticks = ratio is null ? NiceBinEdges.Between(from, to, 2) : RatioTicks(from, to);
-        string measure = ratio is null ? "Coefficient" : char.ToUpperInvariant(ratio[0]) + ratio[1..];
+        string measure = Prose.Capitalised(ratio ?? "coefficient");
         canvas.Axis(Left, Right, bottom, ticks.Where(t => t >= from && t <= to).Select(t => (X(t), Shown(t))), $"{measure} (95 % CI)");
         canvas.Line([(X(0), RowHeight / 2), (X(0), bottom)], width: 0.5);
         foreach (var (index, line) in lines.Index())
         {
-            var (y, isCategory) = (RowHeight * (index + 1.0), line.Label.StartsWith("  ", StringComparison.Ordinal));
-            canvas.Text(isCategory ? 16 : 0, y, SvgCanvas.Shortened(line.Label.Trim(), MaxLabel), "start");
+            double y = RowHeight * (index + 1.0);
+            canvas.Text(line.IsCategory ? 16 : 0, y, SvgCanvas.Shortened(line.Label.Trim(), MaxLabel), "start");
             if (CoefficientOf(line) is { } c)
             {
                 canvas.Line([(X(c.Low), y), (X(c.High), y)], 1.5, SvgCanvas.ColourOf(0));

@@ -41,6 +41,8 @@ internal sealed class CoxAnalysis : ModelAnalysis
     public override async Task<TaskResult> RunAsync(Study study)
     {
         var (model, outcome, events) = await FitAsync(study, HasLikelihoodTests);
+        string entry = outcome.Start is null ? "" : "delayed entry and ";
+        model = model with { Methods = [$"Cox regression was stratified by {Strata.Name}, with {entry}Efron's method for ties"] };
         model = await WithHeterogeneityAsync(model, (rows, fit, ofResiduals) => SumsOf(rows, outcome, fit, ofResiduals));
         if (Question.PhTest is { } transform)
         {

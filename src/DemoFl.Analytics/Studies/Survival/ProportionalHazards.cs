@@ -38,12 +38,13 @@ internal static class ProportionalHazards
         var tests = model
             .Design.Terms.Append((Term: "all terms", Columns: fit.Columns))
             .Select(term => FittedModel.QuadraticTest(term.Term, score, variance, model.IndicesOf(term.Columns)));
+        string scale = transform == "log" ? "the logarithm of time" : "time";
         var table = new ResultTable(
             "proportional-hazards",
-            $"Tests of proportional hazards, against {(transform == "log" ? "the logarithm of time" : "time")}",
+            $"Tests of proportional hazards, against {scale}",
             ["term", "chi-squared", "df", "p"],
             [.. tests.Select(test => test.Cells)]
         );
-        return model with { FurtherTests = [.. model.FurtherTests, table] };
+        return model with { FurtherTests = [.. model.FurtherTests, table], Methods = [.. model.Methods, $"Proportional hazards were checked by score tests against {scale}"] };
     }
 }

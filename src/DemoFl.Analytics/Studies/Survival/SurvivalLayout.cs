@@ -36,6 +36,14 @@ internal sealed class SurvivalLayout(Study study, SurvivalOutcome outcome, RowEx
             [Points(), groups, new("tests", "Tests", TestResult.Columns, test is null ? [] : [test.Cells]), times]
         )
         {
+            Heading = "Kaplan-Meier estimate of survival",
+            Subheading = $"{formula} (event: {happened})",
+            Methods =
+            [
+                $"Survival was estimated by the Kaplan-Meier method{(IsExact ? "" : " on grouped times")}, "
+                    + "with log-log confidence intervals"
+                    + (test is null ? "" : ", and compared by a log-rank test stratified by site"),
+            ],
             Shown = [printedGroups, printedTimes],
             Notes = [.. Notes(test)],
             Details = new JsonObject

@@ -77,8 +77,12 @@ internal sealed class ValidationAnalysis : Analysis
             Rows = Array.ConvertAll(measures, m => (object?[])[m.Name, double.IsNaN(m.Value) ? "undefined" : m.Value, m.Interval]),
         };
         ResultTable[] roc = outcome.IsBinary ? [groups.Roc()] : [];
-        return new TaskResult(scored.Title + (events is null ? "" : $" (event: {outcome.Event})"), [table, groups.Table(), .. roc])
+        string title = scored.Title + (events is null ? "" : $" (event: {outcome.Event})");
+        return new TaskResult(title, [table, groups.Table(), .. roc])
         {
+            Heading = $"Performance of the predictions of {study.Labels.InWords(outcome.Value)}",
+            Subheading = title,
+            Methods = [$"{scored.Title} used these measures: {Prose.List(measures.Select(measure => measure.Name))}"],
             Shown = [printed, groups.Table()],
             Details = new JsonObject
             {

@@ -85,6 +85,7 @@ internal static class RandomIntercept
             {
                 Covariance = fit.Basis!.Original(estimate.Covariance),
                 Criterion = _ => estimate.Deviance + constant,
+                Methods = [$"{GlmAnalysis.TitleOf(family)} with a random intercept for each {group.Name} was fitted by {method}"],
             }
         ).ToResult(
             $"{GlmAnalysis.TitleOf(family)} with a random intercept",
