@@ -97,6 +97,12 @@ public sealed class Histogram : IRoundSubject
     internal static IEnumerable<string> Warnings(HistogramState done)
     {
         long[] counts = done.Counts![..^1];
+        if (done.MinRows is null && counts.Any(rows => rows is > 0 and < SmallestCount.Usual))
+        {
+            yield return $"A bin has fewer than {SmallestCount.Usual} rows, and this histogram has no disclosure control. "
+                + "Before you publish it, use fewer bins, level audited or an epsilon.";
+        }
+
         int fullest = Array.IndexOf(counts, counts.Max());
         if (done.Bins > 2 && counts[fullest] > CrowdedShare * counts.Sum())
         {

@@ -92,6 +92,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
             .. Section("The schema reads your columns like this:", Readings(_plan, version)),
             .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
+            "Every site of the plan receives the sums of all questions. Any analyst can run it again until you revoke your approval.",
             .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty(StoredPlanDetails.Harmless)),
         ];
 

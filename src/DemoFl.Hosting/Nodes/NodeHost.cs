@@ -62,6 +62,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
     /// <summary>The floors under the present policy.</summary>
     public NodePolicy FloorsNow => Floors with { AllowPlain = Floors.AllowPlain || Owner.AllowsPlain };
 
+    /// <summary>Null if one person owns all parties' data, or if the owner reads what each job reveals before approving it.</summary>
+    public ConsentNotices? Notices => KeepsBook && !RequiresApproval ? new(Owner, NameOf(0), Allowed, Messages.WriteLine) : null;
+
     public string NameOf(int party)
     {
         if (Count > 1 && Beside.Count == 0)
@@ -120,6 +123,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             await using var metrics = await MetricsPort.OpenAsync(Metrics, Events, absences.FirstOrDefault);
             await ServerContact.RequireCommonGroundAsync(connections, stop);
             Started();
+            Notices?.AtStart(Data.Specs.Keys);
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
             await using var files = FollowFiles(datasets, () => group?.Update(directory.Current));
             return await Task.WhenAll(

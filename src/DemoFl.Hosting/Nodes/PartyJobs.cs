@@ -64,6 +64,10 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
     {
         var dataset = datasets.Find(offer.Dataset)!;
         Consent.Require(offer, ViewOf(dataset, offer), dataset.LastWrite);
+        if (party == 0)
+        {
+            host.Notices?.AtJob(offer.Dataset, offer.Terms.Model, hasEpsilon: offer.Terms.Noise is not null);
+        }
     }
 
     public void Close(Func<string, uint, bool> hasEnded)

@@ -49,6 +49,7 @@ internal static class AnalyticsDeclarations
         },
         new("histogram", "histogram", Protection.ByName)
         {
+            ShowsSingleRows = true,
             Title = "Histogram",
             Server = "the exact count of every bin, even of one person",
             Result = "the same counts",

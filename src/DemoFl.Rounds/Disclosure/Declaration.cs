@@ -54,6 +54,9 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// </summary>
     public string? Successor { get; init; }
 
+    /// <summary>Whether the server sees bins without a minimum count.</summary>
+    public bool ShowsSingleRows { get; init; }
+
     /// <summary>Whether the round measures columns, which the policy key <c>standardize</c> can forbid.</summary>
     public bool Standardizes { get; init; }
 

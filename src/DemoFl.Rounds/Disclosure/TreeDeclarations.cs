@@ -20,6 +20,7 @@ internal static class TreeDeclarations
     [
         new("trees", "trees", Protection.ByName)
         {
+            ShowsSingleRows = true,
             IsLogged = true,
             ReadsEveryRow = true,
             Title = "Boosted trees",

@@ -102,7 +102,7 @@ internal sealed class HistogramTask : QueryTask
         var plot = new Histogram().Show(new SubjectState(state)).Plot!;
         var bins = new ResultTable("bins", "Bins", ["bin", "rows"], [.. plot.Bars.Select(b => new object?[] { b.Label, (long)b.Value })]);
         string[] warnings = [.. Histogram.Warnings(HistogramState.In(state))];
-        var lines = PlotText.Of(plot).Concat(warnings.Select(warning => TextTable.Printable($"Warning: {warning}")));
+        var lines = PlotText.Of(plot);
         var result = new TaskResult(plot.Title, [bins])
         {
             Warnings = warnings,

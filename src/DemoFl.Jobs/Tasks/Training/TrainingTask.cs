@@ -73,6 +73,8 @@ internal class TrainingTask : JobTask
         }
     }
 
+    public override IEnumerable<string> Warnings(JobValues values) => base.Warnings(values).Concat(PrivateJob.Warnings(values));
+
     public override Job Create(JobValues values) => Groups.Aggregate(TrainingJob.Of(values), (job, group) => group.Apply(job, values));
 
     public override IRunPlan Plan(JobValues values, string folder, int? olderCheckpoints)

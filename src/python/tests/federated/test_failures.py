@@ -61,7 +61,9 @@ def test_accepted_failures_have_one_warning_for_each_party_and_reason(capsys, ca
 def test_with_an_epsilon_only_the_owner_hears_of_an_update_that_is_not_finite(capsys):
     result = demofl.run([*map(Stepper, range(2)), Answering(np.nan)], rounds=2, epsilon=3, unit="owner", accept_failures=True)
 
-    assert result.warnings == [] and len(re.findall(r"node-003: the update of round \d is not finite in w", capsys.readouterr().out)) == 1
+    (warning,) = result.warnings
+    assert "unit owner and 3 parties" in warning
+    assert len(re.findall(r"node-003: the update of round \d is not finite in w", capsys.readouterr().out)) == 1
 
 
 def test_command_names_party_round_and_tensor():

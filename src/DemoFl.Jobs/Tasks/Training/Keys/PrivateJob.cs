@@ -2,6 +2,7 @@ using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Relay;
+using DemoFl.Reporting;
 using static DemoFl.Jobs.JobSetting;
 
 namespace DemoFl.Jobs;
@@ -101,6 +102,34 @@ internal static class PrivateJob
             $"epsilon is {values.Epsilon} for {values.Rounds} rounds, which needs more noise than leaders can sample and would make the model useless. Raise epsilon, or lower rounds."
         );
 
+    /// <summary>Warns if the noise on each weight, averaged over all rounds and owners, exceeds a tenth of a whole update's norm.</summary>
+    public static IEnumerable<string> Warnings(JobValues values)
+    {
+        if (values is not { IsPrivate: true, IsLedger: false, Unit: PrivacyUnit.Owner })
+        {
+            yield break;
+        }
+
+        // Replacing an owner moves the sum by twice the clipping norm, and every leader adds the full noise.
+        double deviation = 2 * new PrivacyBudget(values.Epsilon, values.Delta).NoiseFor(1) * Math.Sqrt(values.Leaders);
+        double needed = Math.Ceiling(10 * deviation);
+        if (values.Parties < needed)
+        {
+            yield return $"with unit owner and {values.Parties} parties, the noise will swamp the updates: at this epsilon even a small "
+                + $"model needs about {needed:N0} parties. Add parties, raise epsilon, or set unit to record";
+        }
+    }
+
+    /// <summary>A trainer that is a solver marks all its tensors as buffers.</summary>
+    private static IEnumerable<string> BufferWarnings(ParameterLayout layout, PrivacyUnit unit)
+    {
+        if (unit == PrivacyUnit.Owner && layout.Buffers.Names is [_, ..] names && names.Count < layout.Tensors.Count)
+        {
+            yield return $"with unit owner, the buffers of the start file get noise too: {Prose.List(names, limit: 3)}. "
+                + "Keep running statistics and constants local, with the trainer's local=";
+        }
+    }
+
     private static string? Objection(JobValues values)
     {
         if (!values.IsPrivate || values.IsLedger || values.Task is QueryTask)
@@ -160,6 +189,7 @@ internal static class PrivateJob
         return job with
         {
             Text = $"{job.Text} noise-rounds={values.Rounds}",
+            Description = job.Description with { Warnings = [.. noise.Plan is null ? [] : BufferWarnings(job.Parameters, values.Unit)] },
             Start =
                 first is null ? job.Start
                 : isNewOfTables ? Prepared(job.Table!, job.Model!, first)

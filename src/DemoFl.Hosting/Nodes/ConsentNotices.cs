@@ -1,0 +1,89 @@
+using DemoFl.Learning;
+using DemoFl.Node.Owner;
+using DemoFl.Privacy;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>
+/// Tells an owner that their consent reveals more than they may think. The state folder remembers each notice, so it appears only once.
+/// </summary>
+/// <param name="owner">The policy and the state folder.</param>
+/// <param name="node">The node's name.</param>
+/// <param name="named">The tasks of <c>--allow</c>.</param>
+/// <param name="tell">Shows the owner a line.</param>
+internal sealed class ConsentNotices(DataOwner owner, string node, IReadOnlyList<string> named, Action<string> tell)
+{
+    private string Folder => OwnerFolder.PathOf(owner.State, node);
+
+    private string[] Allowed => [.. named.Union(owner.Subjects).Order(StringComparer.Ordinal)];
+
+    /// <summary>Reviews the allowed tasks, for the datasets with these names.</summary>
+    public void AtStart(IEnumerable<string> datasets)
+    {
+        var exact = Allowed.Select(Declarations.Find).OfType<Declaration>().Where(declared => declared.ShowsSingleRows);
+        foreach (var declared in datasets.Any(IsStrict) ? exact : [])
+        {
+            TellOnce(
+                $"Note: allowing {declared.Task} includes exact answers without a minimum count, which can show the server a single row. "
+                    + $"See `demofl node policy explain {declared.Task}`. To answer only with noise, set `level: dp` in a policy."
+            );
+        }
+
+        string[] open = [.. Allowed.Intersect(TreeDeclarations.All.Select(declared => declared.Task)).Except([TreeDeclarations.Sealed])];
+        if (Allowed.Contains(TreeDeclarations.Sealed) && open is not [])
+        {
+            TellOnce(
+                $"WARNING: {TreeDeclarations.Sealed} keeps a model from the server, but with {Prose.List(open)} allowed too, the server "
+                    + $"can ask for the same model openly. To prevent that, allow only {TreeDeclarations.Sealed}."
+            );
+        }
+    }
+
+    /// <summary>Reviews a job that the node is about to join.</summary>
+    public void AtJob(string? dataset, string model, bool hasEpsilon)
+    {
+        if (!IsStrict(dataset))
+        {
+            return;
+        }
+
+        if (Models.IsStandardized(model) && !hasEpsilon && owner.LevelOf(dataset) is null)
+        {
+            TellOnce(
+                "WARNING: this job sets standardize, which sums each column exactly, without disclosure control. "
+                    + $"{TrainingDeclarations.Standardisation.Caveat} To refuse such jobs, set `level: strict` in a policy."
+            );
+        }
+
+        if (Allowed is not [] && (hasEpsilon || EpsilonLatch.In(Folder).IsSet(dataset)))
+        {
+            TellOnce(
+                $"Note: {(dataset is null ? "your data" : $"the dataset '{dataset}'")} answers with an epsilon, and may also answer "
+                    + $"{Prose.List(Allowed)} without one. No epsilon covers those answers. To refuse them, set `level: dp` in a policy."
+            );
+        }
+    }
+
+    /// <summary>False if the owner refuses all exact answers, or has accepted that they may expose rows.</summary>
+    private bool IsStrict(string? dataset) => owner.Policy?.MaxEpsilon is null && owner.LevelOf(dataset) is null or ProtectionLevel.Strict;
+
+    private void TellOnce(string notice)
+    {
+        string path = Path.Combine(owner.State, "notices", $"{node}-{OwnerRequest.IdOf(notice)}.txt");
+        if (File.Exists(path))
+        {
+            return;
+        }
+
+        tell(notice);
+        try
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, $"{notice}\n");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The notice is then shown again.
+        }
+    }
+}

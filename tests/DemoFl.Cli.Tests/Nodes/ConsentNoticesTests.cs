@@ -1,0 +1,48 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Policies;
+using DemoFl.Node.Owner;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+public sealed class ConsentNoticesTests : FolderTests
+{
+    [Theory]
+    [InlineData("trees", "level: strict", "allowing trees includes exact")]
+    [InlineData("cox", "subjects: histogram", "allowing histogram includes exact")]
+    [InlineData("sealed-trees joint-trees", "level: audited", "same model openly")]
+    [InlineData("trees histogram", "level: dp", null)]
+    [InlineData("trees histogram", "level: audited", null)]
+    [InlineData("sealed-trees cox statistics", "min-k: 3", null)]
+    public void AtStart_AllowedTasks_TellsOnceOfWhatTheyExpose(string allowed, string policy, string? expected) =>
+        AssertTold(allowed, policy, expected, notices => notices.AtStart([DataSettings.Unnamed]));
+
+    [Theory]
+    [InlineData("", "min-k: 3", "standardized:softmax", false, "without disclosure control")]
+    [InlineData("cox", "min-k: 3", "softmax", true, "may also answer cox without one")]
+    [InlineData("cox", "max-epsilon: 3", "softmax", true, null)]
+    [InlineData("cox", "min-k: 3", "softmax", false, null)]
+    [InlineData("", "min-k: 3", "softmax", true, null)]
+    public void AtJob_AJob_TellsOnceOfExactAnswers(string allowed, string policy, string model, bool hasEpsilon, string? expected) =>
+        AssertTold(allowed, policy, expected, notices => notices.AtJob(dataset: null, model, hasEpsilon));
+
+    [Fact]
+    public void AtJob_ATaskIsAllowedAfterAnEpsilon_Tells()
+    {
+        EpsilonLatch.In(OwnerFolder.PathOf(Folder.Path, "north")).Set("trial");
+
+        AssertTold("cox", "min-k: 3", "'trial' answers with an epsilon", notices => notices.AtJob("trial", "", hasEpsilon: false));
+    }
+
+    private void AssertTold(string allowed, string policy, string? expected, Action<ConsentNotices> act)
+    {
+        List<string> told = [];
+        using var owner = new DataOwner(PolicyReader.Read(Folder.Write("policy.yaml", policy)), Folder.Path);
+        for (int start = 0; start < 2; start++)
+        {
+            act(new ConsentNotices(owner, "north", allowed.Split(' ', StringSplitOptions.RemoveEmptyEntries), told.Add));
+        }
+
+        Assert.Equal(expected is null ? 0 : 1, told.Count);
+        Assert.All(told, line => Assert.Contains(expected!, line));
+    }
+}
