@@ -22,7 +22,10 @@ public static class JobFactory
             Settings = values.Texts,
             Submission = new() { GivenKeys = [.. values.Given.Keys] },
             Traits = new(task.Name, task.HasModel, task.RunsBetweenRounds),
-            Description = QueueKeys.Apply(job.Description, values) with { Warnings = [.. task.Warnings(values), .. job.Description.Warnings] },
+            Description = QueueKeys.Apply(job.Description, values) with
+            {
+                Warnings = [.. task.Warnings(values), .. job.Description.Warnings],
+            },
         };
     }
 

@@ -17,7 +17,8 @@ internal static class SubgroupForest
     private static TaskResult Draw((string Name, Study Study)[] models)
     {
         var effect = models[0].Study.Exposure!;
-        bool hasOneContrast = models.SelectMany(model => model.Study.Exposure!.Estimates).DistinctBy(estimate => estimate.Name).Count() == 1;
+        bool hasOneContrast =
+            models.SelectMany(model => model.Study.Exposure!.Estimates).DistinctBy(estimate => estimate.Name).Count() == 1;
         List<ModelLine> lines = [];
         List<Coefficient> estimates = [];
         foreach (var (name, study) in models)

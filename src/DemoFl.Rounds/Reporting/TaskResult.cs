@@ -98,8 +98,7 @@ internal sealed record TaskResult(string Title, IReadOnlyList<ResultTable> Table
     /// <summary>The tables that people see, with each cell as they read it.</summary>
     public JsonArray ShownToJson() => [.. ShownTables.Select(table => (table with { Rows = [.. table.Texts()] }).ToJson())];
 
-    public string ToPage() =>
-        ResultHtml.PageOf(this);
+    public string ToPage() => ResultHtml.PageOf(this);
 
     private void WriteText(TextWriter output)
     {

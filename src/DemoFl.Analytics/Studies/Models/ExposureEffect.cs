@@ -35,8 +35,18 @@ internal sealed record ExposureEffect(string Key, string Label, string? Referenc
         }
 
         var times = model.Study.Analysis.Survival?.Variables.Select(variable => variable.Key) ?? [];
-        string?[] key = [model.Family, model.Outcome.Key, model.Event, exposure.Key, reference, .. times, .. formula.Offsets.Select(o => o.Key)];
-        var estimates = own.Where(line => line.Column is not null).Select(line => coefficients[line.Column!.Value] with { Name = line.Label.Trim() });
+        string?[] key =
+        [
+            model.Family,
+            model.Outcome.Key,
+            model.Event,
+            exposure.Key,
+            reference,
+            .. times,
+            .. formula.Offsets.Select(o => o.Key),
+        ];
+        var estimates = own.Where(line => line.Column is not null)
+            .Select(line => coefficients[line.Column!.Value] with { Name = line.Label.Trim() });
         return new ExposureEffect(string.Join('\n', key), label, reference, model.Ratio, [.. estimates]);
     }
 }

@@ -97,10 +97,7 @@ internal sealed record FittedModel(
         string subject = Family == FormulaModel.Cox ? title : $"{title} of {Study.Labels.InWords(Outcome)}";
         string predictors = Prose.List(Formula.Variables.Select(Study.Labels.InWords).Distinct(), limit: 3);
         Study.Exposure = ExposureEffect.Of(this, lines, all);
-        return new TaskResult(
-            $"{title}: {formula}",
-            [coefficients, .. tests, .. FurtherTests, .. covariance]
-        )
+        return new TaskResult($"{title}: {formula}", [coefficients, .. tests, .. FurtherTests, .. covariance])
         {
             Heading = predictors is "" ? subject : $"{subject} on {predictors}",
             Subheading = formula,

@@ -45,6 +45,10 @@ internal static class ProportionalHazards
             ["term", "chi-squared", "df", "p"],
             [.. tests.Select(test => test.Cells)]
         );
-        return model with { FurtherTests = [.. model.FurtherTests, table], Methods = [.. model.Methods, $"Proportional hazards were checked by score tests against {scale}"] };
+        return model with
+        {
+            FurtherTests = [.. model.FurtherTests, table],
+            Methods = [.. model.Methods, $"Proportional hazards were checked by score tests against {scale}"],
+        };
     }
 }
