@@ -100,7 +100,9 @@ def check(draw):
     assert not refusals, "the manual excludes these options, but the run accepts them"
     _compare(draw, run, result)
     loses_nothing = draw["interruption"] == "none" and draw["rule"] == "mean" and draw["encoding"] in ("default", "ring-64")
-    assert not (loses_nothing and result.warnings), f"a correct run warns: {result.warnings}"
+    noises_buffers = draw["privacy"] == "owner" and draw["model"].endswith("norm")
+    undue = [warning for warning in result.warnings if not (noises_buffers and "buffers of the start file get noise" in warning)]
+    assert not (loses_nothing and undue), f"a correct run warns: {undue}"
     return "equal"
 
 
