@@ -121,7 +121,7 @@ public sealed class TableTrainer(string name, Func<JobTerms, TrainTest> read, Se
     {
         var preparation = new PreparationParty(table, rows)
         {
-            Log = Log is { } log ? log with { HeldOut = heldOut.Count, IsFiltered = table.FilterText is not null } : null,
+            Log = Log is { } log ? log with { HeldOut = heldOut.PersonCount, IsFiltered = table.FilterText is not null } : null,
         };
         return new()
         {

@@ -61,7 +61,7 @@ public static class PooledTrees
 
                 var layout = new LevelLayout(progress, TreeRun.KindOf(state, settings.Rounds)!.Value);
                 var sums = LevelSums.Empty(layout, arrays);
-                grower ??= new TreeGrower(progress, table.Values, table.Targets, workers);
+                grower ??= new TreeGrower(progress, table, workers);
                 grower.Answer(progress, layout, sums, cancellation);
                 return new LevelStep(progress, layout, parents, workers, arrays).Take(sums, log);
             });

@@ -51,6 +51,9 @@ public sealed record OwnerTableSource(string Path, Func<TableSchema, IReadOnlyLi
     /// <summary>The requests that wait for the owner, and the decisions.</summary>
     internal Approvals Approvals => Approvals.OfDataset(Book, OnRequest);
 
+    /// <summary>The party's earlier draws of held-out rows; null without a state folder.</summary>
+    internal DrawLog? Draws { get; init; }
+
     /// <summary>Enforces those decisions.</summary>
     internal DatasetConsent Consent => new(this);
 

@@ -29,6 +29,7 @@ internal sealed record StudyRules
         PoolsEventMinimum = true,
         SupportsPropensityAndPhTest = true,
         SupportsValidation = true,
+        DealsPersonsWhole = true,
         RefusesSmallStrata = true,
         CountsEmptyFollowUp = true,
         SkipsWeightedPhSums = true,
@@ -91,6 +92,9 @@ internal sealed record StudyRules
 
     /// <summary>Whether every party knows the task validate.</summary>
     public required bool SupportsValidation { get; init; }
+
+    /// <summary>Whether cross-validation keeps a person's rows in one fold, also without cluster().</summary>
+    public required bool DealsPersonsWhole { get; init; }
 
     /// <summary>Whether a logistic model with very small strata is refused. Otherwise its result has a warning.</summary>
     public required bool RefusesSmallStrata { get; init; }

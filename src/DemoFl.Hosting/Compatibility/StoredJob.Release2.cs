@@ -16,7 +16,7 @@ internal static partial class StoredJob
             return values;
         }
 
-        values = WithStoredDurations(folder, values);
+        values = WithStoredNotes(folder, values);
         var earlier = values.WithRelease2Schema();
         if (Matches(values) || !Matches(earlier))
         {

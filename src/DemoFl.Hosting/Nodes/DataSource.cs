@@ -1,7 +1,9 @@
+using System.Text;
 using DemoFl.Jobs;
 using DemoFl.Learning;
 using DemoFl.Node;
 using DemoFl.Privacy;
+using DemoFl.Protocol;
 using DemoFl.Storage;
 
 namespace DemoFl.Hosting.Nodes;
@@ -22,14 +24,18 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     /// <summary>Makes the disclosure log follow the data; null if the node keeps no log.</summary>
     public DatasetLog? Log { get; init; }
 
+    /// <summary>The names of this process's parties; empty if it has one, which the data identifies.</summary>
+    public IReadOnlyList<string> Parties { get; init; } = [];
+
     public bool IsTable => Datasets.IsTable(Spec);
 
     /// <summary>The file or folder; null for synthetic data.</summary>
     public string? Place => Datasets.PlaceOf(Spec);
 
     /// <summary>The examples of each party, with the job's columns if it names any.</summary>
-    public TrainTest[] Load(int parties, JobTerms? job)
+    public TrainTest[] Load(int parties, JobTerms? job, bool keepsBook = false)
     {
+        var limits = IsTable && job is not null ? Limits with { Job = ReadFor(job, keepsBook) } : Limits;
         var parts = Split();
         Datasets.ReturnMemory();
         return parts;
@@ -37,8 +43,8 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         TrainTest[] Split() =>
             Partition.Split(
                 IsTable && job?.Table is { } table
-                    ? Datasets.Load(Spec, table, Limits with { ForPrivacy = job.Noise is not null })
-                    : Datasets.Load(Spec, Limits),
+                    ? Datasets.Load(Spec, table, limits with { ForPrivacy = job.Noise is not null })
+                    : Datasets.Load(Spec, limits),
                 parties
             );
     }
@@ -73,6 +79,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
             Part = Partition.PartOf(party),
             FindBook = () => BookOf(party),
             IsAudited = IsAudited,
+            Draws = DrawsOf(party),
             OnRequest = request => Notifier?.Announce(request, Place!),
             Tell = line => Notifier?.Say(line),
         };
@@ -92,6 +99,19 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
         {
             return null;
         }
+    }
+
+    private TrainingRead ReadFor(JobTerms job, bool keepsBook)
+    {
+        var table = (this with { Limits = Limits with { TrainingShare = 1 } }).TableOf(0);
+        bool usesBook = keepsBook && job.Table is { IsAgreed: true };
+        return new TrainingRead(table with { KeepsBook = usesBook }, job.Run, job.Classes, HasStart: job.StartSha256 is not "");
+    }
+
+    private DrawLog DrawsOf(int party)
+    {
+        string name = Parties.Count > 0 ? Parties[party] : $"{Hash256.Of(Encoding.UTF8.GetBytes($"{Spec} {Partition.PartOf(party)}"))}";
+        return new DrawLog(Path.Combine(State, $"{name}.draws"));
     }
 
     private string BookOf(int party) =>

@@ -26,7 +26,7 @@ internal sealed class LocalDataset : NodeDataset
     /// <param name="isForOneJob">Whether images that were read now may be used for the job.</param>
     public LocalDataset(DataSource source, IReadOnlyList<string> parties, SemaphoreSlim turns, bool isForOneJob)
     {
-        (_source, _parties, _turns) = (source, parties, turns);
+        (_source, _parties, _turns) = (source with { Parties = parties }, parties, turns);
         Datasets.Check(source.Spec, source.Limits);
         var loaded = source.IsTable ? null : source.Load(parties.Count, job: null);
         source.Partition.Require(parties.Count);
@@ -62,7 +62,7 @@ internal sealed class LocalDataset : NodeDataset
                 _latest.SetTarget(version = new JobVersion(run, _source, _parties.Count) { Readers = { party } });
             }
 
-            return new TableTrainer(_parties[party], job => version.PartsFor(job)[party], _turns)
+            return new TableTrainer(_parties[party], job => version.PartsFor(job, keepsBook: log is not null)[party], _turns)
             {
                 Spending = spending,
                 MinRows = minRows,
@@ -90,14 +90,14 @@ internal sealed class LocalDataset : NodeDataset
 
         public HashSet<int> Readers { get; } = [];
 
-        public TrainTest[] PartsFor(JobTerms job)
+        public TrainTest[] PartsFor(JobTerms job, bool keepsBook)
         {
             lock (_reading)
             {
                 var key = (job.Table?.Hash, job.Noise is null);
                 if (_parts is null || _key != key)
                 {
-                    (_parts, _key) = (source.Load(parties, job), key);
+                    (_parts, _key) = (source.Load(parties, job, keepsBook), key);
                 }
 
                 return _parts;

@@ -50,7 +50,7 @@ internal static partial class StoredJob
     {
         if (TextOf(folder) is { } stored)
         {
-            values = WithStoredDurations(folder, values.WithInputsIn(folder));
+            values = WithStoredNotes(folder, values.WithInputsIn(folder));
             foreach (var candidate in ReadingsOf(values))
             {
                 if (OrNull(() => make(candidate)) is { } job && job.Text == stored)

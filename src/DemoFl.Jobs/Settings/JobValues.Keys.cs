@@ -19,6 +19,7 @@ public sealed partial class JobValues
         _values = new(other._values);
         _given = given ?? other._given;
         SchemaReader = other.SchemaReader;
+        DrawsByRow = other.DrawsByRow;
     }
 
     /// <summary>Every key with its canonical value. Passed as overrides, they reproduce the job.</summary>

@@ -79,7 +79,9 @@ internal sealed class CsvSet
 
     private TrainTest Deal(Dataset all, DatasetLimits limits)
     {
+        limits.Job?.CheckClasses(all);
         var (train, test) = HoldOut.Deal(all.Count, _testShare, _seed);
+        limits.Job?.CheckDraws(all, test, task: null);
         var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)));
         if (_scale == "none")
             return parts;
@@ -103,8 +105,10 @@ internal sealed class CsvSet
             : null;
         if (barred is not null)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
-        var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy);
-        var (train, test) = HoldOut.Deal(all.Count, _testShare, _seed);
+        var person = limits.Job?.Source.Person ?? PersonFor(task);
+        var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
+        var (train, test) = Split(all.Count, task.DrawsByPerson ? all.Persons : null);
+        limits.Job?.CheckDraws(all, limits.ForPrivacy ? [] : test, task);
         var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)) { Filtered = filtered });
         if (task.IsAgreed || _scale == "none" || (task.Scales is null && _scale.Length == 0))
             return parts;
@@ -112,8 +116,13 @@ internal sealed class CsvSet
         return new TrainTest(scale.Apply(parts.Train, asked: _scale == "standard"), scale.Apply(parts.Test, asked: _scale == "standard"));
     }
 
-    /// <summary>The train/test split of this many labelled rows, as indices.</summary>
-    public (int[] Train, int[] Test) Split(int rows) => HoldOut.Deal(rows, _testShare, _seed);
+    /// <summary>The train/test split of this many labelled rows, as indices. A person's rows stay together.</summary>
+    public (int[] Train, int[] Test) Split(int rows, Persons? persons) =>
+        persons is null ? HoldOut.Deal(rows, _testShare, _seed) : HoldOut.Deal(persons, _testShare, _seed);
+
+    /// <summary>The column by which a task's split is drawn outside a node.</summary>
+    public PersonChoice PersonFor(TableTask task) =>
+        task.DrawsByPerson && !TestsAllRows ? PersonFile.Read(_path, book: null) : PersonChoice.EachRow;
 
     /// <summary>Validates the file's header before the task is known.</summary>
     public void Check(DatasetLimits limits) => TableExamples.Check(_path, _label, limits.Columns, MappedOptions());

@@ -1,4 +1,5 @@
 using DemoFl.Storage;
+using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
@@ -75,8 +76,11 @@ public sealed class Dataset
     internal Dataset(FeatureRows features, float[] targets, TableNames names)
         : this(features, new int[targets.Length], 1, names) => _targets = targets;
 
-    private Dataset(Dataset other, Lazy<FeatureRows> features, int[]? order, int[] labels, float[]? targets) =>
+    private Dataset(Dataset other, Lazy<FeatureRows> features, int[]? order, int[] labels, float[]? targets)
+    {
         (Input, Classes, Names, _features, _order, _labels, _targets) = (other.Input, other.Classes, other.Names, features, order, labels, targets);
+        Persons = other.Persons;
+    }
 
     private Dataset(Dataset scaled, Dataset? unscaled)
         : this(scaled, scaled._features, scaled._order, scaled._labels, scaled._targets) => (_isScaled, _unscaled) = (true, unscaled);
@@ -92,6 +96,11 @@ public sealed class Dataset
 
     /// <summary>By what a reader has scaled the columns; null where it has not.</summary>
     internal TableScales? Scales { get; private init; }
+
+    /// <summary>The person of each example; null if each is a different person.</summary>
+    internal Persons? Persons { get; init; }
+
+    internal int PersonCount => Persons?.Count ?? Count;
 
     /// <summary>The shape of one example.</summary>
     public InputShape Input { get; }
@@ -122,13 +131,19 @@ public sealed class Dataset
     {
         var features = (long)indices.Length * Input.Length <= MaxValues ? new FeatureRows(Input.Length, new float[indices.Length * Input.Length]) : new FeatureRows(Input.Length);
         for (var i = 0; i < indices.Length; i++) FeaturesOf(indices[i]).CopyTo(features.Add(i));
-        var subset = new Dataset(this, new Lazy<FeatureRows>(features), null, Taken(_labels, indices), TargetsOf(indices));
+        var subset = new Dataset(this, new Lazy<FeatureRows>(features), null, Taken(_labels, indices), TargetsOf(indices))
+        {
+            Persons = Persons?.Among(indices.ToArray()),
+        };
         return _isScaled ? subset.ScaledFrom(_unscaled?.Subset(indices), Scales) : subset;
     }
 
     /// <summary>Likewise without a copy: all the examples stay in memory as long as these.</summary>
     internal Dataset View(int[] indices) =>
-        new(this, _features, _order is null ? indices : Array.ConvertAll(indices, i => _order[i]), Taken(_labels, indices), TargetsOf(indices));
+        new(this, _features, _order is null ? indices : Array.ConvertAll(indices, i => _order[i]), Taken(_labels, indices), TargetsOf(indices))
+        {
+            Persons = Persons?.Among(indices),
+        };
 
     /// <summary>The index that an example of a <see cref="View"/> has in the whole table.</summary>
     internal int RowOf(int index) => _order is null ? index : _order[index];

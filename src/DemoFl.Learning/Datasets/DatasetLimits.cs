@@ -16,6 +16,9 @@ public sealed record DatasetLimits(IReadOnlyList<string>? Columns = null, double
     /// <summary>Whether a table is read for differential privacy: no cell decides whether its row counts, or whether reading fails.</summary>
     internal bool ForPrivacy { get; init; }
 
+    /// <summary>The job for which a node reads its table; null for any other reader.</summary>
+    internal TrainingRead? Job { get; init; }
+
     internal TrainTest Apply(TrainTest parts) =>
         TrainingShare < 1 ? parts with { Train = parts.Train.Subset(HoldOut.Deal(parts.Train.Count, 1 - TrainingShare, Seed).Train) } : parts;
 }

@@ -96,7 +96,10 @@ public static class Datasets
     internal static (TableCopy Rows, TrainTest Labels)? Copy(string spec, bool keepsOrder) => Table(spec).Copy(keepsOrder);
 
     /// <inheritdoc cref="CsvSet.Split"/>
-    internal static (int[] Train, int[] Test) SplitOf(string spec, int rows) => Table(spec).Split(rows);
+    internal static (int[] Train, int[] Test) SplitOf(string spec, int rows, Persons? persons) => Table(spec).Split(rows, persons);
+
+    /// <inheritdoc cref="CsvSet.PersonFor"/>
+    internal static PersonChoice PersonFor(string spec, TableTask task) => Table(spec).PersonFor(task);
 
     /// <summary>
     /// Gives back what reading left behind, once all that is kept of a data set is what is needed: the rest would lie there as long as nothing asks for

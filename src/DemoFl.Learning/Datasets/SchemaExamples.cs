@@ -17,11 +17,13 @@ internal static class SchemaExamples
         TableTask task,
         TableMapping? mapping,
         TableOptions options,
-        bool forPrivacy = false
+        bool forPrivacy = false,
+        PersonChoice? person = null
     )
     {
         using var rows = SchemaRows.Open(path, task.Schema, mapping, options);
         (rows.Clamps, rows.Filter) = (forPrivacy, task.Filter);
+        rows.TrackPersons(person ?? PersonChoice.EachRow);
         int target = task.Schema.Target!.Value,
             width = task.Inputs.All.Length;
         if (!rows.HasTarget)
@@ -31,7 +33,8 @@ internal static class SchemaExamples
 
         var features = new FeatureRows(width);
         var targets = new List<float>();
-        while (rows.Read())
+        var labelled = new LabelledRows(rows);
+        while (labelled.Read())
         {
             if (!double.IsNaN(rows[target]))
             {
@@ -80,16 +83,18 @@ internal static class SchemaExamples
             };
         }
 
+        var everyone = rows.FindPersons();
+        var persons = labelled.PersonsAmong(everyone);
         var examples =
             targets.Count == 0 ? throw new InvalidDataException($"{path}: no row has a value of '{task.Target.Name}', the target column.")
-            : task.Objective.IsRegression ? new Dataset(features, [.. targets], names)
-            : new Dataset(features, [.. targets.Select(t => (int)t)], task.Objective.Outputs, names);
+            : task.Objective.IsRegression ? new Dataset(features, [.. targets], names) { Persons = persons }
+            : new Dataset(features, [.. targets.Select(t => (int)t)], task.Objective.Outputs, names) { Persons = persons };
         if (forPrivacy)
         {
             PublicBounds.WarnOfLooseBounds(path, task, examples);
         }
 
-        return (examples, task.Filter is null ? null : FilterCounts.Of(rows));
+        return (examples, task.Filter is null ? null : labelled.CountsAmong(everyone));
     }
 
     /// <summary>Reports missing values, which are imputed only under an explicit shared schema.</summary>

@@ -53,7 +53,8 @@ public static class TableExamples
         if (count == 0)
             throw NoRows(path);
         var (numbers, classCount, names) = labels.Number(table.Classes, classes ?? new ClassList());
-        return new Dataset(features, numbers, classCount, NamesOf(table, used, labelColumn, names));
+        int sorted = labels.AreNumbers || classes?.Names is not null ? 0 : numbers.Max() + 1;
+        return new Dataset(features, numbers, classCount, NamesOf(table, used, labelColumn, names) with { SortedClasses = sorted });
     }
 
     internal static int LabelColumn(TableReader table, string label)

@@ -8,4 +8,7 @@ public sealed record TableNames(IReadOnlyList<string> Features, string? Label, I
 {
     /// <summary>Whether the names come from the file. Otherwise columns are named by position.</summary>
     public bool AreGiven { get; init; }
+
+    /// <summary>The number of text labels that were numbered alphabetically; 0 if the labels are numbers or declared.</summary>
+    internal int SortedClasses { get; init; }
 }

@@ -26,7 +26,7 @@ internal static class TreeDeclarations
             Title = "Boosted trees",
             Server =
                 "fine histograms of numeric columns, down to single values where min-rows rows lie close together; the target's class "
-                + "counts, or its rough histogram, sum and sum of squares; "
+                + "counts, or its rough histogram, sum and sum of squares; the number of persons; "
                 + "the row count, gradient sum and Hessian sum of every bin and tree node; "
                 + "and, of the held-out rows, the number, the total loss and error, the target's mean and variance, a histogram of the "
                 + "final predictions without classes, and each class's count and rank sum",

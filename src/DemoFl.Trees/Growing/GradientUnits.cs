@@ -68,6 +68,9 @@ internal sealed class GradientUnits
     /// <summary>Packs one row's Hessian with a row count of 1.</summary>
     public long Pack(double hessian) => ((long)Math.Round(hessian * ToHessian) << _countBits) + 1;
 
+    /// <summary>A packed row with a count of 0. Its Hessian is at least one step, because a sum of 0 means an empty bin.</summary>
+    public long Uncounted(long packed) => Math.Max(packed - 1, 1L << _countBits);
+
     /// <summary>Row count of a packed sum.</summary>
     public long RowsOf(long packed) => packed & ((1L << _countBits) - 1);
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using DemoFl.Privacy;
+using DemoFl.Tables;
 
 namespace DemoFl.Trees;
 
@@ -37,6 +38,25 @@ internal static class RowIdentities
         }
 
         return hashes;
+    }
+
+    /// <summary>
+    /// Marks one row of each person, chosen by its hash. The marked rows of any set are a lower bound on its persons, and unlike a count of
+    /// distinct persons they add up over bins.
+    /// </summary>
+    public static bool[] OnePerPerson(FloatRows values, float[] targets, Persons persons)
+    {
+        ulong[] hashes = new ulong[targets.Length];
+        Hash(values, targets, 0, hashes);
+        bool[] isMarked = new bool[hashes.Length];
+        foreach (var own in Enumerable.Range(0, hashes.Length).GroupBy(row => persons[row]))
+        {
+            int[] sorted = [.. own.OrderBy(row => hashes[row])];
+            ulong draw = Mixing.Of(hashes[sorted[0]] ^ persons.KeyOf(sorted[0]));
+            isMarked[sorted[(int)(draw % (ulong)sorted.Length)]] = true;
+        }
+
+        return isMarked;
     }
 
     /// <summary>Whether all sites have more rows than can differ. A small site may see no equal rows even then.</summary>

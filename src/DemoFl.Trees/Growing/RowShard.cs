@@ -57,6 +57,9 @@ internal sealed class RowShard
         _unsampled = new RowPartition(_bins, spare);
     }
 
+    /// <inheritdoc cref="PartyTable.IsCounted"/>
+    public bool[] IsCounted { get; init; } = [];
+
     /// <summary>Applies the trees and splits added since the last call.</summary>
     public void Follow(TreeProgress progress)
     {
@@ -141,6 +144,15 @@ internal sealed class RowShard
     {
         var sample = _order.AsSpan(0, Subsampling.Draw(_training, _hashes, progress.Settings, progress.Round, _order));
         new Gradients(progress.Task.Objective, progress.Units!).Write(sample, _margins, _targets, _pairs);
+        foreach (long[] pairs in IsCounted is [] ? [] : _pairs)
+        {
+            foreach (int row in sample)
+            {
+                ref long packed = ref pairs[(2 * row) + 1];
+                packed = IsCounted[row] ? packed : progress.Units!.Uncounted(packed);
+            }
+        }
+
         foreach (var partition in _partitions)
         {
             partition.Reset(sample);

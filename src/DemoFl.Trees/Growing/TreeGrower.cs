@@ -10,14 +10,15 @@ internal sealed class TreeGrower
     private readonly Workers _workers;
 
     /// <param name="start">Supplies the bin edges.</param>
-    /// <param name="values">The party's rows.</param>
-    /// <param name="targets">The target of each row.</param>
+    /// <param name="table">The party's rows.</param>
     /// <param name="workers">Worker threads.</param>
-    public TreeGrower(TreeProgress start, FloatRows values, float[] targets, Workers workers)
+    /// <param name="draws">The party's draws; null for a run that cannot be resumed.</param>
+    public TreeGrower(TreeProgress start, PartyTable table, Workers workers, PartyDraws? draws = null)
     {
-        var shifted = values.Minus(start.Origins);
-        ulong[] hashes = RowIdentities.Of(start, shifted, targets, workers);
-        _shards = workers.DoRows(targets.Length, (from, to) => new RowShard(start, shifted, from, targets[from..to], hashes[from..to]));
+        var shifted = table.Values.Minus(start.Origins);
+        ulong[] byRow = RowIdentities.Of(start, shifted, table.Targets, workers);
+        ulong[] hashes = draws?.Of(start, table.Persons, byRow) ?? PartyDraws.New(table.Persons, byRow);
+        _shards = workers.DoRows(hashes.Length, (from, to) => new RowShard(start, shifted, from, table.Targets[from..to], hashes[from..to]) { IsCounted = table.IsCounted is [] ? [] : table.IsCounted[from..to] });
         _workers = workers;
     }
 

@@ -32,7 +32,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     {
         var (table, book) = Read(order, progress, cancellation);
         TableAdmission.Concealing(source, progress.Task.Filter, () => ExactGroup.Enter(() => book?.Enter(EntryOf(order, progress, table))));
-        long[] answer = Sums(progress, table, cancellation);
+        long[] answer = Sums(order.Run, progress, table, cancellation);
         Array.Resize(ref answer, order.Length);
         return new ExactAnswer(answer) { Book = book, Exemption = keepsBook ? LogExemption.None : LogExemption.NoLog };
     }
@@ -49,7 +49,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
     private static ExactAnswers EntryOf(RoundOrder order, JointProgress progress, PartyTable table) =>
         new(ExactGroup.Of(order), progress.Settings.MinRows, table.Versions);
 
-    private long[] Sums(JointProgress progress, PartyTable table, CancellationToken cancellation)
+    private long[] Sums(RunId run, JointProgress progress, PartyTable table, CancellationToken cancellation)
     {
         if (progress.Trees is not { } trees)
         {
@@ -59,7 +59,7 @@ internal sealed class JointAnswers(Func<OwnerTableSource> source, int least, boo
 
         var (layout, _, units) = progress.Level();
         var sums = LevelSums.Empty(layout, new HistogramPool());
-        _grower ??= new TreeGrower(trees, table.Values, table.Targets, Workers.All);
+        _grower ??= new TreeGrower(trees, table, Workers.All, new PartyDraws(source(), run));
         _grower.Answer(trees, layout, sums, cancellation);
         return JointLevel.Answer(sums, layout, trees, units);
     }

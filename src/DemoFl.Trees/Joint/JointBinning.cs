@@ -53,7 +53,8 @@ internal sealed record JointBinning(ImmutableArray<JointGrid> Grids, ImmutableAr
         {
             for (int row = 0; row < values.Count; row++)
             {
-                if (values[row, grid.Feature] is var value && !float.IsNaN(value))
+                float value = values[row, grid.Feature];
+                if (!float.IsNaN(value) && (table.IsCounted is [] || table.IsCounted[row]))
                 {
                     grid.Count(value, answer.AsSpan(at));
                 }

@@ -20,6 +20,10 @@ internal static class BinningAnswer
         int[][] groups = [.. counted.Chunk(ColumnsPerPass)];
         workers.Do(groups.Length, group => Count(progress, layout, table, groups[group], answer));
         WriteTargets(progress, table.Targets, answer.AsSpan(layout.Target));
+        if (answer.Length == layout.AdaptiveLength && table.Persons is { } persons)
+        {
+            answer[^1] = persons.Rows - persons.Count;
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]

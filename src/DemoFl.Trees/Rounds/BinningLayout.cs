@@ -42,7 +42,10 @@ internal sealed class BinningLayout
     /// <summary>Vector length.</summary>
     public int Length { get; }
 
-    /// <summary>Length of a first round that begins a run with <see cref="TableMethod.Adaptive"/>. The extra value is zero.</summary>
+    /// <summary>
+    /// Length of a first round that begins a run with <see cref="TableMethod.Adaptive"/>. The extra value counts the rows after each
+    /// person's first. A node that knows no persons sends zero.
+    /// </summary>
     public int AdaptiveLength => Length + 1;
 
     /// <summary>Offset of a feature's histogram.</summary>

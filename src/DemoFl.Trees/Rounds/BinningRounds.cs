@@ -33,10 +33,12 @@ internal static class BinningRounds
     private static SpreadRecord Spread(TreeProgress progress, ImmutableArray<NodeId> parties, long[] sum)
     {
         var layout = new BinningLayout(progress);
-        if (sum[0] < 2L * progress.Settings.MinRows)
+        long repeats = sum.Length == layout.AdaptiveLength ? sum[^1] : 0;
+        if (sum[0] - repeats < 2L * progress.Settings.MinRows)
         {
+            string count = repeats == 0 ? $"{sum[0]} rows" : $"{sum[0] - repeats} persons";
             throw new UnusableSumException(
-                $"all parties have {sum[0]} rows together, but a split needs at least {2 * progress.Settings.MinRows}"
+                $"all parties have {count} together, but a split needs at least {2 * progress.Settings.MinRows}"
             );
         }
 

@@ -15,12 +15,18 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
     /// <summary>Some of the rows before rounding; null unless the table was read from a file.</summary>
     public ValueSample? Sample { get; private init; }
 
+    /// <summary>The person of each row; null if each row is a different person.</summary>
+    public Persons? Persons { get; private init; }
+
+    /// <summary>Whether each row counts towards minimums; empty if all do. See <see cref="RowIdentities.OnePerPerson"/>.</summary>
+    public bool[] IsCounted { get; private init; } = [];
+
     /// <summary>Reads the dataset, skipping rows that lack a target or fail the filter.</summary>
     /// <remarks>
     /// If it clamps, only a missing column is a mismatch. The owner's approvals are checked for a run that begins, since all of its
     /// parties answer its first round.
     /// </remarks>
-    /// <exception cref="NoAnswerException">The filter was not announced, or singles out fewer than minRows rows.</exception>
+    /// <exception cref="NoAnswerException">The filter was not announced, or singles out fewer than minRows persons.</exception>
     /// <exception cref="InvalidDataException">The data does not match the schema; the message lists every mismatch.</exception>
     public static PartyTable Read(
         OwnerTableSource source,
@@ -57,10 +63,12 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             rows.Misfits.Add(MisfitKind.NoColumn, schema.Fields[target]);
         }
 
-        for (long number = 0; rows.Read(); number++)
+        rows.TrackPersons(source.Person);
+        var labelled = new LabelledRows(rows);
+        while (labelled.Read())
         {
             cancellation.ThrowIfCancellationRequested();
-            if (number % source.Parts == source.Part && !double.IsNaN(rows[target]))
+            if (IsOwn(labelled.Number) && !double.IsNaN(rows[target]))
             {
                 inputs.WriteUnrounded(rows, row);
                 sample.Offer(values.Count, row);
@@ -83,14 +91,24 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             rows.Misfits.RequireNone(source.Path);
         }
 
-        if (task.Filter is not null && FilterCounts.Of(rows).Refusal(minRows, guardsDifferencing: salt is not null) is { } refusal)
+        var everyone = rows.FindPersons();
+        if (task.Filter is not null && labelled.CountsAmong(everyone).Refusal(minRows, guardsDifferencing: salt is not null) is { } refusal)
         {
             TableAdmission.Concealing(() => source, salt is null ? null : task.Filter, () => throw new NoAnswerException(refusal));
         }
 
         sample.WarnOfRounding();
         var versions = sketches.DistinctBy(s => s.Name).ToImmutableSortedDictionary(s => s.Name, s => s.Version, StringComparer.Ordinal);
-        return new PartyTable(values, [.. targets], versions) { Sample = sample };
+        var table = new PartyTable(values, [.. targets], versions) { Sample = sample };
+        if (labelled.PersonsAmong(everyone) is null)
+        {
+            return table;
+        }
+
+        var persons = everyone!.Among(labelled.Kept.Where(IsOwn));
+        return table with { Persons = persons, IsCounted = RowIdentities.OnePerPerson(values, table.Targets, persons) };
+
+        bool IsOwn(int number) => number % source.Parts == source.Part;
     }
 
     /// <summary>Empty sketches, keyed as the log knows the columns, so that another name or order of categories hides no change.</summary>

@@ -73,7 +73,7 @@ public sealed class TreeParty(Func<OwnerTableSource> source, int least = Smalles
         {
             if (_grower is null)
             {
-                _grower = new TreeGrower(progress, table.Values, table.Targets, Workers.All);
+                _grower = new TreeGrower(progress, table, Workers.All, new PartyDraws(source(), order.Run));
                 _read = (table with { Values = new FloatRows(1) }, own);
             }
 

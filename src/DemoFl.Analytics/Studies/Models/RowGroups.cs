@@ -30,6 +30,30 @@ internal sealed record RowGroups(int[] IndexOf, int[][] Rows)
         return new RowGroups(indices, [.. groups.Values.Select(rows => rows.ToArray())]);
     }
 
+    /// <summary>Merges the groups that have rows in the same one of other groups, by union-find.</summary>
+    public RowGroups JoinedBy(RowGroups others)
+    {
+        int[] parents = [.. Enumerable.Range(0, Rows.Length)];
+        foreach (int[] rows in others.Rows)
+        {
+            int root = RootOf(IndexOf[rows[0]]);
+            Array.ForEach(rows, row => parents[RootOf(IndexOf[row])] = root);
+        }
+
+        return By(Array.ConvertAll(IndexOf, group => (double)RootOf(group)));
+
+        int RootOf(int group)
+        {
+            while (parents[group] != group)
+            {
+                parents[group] = parents[parents[group]];
+                group = parents[group];
+            }
+
+            return group;
+        }
+    }
+
     /// <summary>A column less its weighted mean in each group. One that is constant in a group becomes exactly 0 there.</summary>
     public Func<int, double> Centred(Func<int, double> column, double[] weights)
     {

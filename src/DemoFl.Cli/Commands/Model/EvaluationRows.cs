@@ -45,6 +45,7 @@ internal static class EvaluationRows
         bool isWhole = IsWhole(spec, split, all);
         using var rows = model.OpenRows(spec);
         rows.Filter = model.Task.Filter;
+        rows.TrackPersons(isWhole ? PersonChoice.EachRow : Datasets.PersonFor(spec, model.Task));
         TableAnswer[] read = [.. model.Answer(rows, cancellation)],
             labelled = [.. read.Where(answer => !double.IsNaN(answer.Target))];
         if (rows is { Filter: { } filter, Filtered: { Kept: 0, Dropped: > 0 } })
@@ -65,7 +66,8 @@ internal static class EvaluationRows
             return (labelled, warnings);
         }
 
-        var (train, test) = Datasets.SplitOf(spec, labelled.Length);
+        var persons = rows.FindPersons()?.Among(Enumerable.Range(0, read.Length).Where(row => !double.IsNaN(read[row].Target)));
+        var (train, test) = Datasets.SplitOf(spec, labelled.Length, persons?.Count < labelled.Length ? persons : null);
         TableAnswer[] chosen = [.. (split == Train ? train : test).Select(row => labelled[row])];
         warnings.InsertRange(0, chosen.Length < labelled.Length ? [SplitWarning(chosen.Length, labelled.Length, split)] : []);
         return chosen.Length > 0 ? (chosen, warnings) : throw NoSplit(spec, split ?? Test);

@@ -9,7 +9,7 @@ namespace DemoFl.Learning;
 /// <param name="Book">Locates the log.</param>
 /// <param name="MinRows">The owner's minimum row count m.</param>
 /// <param name="Author">The job's author; empty if unknown.</param>
-/// <param name="HeldOut">The number of this party's rows that are not trained on.</param>
+/// <param name="HeldOut">The number of this party's persons who are not trained on.</param>
 internal sealed record PreparationLog(Func<string> Book, int MinRows, string Author, int HeldOut = 0)
 {
     /// <summary>Whether a filter chose the rows. Level strict then adds noise: its exact sums are only over approved cohorts.</summary>
@@ -33,9 +33,9 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             // An answer that is not in the log must not be exact.
         }
 
-        // The server's threshold is the default one, so an owner with a higher one withholds small columns itself.
+        // The server applies the default threshold to rows, so an owner with a higher one, or with persons, withholds small columns itself.
         long[] answer =
-            isExact && isAudited && MinRows <= TablePreparation.FullSupport
+            isExact && isAudited && MinRows <= TablePreparation.FullSupport && rows.Persons is null
                 ? preparation.Measure(rows, cancellation)
                 : Screened(preparation, rows, book, isExact, cancellation);
         return isExact ? new ExactAnswer(answer) { Book = book } : new ExactAnswer(answer) { Exemption = LogExemption.Noised };
@@ -87,11 +87,12 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
     {
         long[] answer = new long[preparation.Length];
         answer[0] = isExact ? 0 : 1;
+        int mostRows = rows.Persons is { Rows: > 0 } all ? Enumerable.Range(0, all.Rows).CountBy(row => all[row]).Max(own => own.Value) : 1;
         foreach (var column in preparation.Columns)
         {
             cancellation.ThrowIfCancellationRequested();
             double[] values = column.ValuesIn(rows);
-            var (summed, withheld) = StrictMoments.Split(values, MinRows);
+            var (summed, withheld) = rows.Persons is { } persons ? StrictMoments.Split(values, MinRows, persons) : StrictMoments.Split(values, MinRows);
 
             // The same values always get the same noise, so that repeated jobs cannot average it out.
             string context = $"{SketchKeys.Feature(column.Field.Name)} {rows.Count} {SketchOf(values, book).ValueDigest}";
@@ -102,7 +103,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             }
             else
             {
-                StrictMoments.WriteNoisy(summed, Draws($"moments {context}"), answer.AsSpan(column.Moments));
+                StrictMoments.WriteNoisy(summed, Draws($"moments {context}"), answer.AsSpan(column.Moments), mostRows);
             }
         }
 

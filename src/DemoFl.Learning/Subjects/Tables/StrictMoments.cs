@@ -1,4 +1,5 @@
 using DemoFl.Privacy;
+using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
@@ -32,6 +33,26 @@ internal static class StrictMoments
             : ([], values);
     }
 
+    /// <summary>The same by persons: m of them must have a value other than the mode, and one value is withheld for each.</summary>
+    public static (double[] Summed, double[] Withheld) Split(double[] column, int least, Persons persons)
+    {
+        double[] values = Array.FindAll(column, value => !double.IsNaN(value));
+        var byPerson = column.Index().Where(cell => !double.IsNaN(cell.Item)).ToLookup(cell => persons[cell.Index], cell => cell.Item);
+        var constants = byPerson.Where(own => own.Min() == own.Max()).CountBy(own => own.First());
+        var (mode, withOnlyMode) = constants.DefaultIfEmpty().MaxBy(value => (value.Value, value.Key));
+        if (byPerson.Count - withOnlyMode >= least)
+        {
+            return (values, []);
+        }
+
+        if (withOnlyMode >= least)
+        {
+            return (Array.ConvertAll(values, _ => mode), [.. byPerson.SelectMany(own => own.Where(value => value != mode).Take(1))]);
+        }
+
+        return ([], [.. byPerson.Select(own => own.First())]);
+    }
+
     /// <summary>Writes the support, the noisy count of withheld values and, without public bounds, their noisy magnitudes.</summary>
     public static void Screen(double[] summed, double[] withheld, RandomDraws draws, Span<long> words)
     {
@@ -48,8 +69,11 @@ internal static class StrictMoments
         }
     }
 
-    /// <summary>Writes noisy moments. The sum's noise has twice the scale of the party's range, which hides any row within it.</summary>
-    public static void WriteNoisy(double[] values, RandomDraws draws, Span<long> words)
+    /// <summary>
+    /// Writes noisy moments. The sum's noise has twice the scale of the party's range for each of the most rows that one person has, which
+    /// hides any person within that range.
+    /// </summary>
+    public static void WriteNoisy(double[] values, RandomDraws draws, Span<long> words, int mostRows = 1)
     {
         if (values.Length == 0)
         {
@@ -61,8 +85,8 @@ internal static class StrictMoments
         double deviation = Math.Sqrt(values.Average(value => (value - mean) * (value - mean)));
         if (range > 0)
         {
-            mean += Draw() * Math.Max(2 * range / values.Length, MinShift * deviation);
-            deviation *= Math.Exp(Draw() * Math.Clamp(Math.Pow(range / deviation, 2) / values.Length, MinShift, MaxStretch));
+            mean += Draw() * Math.Max(2 * range * mostRows / values.Length, MinShift * deviation);
+            deviation *= Math.Exp(Draw() * Math.Clamp(Math.Pow(range / deviation, 2) * mostRows / values.Length, MinShift, MaxStretch));
         }
 
         int pairs = (int)Math.Max(1, (values.Length / 2) + SmallestCount.Noise.Draw(draws));

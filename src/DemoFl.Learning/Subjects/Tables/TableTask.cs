@@ -39,7 +39,8 @@ public sealed partial class TableTask
         ImmutableArray<float> classWeights,
         bool isAgreed,
         TableScales? scales,
-        string? filter = null
+        string? filter = null,
+        bool drawsByPerson = false
     )
     {
         // A dataset without a schema has its durations in seconds, even if a column's name suggests another unit.
@@ -88,7 +89,8 @@ public sealed partial class TableTask
             text[FilterPart] = filter;
         }
 
-        Text = WithDurations(text.ToJsonString(), schema);
+        DrawsByPerson = drawsByPerson;
+        Text = WithDurations(WithDraws(text.ToJsonString()), schema);
         Hash = HashOf(Text);
     }
 
@@ -122,7 +124,7 @@ public sealed partial class TableTask
     /// <summary>The JSON form announced to nodes.</summary>
     public string Text { get; }
 
-    /// <summary>The hash of <see cref="Text"/>, apart from its note on durations.</summary>
+    /// <summary>The hash of <see cref="Text"/>, apart from its notes on draws and durations.</summary>
     public Hash256 Hash { get; }
 
     /// <summary>Selects the rows to train and evaluate on; null for all.</summary>
@@ -179,7 +181,8 @@ public sealed partial class TableTask
                     WeightsIn(task[WeightsPart]),
                     task[AgreedPart]!.GetValue<bool>(),
                     ScalesIn(task[ScalesPart]),
-                    task[FilterPart]?.GetValue<string>()
+                    task[FilterPart]?.GetValue<string>(),
+                    task.ContainsKey(DrawsPart)
                 )
                 : throw new InvalidDataException(NoTask);
         }
@@ -197,7 +200,7 @@ public sealed partial class TableTask
 
     /// <summary>The same task on the rows that meet a condition; on all rows for null.</summary>
     /// <exception cref="FormatException">The condition is malformed or does not fit the schema.</exception>
-    internal TableTask Where(string? filter) => new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, filter);
+    internal TableTask Where(string? filter) => new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, filter, DrawsByPerson);
 
     private static JsonArray ArrayOf(double[] numbers) => [.. numbers.Select(n => (JsonNode)n)];
 

@@ -61,7 +61,7 @@ internal sealed class CrossValidation : ScoreSource
     {
         var whole = await _model.FitAloneAsync(study);
         var outcome = Outcome.With(whole.Outcome);
-        var fold = study.Define("fold", rows => Deal(rows, outcome)) with { Levels = [.. Enumerable.Range(1, _folds).Select(k => $"{k}")] };
+        var fold = study.Define("fold", rows => Deal(rows, outcome, GroupsOf(rows, study.Rules))) with { Levels = [.. Enumerable.Range(1, _folds).Select(k => $"{k}")] };
         var cells = outcome.CellsOf(Tabulation.Of(fold));
         string? thin = (await study.HaveEnoughAsync(outcome.Times is null ? cells : cells[1..])).Contains(false)
             ? outcome.Value.Name
@@ -91,18 +91,31 @@ internal sealed class CrossValidation : ScoreSource
     /// Deals a site's rows to the folds in the order of their outcomes, and then of the file. Groups are dealt whole, in the file's order.
     /// Asking again gives the same folds, because sums over ever new ones could be solved for single rows.
     /// </summary>
-    private double[] Deal(StudyRows rows, ValidatedOutcome outcome)
+    private double[] Deal(StudyRows rows, ValidatedOutcome outcome, RowGroups? groups)
     {
         var (values, times, folds) = (rows[outcome.Value], rows[outcome.Times?.Time ?? outcome.Value], new double[rows.Count]);
-        var dealt = Unit is null
+        var dealt = groups is null
             ? Enumerable.Range(0, rows.Count).OrderBy(row => (values[row], times[row], rows.Used[row])).Select(row => new[] { row })
-            : RowGroups.By(rows[Unit]).Rows.OrderBy(group => group.Min(row => rows.Used[row]));
+            : groups.Rows.OrderBy(group => group.Min(row => rows.Used[row]));
         foreach (var (position, group) in dealt.Index())
         {
             Array.ForEach(group, row => folds[row] = position % _folds);
         }
 
         return folds;
+    }
+
+    /// <summary>The smallest groups that divide no cluster and no person; null if there are no clusters, and nobody has two rows.</summary>
+    private RowGroups? GroupsOf(StudyRows rows, StudyRules rules)
+    {
+        var clusters = Unit is null ? null : RowGroups.By(rows[Unit]);
+        if (!rules.DealsPersonsWhole || rows.Table.Persons is not { } all || all.CountIn(rows.Used) == rows.Count)
+        {
+            return clusters;
+        }
+
+        var persons = RowGroups.By(Array.ConvertAll(rows.Used, row => (double)all[row]));
+        return clusters?.JoinedBy(persons) ?? persons;
     }
 
     private double[] ScoresOf(StudyRows rows, double[] folds, NewtonFit[] fits, Dictionary<string, double> centres)

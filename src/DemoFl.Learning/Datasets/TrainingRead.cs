@@ -1,0 +1,79 @@
+using DemoFl.Privacy;
+using DemoFl.Protocol;
+using DemoFl.Tables;
+
+namespace DemoFl.Learning;
+
+/// <summary>A node's read of its table for a training job, with the warnings that only its owner gets.</summary>
+/// <param name="Source">The table.</param>
+/// <param name="Run">The job's run; null if unknown.</param>
+/// <param name="Classes">The number of the model's classes.</param>
+/// <param name="HasStart">Whether the job starts from a model file.</param>
+internal sealed record TrainingRead(OwnerTableSource Source, RunId? Run, int Classes, bool HasStart)
+{
+    private const string ChangedSinceLastRun =
+        "The table's rows or their order have changed since the last run, and so have the held-out rows. If the start model was trained "
+        + "on this table, this run's metrics are too good. A query keeps its order only with ORDER BY.";
+
+    /// <summary>Warns if the model may have seen the held-out rows or their persons.</summary>
+    /// <param name="all">All examples.</param>
+    /// <param name="heldOut">The indices of those that are held out.</param>
+    /// <param name="task">The job's columns; null if they match by position.</param>
+    public void CheckDraws(Dataset all, int[] heldOut, TableTask? task)
+    {
+        if (all.Persons is { } persons && task is { DrawsByPerson: false } && heldOut.Length > 0)
+        {
+            string remedy = task.IsAgreed ? "Begin a new run, on a server of this release." : "Set schema in the job.";
+            TableRead.Warn(Source.Path, DrawLog.IgnoresPersons(persons.Column, remedy));
+        }
+
+        if (Source.Draws is not { } log || Run is not { } run || heldOut.Length == 0)
+        {
+            return;
+        }
+
+        string key = $"{task?.Hash} {Path.GetFullPath(Source.Path)}";
+        var begun = log.Find(run);
+        var earlier = begun ?? (HasStart ? log.Latest(key) : null);
+        if (earlier is not null && earlier.Digest != DigestOf(all, heldOut.Where(row => row < earlier.Rows)))
+        {
+            TableRead.Warn(Source.Path, begun is null ? ChangedSinceLastRun : DrawLog.Changed);
+        }
+
+        if (begun is null)
+        {
+            bool isByPerson = all.Persons is not null && task is { DrawsByPerson: true };
+            log.Add(new RunDraws($"{run}", key, all.Count, DigestOf(all, heldOut), isByPerson));
+        }
+    }
+
+    /// <summary>Warns if this table numbers its classes by itself, and lacks one.</summary>
+    public void CheckClasses(Dataset all)
+    {
+        if (all.Names is { SortedClasses: > 0 and var own } && own < Classes)
+        {
+            TableRead.Warn(
+                Source.Path,
+                $"The table has {own} of the job's {Classes} classes and numbers them alphabetically, so its labels may mean other "
+                    + "classes than at other sites. List all classes in the job's order after its path, as in ,classes=high/low/medium."
+            );
+        }
+    }
+
+    private static ulong DigestOf(Dataset all, IEnumerable<int> rows)
+    {
+        ulong digest = 0;
+        foreach (int row in rows)
+        {
+            ulong hash = Mixing.Of(OwnerTable.HashOf(all.TargetOf(row), levels: null));
+            foreach (float value in all.FeaturesOf(row))
+            {
+                hash = Mixing.Of(hash ^ OwnerTable.HashOf(value, levels: null));
+            }
+
+            digest += hash;
+        }
+
+        return digest;
+    }
+}
