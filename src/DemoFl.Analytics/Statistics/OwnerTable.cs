@@ -60,6 +60,7 @@ internal sealed class OwnerTable
             rows.Misfits.Add(MisfitKind.NoColumn, rows.Schema.Fields[target]);
         }
 
+        rows.SurveyValues();
         using var own = new RowBlocks(fields.Length);
         SchemaField[] keyed = [.. fields.Select(field => rows.Schema.Fields[field])];
         ulong?[][] firstCells = Array.ConvertAll(keyed, field => new ulong?[field.Levels.Length]);

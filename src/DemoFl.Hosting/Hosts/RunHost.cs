@@ -22,6 +22,7 @@ internal static class RunHost
     {
         RequireSameJob(ready.Settings, values);
         IRunObserver observer = ready.Events is { } events ? events : new RunLines(Console.Out, ready.Names);
+        string testRows = "";
         return HostLoop.RunAsync(ready, async settings =>
         {
             var server = await StartAsync(settings, () => StoredJob.Make(settings.Folder, values, Make), observer, ready.Level);
@@ -33,7 +34,7 @@ internal static class RunHost
             return new HostedServer(server, server.Address, server.Pages)
             {
                 Listening = new RunLine.Listening(server.Address.ToString(), server.Pages?.ToString()) { Run = server.Run.ToString() },
-                Greeting = addresses => $"Listening on {addresses}, run {server.Run}.",
+                Greeting = addresses => $"Listening on {addresses}, run {server.Run}.{testRows}",
                 RunAsync = async stop =>
                 {
                     await using var stopping = stop.Token.Register(() => server.Stop(HostLoop.RoundPatience));
@@ -52,6 +53,7 @@ internal static class RunHost
         {
             var job = JobFactory.Make(settings);
             job = job with { Submission = new() { GivenKeys = givenKeys ?? job.Submission.GivenKeys } };
+            testRows = TestRowsOf(job, settings);
             var training = job.Rules.Training with { IsRepeatable = isRepeatable };
             return job with { Rules = job.Rules with { Training = training, GathersOnResume = waitsForAll } };
         }
@@ -65,6 +67,13 @@ internal static class RunHost
             throw new CliException(string.Join(Environment.NewLine, changes));
         }
     }
+
+    /// <summary>Without a schema, the job's table may be only an example of the columns.</summary>
+    private static string TestRowsOf(Relay.Job job, JobValues values) =>
+        job.HeldOut is { Names: not null } rows && !values.HasSchema
+            ? $"{Environment.NewLine}Accuracy and the best model refer to {rows.Count} held-out rows of {Datasets.PlaceOf(values.Data)}. "
+                + "If those are synthetic, set evaluate to false."
+            : "";
 
     private static async Task<Server> StartAsync(ServerSettings settings, Func<Relay.Job> make, IRunObserver observer, LogLevel level)
     {

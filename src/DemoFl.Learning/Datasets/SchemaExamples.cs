@@ -31,6 +31,11 @@ internal static class SchemaExamples
             rows.Misfits.Add(MisfitKind.NoColumn, task.Target);
         }
 
+        if (task.IsAgreed)
+        {
+            rows.SurveyValues();
+        }
+
         var features = new FeatureRows(width);
         var targets = new List<float>();
         var labelled = new LabelledRows(rows);

@@ -29,31 +29,14 @@ internal static class Doubts
 
         foreach (var (index, field) in schema.Fields.Index())
         {
-            foreach (string code in survey.DateCodesOf(index).Where(c => !DateCodes.IsUnreadable(c)))
-            {
-                yield return $"'{field.Name}' has {code}, which is read as a date. "
-                    + "If it is a placeholder, put it into the mapping as \"missing\".";
-            }
-
             if (SchemaFile.Ignored(field) is [_, ..] ignored)
             {
                 yield return $"DemoFl does not apply these properties of '{field.Name}': {string.Join(", ", ignored)}.";
             }
 
-            if (survey.SpreadOf(index) is not { Distinct: > 2 } numbers)
+            foreach (string doubt in survey.DoubtsOf(index))
             {
-                continue;
-            }
-
-            foreach (double code in MissingCodes.Suspects(numbers).Where(c => !field.IsBelow(c) && !field.IsAbove(c)))
-            {
-                yield return $"'{field.Name}' has {MissingCodes.Text(code)}, which is read as a value. "
-                    + "If it is a missing-value code, put it into the mapping as \"missing\".";
-            }
-
-            if (QuantityText.AreSame("%", ColumnProposals.UnitOf(field)) && numbers is { Lowest: >= -1, Highest: <= 1 })
-            {
-                yield return $"'{field.Name}' is in %, and no value exceeds 1. If 0.12 means 12 %, put \"factor\": 100 into the mapping.";
+                yield return doubt;
             }
         }
     }

@@ -5,18 +5,13 @@ namespace DemoFl.Tables;
 /// <summary>Schema violations and per-field statistics from one pass over a file, in bounded memory.</summary>
 internal sealed class FileSurvey
 {
-    /// <summary>Sample size per field for inferring its unit.</summary>
-    private const int MostNumbers = 10_000;
-
     /// <summary>Number of identifiers remembered to find repeats.</summary>
     private const int MostKeys = 250_000;
 
     private readonly HashSet<string> _keys = new(StringComparer.Ordinal);
     private readonly Dictionary<(int Field, string Cell), long> _markers = [];
-    private readonly DateCodes?[] _dateCodes;
     private readonly bool[] _hasValues;
-    private readonly List<double>[] _numbers;
-    private readonly (double Lowest, double Highest)[] _ends;
+    private readonly ValueSurvey[] _values;
     private readonly long[][] _categoryCounts;
     private readonly DateOrder?[] _orders;
     private readonly DeclaredCategories?[] _declared;
@@ -25,8 +20,7 @@ internal sealed class FileSurvey
     {
         var schema = rows.Schema;
         int target = schema.Target ?? -1;
-        _numbers = [.. schema.Fields.Select(_ => new List<double>())];
-        _ends = [.. schema.Fields.Select(_ => (double.PositiveInfinity, double.NegativeInfinity))];
+        _values = [.. schema.Fields.Select(f => new ValueSurvey(f, mapping.Of(f.Name)))];
         _categoryCounts = [.. schema.Fields.Select(f => new long[f.Levels.Length])];
         _orders =
         [
@@ -37,7 +31,6 @@ internal sealed class FileSurvey
             ),
         ];
         (Misfits, Unused, HasTarget) = (rows.Misfits, rows.Unused, rows.HasTarget);
-        _dateCodes = [.. schema.Fields.Select(f => f.Type == FieldType.Date ? new DateCodes() : null)];
         _hasValues = new bool[schema.Fields.Length];
         Notes = [.. rows.MarkNotes()];
         while (rows.Read())
@@ -95,16 +88,14 @@ internal sealed class FileSurvey
 
     public bool HasTarget { get; }
 
-    /// <summary>A field's first values in the schema's unit, including out-of-range ones.</summary>
-    public IReadOnlyList<double> NumbersOf(int field) => _numbers[field];
+    /// <inheritdoc cref="ValueSurvey.Numbers"/>
+    public IReadOnlyList<double> NumbersOf(int field) => _values[field].Numbers;
 
-    /// <summary>Distribution of the sampled values plus the file's minimum and maximum.</summary>
-    public NumberSpread SpreadOf(int field) =>
-        new(
-            _numbers[field]
-                .Select(n => (n, 1L))
-                .Concat(_ends[field].Lowest > _ends[field].Highest ? [] : [(_ends[field].Lowest, 1), (_ends[field].Highest, 1)])
-        );
+    /// <inheritdoc cref="ValueSurvey.Spread"/>
+    public NumberSpread SpreadOf(int field) => _values[field].Spread();
+
+    /// <inheritdoc cref="ValueSurvey.Notes"/>
+    public IEnumerable<string> DoubtsOf(int field) => _values[field].Notes();
 
     public bool HasValues(int field) => _hasValues[field];
 
@@ -112,7 +103,7 @@ internal sealed class FileSurvey
     public DeclaredCategories? DeclaredOf(int field) => _declared[field];
 
     /// <summary>A date field's placeholders. Valid dates that are declared missing are left out.</summary>
-    public IEnumerable<string> DateCodesOf(int field) => _dateCodes[field]?.Found ?? [];
+    public IEnumerable<string> DateCodesOf(int field) => _values[field].Placeholders;
 
     /// <summary>Row count of a category.</summary>
     public long RowsOf(int field, int category) => _categoryCounts[field][category];
@@ -131,11 +122,7 @@ internal sealed class FileSurvey
     private void Add(SchemaRows rows, int index)
     {
         double value = rows[index];
-        if (_dateCodes[index] is { } codes && (!double.IsNaN(value) || DateCodes.IsUnreadable(rows.TextOf(index))))
-        {
-            codes.Add(rows.TextOf(index));
-        }
-
+        _values[index].Add(rows, index);
         if (double.IsNaN(value))
         {
             if (_categoryCounts[index].Length > 0 && rows.IsMissing(index) && rows.TextOf(index) is { Length: > 0 } marker)
@@ -154,14 +141,6 @@ internal sealed class FileSurvey
         else if (_orders[index] is { IsKnown: false } order)
         {
             order.Add(rows.TextOf(index));
-        }
-        else if (rows.Schema.Fields[index].IsNumeric)
-        {
-            _ends[index] = (Math.Min(_ends[index].Lowest, value), Math.Max(_ends[index].Highest, value));
-            if (_numbers[index].Count < MostNumbers)
-            {
-                _numbers[index].Add(value);
-            }
         }
     }
 }

@@ -14,12 +14,12 @@ internal static class QuantityProposals
         [
             .. misfits.Where(m => m.Kind == MisfitKind.NoNumber).Select(m => QuantityText.Read(m.Cell)).OfType<QuantityText>(),
         ];
-        if (mapping.Censored is null && Array.Find(cells, c => c.Censoring != 0) is { } censored)
+        if ((field.Censored ?? mapping.Censored) is null && Array.Find(cells, c => c.Censoring != 0) is { } censored)
         {
             draft.Propose(
                 field,
                 $"'{(censored.Censoring < 0 ? '<' : '>')}{censored.Digits}' is {censored.Digits}",
-                "a detection limit; \"censored\" may also be \"half\" or \"missing\"",
+                "a detection limit; the schema's \"censored\" may also say \"half\" or \"missing\"",
                 m => m with { Censored = CensoredValues.Limit }
             );
         }

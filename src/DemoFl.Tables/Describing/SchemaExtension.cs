@@ -41,7 +41,7 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
         {
             if (field.FixedScale is { } given && FeatureDraft.Widened(fields[index], given, survey.NumbersOf(index)) is { } wider)
             {
-                fields[index] = wider;
+                fields[index] = wider.AsDrafted();
                 changes.Add($"'{field.Name}' spreads more widely than its \"scale\" said");
             }
         }

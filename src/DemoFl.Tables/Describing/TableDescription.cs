@@ -53,7 +53,7 @@ public static class TableDescription
             return new SchemaField(column.Name, FieldType.Text);
         }
 
-        var field = FieldDraft.Of(column, isTarget);
+        var field = FieldDraft.Of(column, isTarget).AsDrafted();
         return isTarget && isAsked
             ? field with
             {

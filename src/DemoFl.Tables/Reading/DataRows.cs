@@ -14,6 +14,9 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
     private readonly List<int> _totalLines = [];
     private int? _unitsLine;
 
+    /// <summary>Whether totals are read as data. Under an epsilon, other rows must not decide whether a row counts.</summary>
+    public bool OnlyNotesTotals { get; set; }
+
     /// <summary>A column's unit according to the units row, or null.</summary>
     public string? UnitOf(int column) => _units?[column];
 
@@ -34,6 +37,10 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
             else if (isTotal)
             {
                 _totalLines.Add(table.Line);
+                if (OnlyNotesTotals)
+                {
+                    return true;
+                }
             }
             else
             {
@@ -63,8 +70,11 @@ internal sealed class DataRows(TableReader table, TableOptions? options, bool ke
         if (_totalLines.Count > 0)
         {
             string lines = string.Join(", ", _totalLines.Take(LinesShown)) + (_totalLines.Count > LinesShown ? ", ..." : "");
-            yield return $"{(_totalLines.Count == 1 ? $"Line {lines} is" : $"Lines {lines} are")} skipped as totals of the rows above. "
-                + "If that is wrong, put \"keepTotals\": true into the mapping.";
+            string subject = _totalLines.Count == 1 ? $"Line {lines} is" : $"Lines {lines} are";
+            yield return OnlyNotesTotals
+                ? $"{subject} like totals of the rows above, but read as data, because under an epsilon no row may depend on others. "
+                    + "Remove totals from the table, or if that is wrong, put \"keepTotals\": true into the mapping."
+                : $"{subject} skipped as totals of the rows above. If that is wrong, put \"keepTotals\": true into the mapping.";
         }
 
         foreach (var (label, line) in _totals.Doubtful.Take(LinesShown))

@@ -106,7 +106,7 @@ internal sealed class NumberCells(SchemaField field, FieldMapping mapping, Misfi
         }
 
         double value = table.ValueOf(column, quantity);
-        return (value, quantity.Censoring, Mapping.Censored) switch
+        return (value, quantity.Censoring, Field.Censored ?? Mapping.Censored) switch
         {
             (double.NaN, _, _) or (_, not 0, null) => Misfits(MisfitKind.NoNumber, table, column),
             (_, not 0, CensoredValues.Missing) => double.NaN,

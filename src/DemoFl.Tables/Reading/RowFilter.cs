@@ -6,10 +6,10 @@ namespace DemoFl.Tables;
 /// <exception cref="ExpressionException">The text is no condition on the schema's columns.</exception>
 internal sealed class RowFilter(string text, TableSchema schema)
 {
-    private readonly RowExpression _condition = new ExpressionScope(schema).Bind(text).RequireCondition();
+    public RowExpression Condition { get; } = new ExpressionScope(schema).Bind(text).RequireCondition();
 
     public string Text { get; } = text;
 
     /// <summary>Whether the condition is true, and neither false nor missing.</summary>
-    public bool Keeps(double[] row) => _condition.Evaluate(row) == 1;
+    public bool Keeps(double[] row) => Condition.Evaluate(row) == 1;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DemoFl.Tables.Expressions;
 
 namespace DemoFl.Tables;
 
@@ -10,12 +11,14 @@ public sealed class SchemaRows : IDisposable
 {
     private readonly TableReader _table;
     private readonly TableMapping _mapping;
+    private readonly TableOptions _options;
     private readonly DataRows _rows;
     private readonly FieldCells?[] _cells;
     private readonly int[] _columns;
     private readonly double[] _values;
     private PersonReader? _persons;
     private bool _hasBegun;
+    private (int Field, ValueSurvey Values)[] _surveys = [];
 
     private SchemaRows(TableReader table, TableSchema schema, TableMapping mapping, TableOptions options, ImmutableArray<int> fields)
     {
@@ -24,20 +27,13 @@ public sealed class SchemaRows : IDisposable
         Misfits.CountRows = () => table.RowsRead;
         _cells = new FieldCells?[schema.Fields.Length];
         _mapping = mapping;
+        _options = options;
         foreach (var (index, field) in schema.Fields.Index())
         {
             _columns[index] = ColumnOf(table, field.Name, mapping.Of(field.Name).Column);
             if (_columns[index] >= 0 && fields.Contains(index))
             {
-                _cells[index] = FieldCells.Of(field, mapping.Of(field.Name), Misfits, () =>
-                    MonthFirst(table.Path, options, _columns[index])
-                );
-                if (options.Mark == DecimalMark.Unknown && field.Notation.Mark != DecimalMark.Unknown)
-                {
-                    table.NumbersOf(_columns[index]).Mark = field.Notation.Mark;
-                }
-
-                table.NumbersOf(_columns[index]).AreIntegers = field.Type == FieldType.Integer && !mapping.Of(field.Name).Converts;
+                ReadIfPresent([index]);
             }
             else if (fields.Contains(index) && index != schema.Target)
             {
@@ -76,6 +72,11 @@ public sealed class SchemaRows : IDisposable
 
     /// <summary>The filter's effect on the rows so far.</summary>
     internal (int Kept, int Dropped) Filtered { get; private set; }
+
+    /// <summary>The filter of a model's fit. Rows that fail it are read like all others, and noted in <see cref="OutsideLines"/>.</summary>
+    internal RowExpression? Population { get; set; }
+
+    internal List<int> OutsideLines { get; } = [];
 
     /// <summary>Whether skipped rows are reported to <see cref="TableRead.Warned"/> at the end of the table.</summary>
     internal bool Warns { get; set; } = true;
@@ -172,6 +173,32 @@ public sealed class SchemaRows : IDisposable
     /// </summary>
     internal Persons? FindPersons() => _persons?.FindForJob(hasEpsilon: Clamps);
 
+    /// <summary>Reads these fields too, where the file has their columns. Call it before reading a row.</summary>
+    internal void ReadIfPresent(IEnumerable<int> fields)
+    {
+        foreach (int index in fields.Where(index => _columns[index] >= 0))
+        {
+            var field = Schema.Fields[index];
+            int column = _columns[index];
+            _cells[index] ??= FieldCells.Of(field, MappingOf(index), Misfits, () => MonthFirst(_table.Path, _options, column));
+            if (_options.Mark == DecimalMark.Unknown && field.Notation.Mark != DecimalMark.Unknown)
+            {
+                _table.NumbersOf(column).Mark = field.Notation.Mark;
+            }
+
+            _table.NumbersOf(column).AreIntegers = field.Type == FieldType.Integer && !MappingOf(index).Converts;
+        }
+    }
+
+    /// <summary>Also warns the owner of doubtful values at the end of the table. Call it before reading a row.</summary>
+    internal void SurveyValues() =>
+        _surveys =
+        [
+            .. from field in Enumerable.Range(0, _cells.Length)
+            where _cells[field] is NumberCells or DateCells
+            select (field, new ValueSurvey(Schema.Fields[field], MappingOf(field))),
+        ];
+
     /// <summary>Refuses a file that lacks a column. Violations in cells are only a warning to the owner.</summary>
     /// <exception cref="MisfitException">A column is missing.</exception>
     internal void RequireColumns(string path)
@@ -267,9 +294,10 @@ public sealed class SchemaRows : IDisposable
         }
 
         _hasBegun = true;
+        _rows.OnlyNotesTotals = Clamps;
         if (!_rows.Read())
         {
-            foreach (string note in Warns ? _rows.RowNotes() : [])
+            foreach (string note in Warns ? _rows.RowNotes().Concat(_surveys.SelectMany(survey => survey.Values.Warnings())) : [])
             {
                 TableRead.Warn(_table.Path, note);
             }
@@ -286,6 +314,16 @@ public sealed class SchemaRows : IDisposable
                 double value = Clamps ? ReadClamped(cells, i) : cells.Read(_table, _columns[i]);
                 _values[i] = BelievesBounds && (Schema.Fields[i].IsBelow(value) || Schema.Fields[i].IsAbove(value)) ? double.NaN : value;
             }
+        }
+
+        foreach (var (field, values) in _surveys)
+        {
+            values.Add(this, field);
+        }
+
+        if (Population?.Evaluate(_values) == 0)
+        {
+            OutsideLines.Add(Line);
         }
 
         if (_table.KeepsBlankRows && Schema.Inputs.All(input => double.IsNaN(_values[input])))

@@ -36,5 +36,8 @@ public sealed record FieldMapping
     /// <summary>How values beyond a detection limit are read; null if they violate the schema.</summary>
     internal CensoredValues? Censored { get; init; }
 
+    /// <summary>Whether the owner has confirmed that the column's doubtful values are meant as they are read.</summary>
+    internal bool IsAsWritten { get; init; }
+
     internal bool Converts => Factor != 1 || Offset != 0;
 }

@@ -51,6 +51,9 @@ internal sealed record FieldDocument
 
     public string? RareAs { get; set; }
 
+    /// <summary>Of any type, because other tools may use this name for an annotation.</summary>
+    public JsonElement? Censored { get; set; }
+
     public string? Fill { get; set; }
 
     public bool? Indicator { get; set; }

@@ -62,6 +62,9 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>The index of the category <see cref="RareAs"/>, or NaN.</summary>
     internal double RareValue => RareAs is not null && Levels.IndexOf(RareAs) is >= 0 and var index ? index : double.NaN;
 
+    /// <summary>How all sites read values beyond a detection limit; null if each one's mapping says it.</summary>
+    internal CensoredValues? Censored { get; init; }
+
     internal FieldNotation Notation { get; init; } = FieldNotation.Detected;
 
     /// <summary>
@@ -94,6 +97,9 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>The variable's label: the schema file's <c>title</c>, or null. Not part of the canonical form.</summary>
     internal string? Title => Source.Annotation("title") is { ValueKind: JsonValueKind.String } title ? title.GetString() : null;
 
+    /// <summary>Whether the file marks its bounds and scale as taken from an owner's rows. Not part of the canonical form.</summary>
+    internal bool IsDrafted => Source.Annotation(SchemaFile.Drafted) is { ValueKind: JsonValueKind.True };
+
     /// <summary>For each category, its <c>label</c> in the schema file, or else its value. Not part of the canonical form.</summary>
     internal ImmutableArray<string> CategoryLabels => [.. Levels.Select(level => SchemaFile.LabelOf(Source, level) ?? level)];
 
@@ -112,6 +118,10 @@ public sealed record SchemaField(string Name, FieldType Type)
     /// <summary>The field with a further question, unless it has that one.</summary>
     internal SchemaField Asking(string question) =>
         Question?.Contains(question, StringComparison.Ordinal) == true ? this : this with { Question = $"{Question} {question}".Trim() };
+
+    /// <summary>The field with the mark <see cref="IsDrafted"/>, if it has bounds or a scale.</summary>
+    internal SchemaField AsDrafted() =>
+        this is { Minimum: null, Maximum: null, Source.Scale: null } ? this : this with { Source = Source.With(SchemaFile.Drafted, true) };
 
     internal bool IsBelow(double value) => value < Minimum || (ExcludesMinimum && value == Minimum);
 

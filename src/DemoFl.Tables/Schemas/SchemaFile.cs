@@ -8,7 +8,9 @@ namespace DemoFl.Tables;
 /// </summary>
 internal static class SchemaFile
 {
-    private static readonly string[] Annotations = ["title", "example", "rdfType", "categoriesOrdered", "floatNumber"];
+    public const string Drafted = "drafted";
+
+    private static readonly string[] Annotations = ["title", "example", "rdfType", "categoriesOrdered", "floatNumber", Drafted];
 
     public static FieldDocument DocumentOf(SchemaField field)
     {
@@ -35,6 +37,7 @@ internal static class SchemaFile
             GroupChar = source.GroupChar,
             DetectMarks = source.DetectMarks,
             BareNumber = source.BareNumber,
+            Censored = source.Censored,
             Center = source.Center,
             Scale = source.Scale,
             Categories = canonical.Categories?.ConvertAll(category => Labelled(source, category.ToString()) ?? category),
@@ -61,6 +64,7 @@ internal static class SchemaFile
         (string Name, JsonElement? Value)[] unused = SchemaText.FixedScaleOf(field) is null
             ? [("center", source.Center), ("scale", source.Scale)]
             : [];
+        unused = field.Censored is null ? [.. unused, ("censored", source.Censored)] : unused;
         return field.IsExcluded ? [] : [.. others, .. unused.Where(p => p.Value is not null).Select(p => p.Name)];
     }
 

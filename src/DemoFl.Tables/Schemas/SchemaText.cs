@@ -114,6 +114,7 @@ internal static partial class SchemaText
                 },
             MissingValues = field.Missing.IsEmpty ? null : [.. field.Missing.Select(Element)],
             RareAs = field.RareAs,
+            Censored = field.Censored is { } rule ? Element(rule.ToString().ToLowerInvariant()) : null,
             Fill =
                 NeedsGuard(field) || field.FixedScale is not null ? GuardedFill(field)
                 : field.Fill == FillIn.Usual ? null
@@ -180,6 +181,13 @@ internal static partial class SchemaText
             Missing = [.. markers[false]],
             Markers = [.. markers[true]],
             RareAs = field.RareAs,
+            Censored = field.Censored?.ToString() switch
+            {
+                "limit" => CensoredValues.Limit,
+                "half" => CensoredValues.Half,
+                "missing" => CensoredValues.Missing,
+                _ => null,
+            },
             Source = field,
             Minimum = NumberOf(name, field.Constraints?.Minimum),
             Maximum = NumberOf(name, field.Constraints?.Maximum),

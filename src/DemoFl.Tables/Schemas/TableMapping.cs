@@ -108,6 +108,7 @@ public sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping
                 Missing = [.. mapping.Missing ?? []],
                 Codes = (mapping.Codes ?? []).ToImmutableSortedDictionary(StringComparer.Ordinal),
                 Symbol = mapping.Symbol,
+                IsAsWritten = mapping.AsWritten == true,
                 Format =
                     mapping.Format is { } format && DateFormat.Error(format) is { } error ? throw new JsonException(error) : mapping.Format,
                 Censored = mapping.Censored switch
@@ -137,6 +138,7 @@ public sealed record TableMapping(ImmutableSortedDictionary<string, FieldMapping
             Missing = mapping.Missing.IsEmpty ? null : [.. mapping.Missing],
             Symbol = mapping.Symbol,
             Format = mapping.Format,
+            AsWritten = mapping.IsAsWritten ? true : null,
             Censored = mapping.Censored?.ToString().ToLowerInvariant(),
             Dates = mapping.MonthFirst switch
             {
@@ -183,4 +185,6 @@ internal sealed class FieldMappingDocument
     public string? Format { get; set; }
 
     public string? Dates { get; set; }
+
+    public bool? AsWritten { get; set; }
 }

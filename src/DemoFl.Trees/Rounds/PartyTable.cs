@@ -64,6 +64,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         }
 
         rows.TrackPersons(source.Person);
+        rows.SurveyValues();
         var labelled = new LabelledRows(rows);
         while (labelled.Read())
         {

@@ -22,10 +22,14 @@ internal static class DoseModel
             [1, 3]
         );
 
-    private static string Write(TemporaryFolder folder, string target, string bounds = "", float[]? weights = null)
+    /// <summary>Like <see cref="Regressor"/>, fitted on the rows that meet a condition.</summary>
+    public static string Filtered(TemporaryFolder folder, string filter) =>
+        Write(folder, """{"name": "outcome", "type": "number"}""", filter: filter);
+
+    private static string Write(TemporaryFolder folder, string target, string bounds = "", float[]? weights = null, string? filter = null)
     {
         string schema = $$"""{"fields": [{"name": "dose", "type": "number"{{bounds}} }, {{target}}], "target": "outcome"}""";
-        var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)), classWeights: [.. weights ?? []]);
+        var task = new TableTask(TableSchema.Parse(Encoding.UTF8.GetBytes(schema)), classWeights: [.. weights ?? []]).Where(filter);
         var model = task.Build(Models.Prepared("linear"));
         float[] parameters = model.Initialise(1);
         parameters[model.FixedLength] = 1;

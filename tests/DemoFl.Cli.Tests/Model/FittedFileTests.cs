@@ -55,6 +55,27 @@ public sealed class FittedFileTests : FolderTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    public async Task Predict_RowsOutsideTheModelsFilter_Warns(bool isFormula)
+    {
+        string schema = """{"fields": [{"name": "dose", "type": "number"}, {"name": "age", "type": "number"}]}""";
+        string formula = $$"""
+            {"formulaModel": 1, "family": "cox", "formula": "Surv(dose, dose > 1) ~ dose", "variables": [{"name": "dose"}],
+             "coefficients": [{"term": "dose", "value": 0.5}], "where": "age >= 18",
+             "outcome": {"name": "dose > 1"}, "schema": {{JsonSerializer.Serialize(schema)}} }
+            """;
+        string model = isFormula ? Folder.Write("result-model.json", formula) : DoseModel.Filtered(Folder, "dose > 2");
+        string[] predict = ["predict", model, "--data", Folder.Write("t.csv", "dose,age\n1,7\n3,40\n2,9\n")];
+
+        var (_, all) = await ModelCommand.Create().RunAsync([.. predict, "--all", "--out", Folder["out.csv"]]);
+        var (_, inside) = await ModelCommand.Create().RunAsync([.. predict, "--index", "1"]);
+
+        Assert.Contains("2 rows, first line 2, fail the model's filter", all, StringComparison.Ordinal);
+        Assert.Empty(inside);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
     public void Run_TreesOrANetwork_GivesTheLogOddsOfItsPredictions(bool isTrees)
     {
         string path = isTrees ? Grove.Write(Folder) : DoseModel.Classifier(Folder);

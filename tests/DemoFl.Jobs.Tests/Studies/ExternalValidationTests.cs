@@ -69,6 +69,14 @@ public sealed class ExternalValidationTests : FolderTests
             (await ValidateAsync(Cox, text, replacement)).Column("measures", "estimate")
         );
 
+    [Fact]
+    public async Task Validate_AUnitInOnlyOneSchema_Warns()
+    {
+        var result = await ValidateAsync(Logistic, ", \"unit\": \"kg\"", "");
+
+        Assert.StartsWith("Only the model's schema gives 'weight' a unit, 'kg'", Assert.Single(result.Warnings), StringComparison.Ordinal);
+    }
+
     /// <summary>Fits a model, and validates it on the same rows after replacing a text in the schema and the tables.</summary>
     private async Task<TaskResult> ValidateAsync(string fit, string text = "kg", string replacement = "kg", string keys = "")
     {

@@ -29,6 +29,9 @@ internal sealed record FormulaModel(
 
     public string? Derive { get; init; }
 
+    /// <summary>The filter of the fit, or null.</summary>
+    public string? Where { get; init; }
+
     /// <summary>Of the coefficients, with zeros for an undefined one; null if it is withheld.</summary>
     public double[][]? Covariance { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed record FormulaModel(
         )
         {
             Derive = question.Derive,
+            Where = question.Where,
             Covariance = covariance?.Select(row => Array.ConvertAll(row, value => double.IsFinite(value) ? value : 0)).ToArray(),
         };
 

@@ -24,6 +24,7 @@ internal sealed class FormulaPredictor
                 scope.Define(definitions);
             }
 
+            Filter = model.Where is { } condition ? scope.Bind(condition).RequireCondition() : null;
             Formula = new ModelFormula(scope, model.Formula);
             Times = model.Family == FormulaModel.Cox ? SurvivalOutcome.Of(scope, Formula.Response) : null;
             Outcome = Times?.Event ?? Formula.Bind(Formula.Response);
@@ -54,6 +55,9 @@ internal sealed class FormulaPredictor
     public TableSchema Schema { get; }
 
     public ModelFormula Formula { get; }
+
+    /// <summary>The condition that the rows of the fit met; null if there was none.</summary>
+    public RowExpression? Filter { get; }
 
     /// <summary>The outcome or event, as it was modelled.</summary>
     public RowExpression Outcome { get; }

@@ -35,7 +35,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
                 ["error"] = JsonOutput.Number(numbers[2]),
                 ["row"] = rows.Line,
                 ["identifier"] = KeyIn(rows).Select(rows.TextOf).SingleOrDefault(),
-                ["warnings"] = Warn(rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0),
+                ["warnings"] = Warn(rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0, rows.OutsideLines.FindAll(line => line == rows.Line)),
             };
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
             string text =
@@ -72,7 +72,7 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
         {
             ["file"] = path,
             ["count"] = count,
-            ["warnings"] = Warn(rows, undefined),
+            ["warnings"] = Warn(rows, undefined, rows.OutsideLines),
         };
         Report(facts, $"{path}: {count} predictions of {_model.Model.Formula} for the rows of {data}, in their order.");
     }
@@ -104,6 +104,12 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
 
             rows.Misfits.RequireNone(data);
             rows.KeepsBlankRows = true;
+            if (_model.Filter is { } filter && filter.Fields.All(field => rows.PositionOf(field) >= 0))
+            {
+                rows.ReadIfPresent(filter.Fields);
+                rows.Population = filter;
+            }
+
             return rows;
         }
         catch
@@ -124,9 +130,9 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
         }
     }
 
-    private JsonArray Warn(SchemaRows rows, int undefined)
+    private JsonArray Warn(SchemaRows rows, int undefined, List<int> outside)
     {
-        List<string> warnings = [.. rows.Misfits.PredictionWarnings];
+        List<string> warnings = [.. rows.Misfits.PredictionWarnings, .. TablePredictions.OutsideFilter(_model.Model.Where, outside)];
         if (undefined > 0)
         {
             warnings.Add(

@@ -19,6 +19,7 @@ internal static class TablePredictions
         }
 
         rows.KeepsBlankRows = true;
+        rows.Population = model.Task.Filter?.Condition;
         using (rows)
         {
             int count = 0;
@@ -44,6 +45,7 @@ internal static class TablePredictions
         }
 
         rows.KeepsBlankRows = true;
+        rows.Population = model.Task.Filter?.Condition;
         using (rows)
         {
             var (count, labelled, correct) = (0, 0, 0);
@@ -65,7 +67,7 @@ internal static class TablePredictions
                 ["file"] = path,
                 ["count"] = count,
                 ["correct"] = isEvaluated ? correct : null,
-                ["warnings"] = WarningsOf(parsed, rows),
+                ["warnings"] = WarningsOf(parsed, rows, OutsideFilter(model.Task.FilterText, rows.OutsideLines)),
             };
             Facts.Write(parsed, json, facts, output =>
                 output.WriteLine(
@@ -120,7 +122,7 @@ internal static class TablePredictions
             ["predicted"] = isNumber ? answer.Outputs.Span[0] : answer.Class,
             ["row"] = answer.Line,
             ["identifier"] = answer.Identifier,
-            ["warnings"] = WarningsOf(parsed, rows),
+            ["warnings"] = WarningsOf(parsed, rows, OutsideFilter(task.FilterText, rows.OutsideLines.FindAll(line => line == answer.Line))),
         };
         if (!isNumber)
         {
@@ -157,13 +159,25 @@ internal static class TablePredictions
         return [.. printable.Select(warning => (JsonNode)warning)];
     }
 
+    /// <summary>The warning about the lines that fail a model's filter; none if there are none.</summary>
+    public static string[] OutsideFilter(string? filter, List<int> lines)
+    {
+        if (lines is [])
+        {
+            return [];
+        }
+
+        string rowsFail = lines.Count == 1 ? $"Line {lines[0]} fails" : $"{lines.Count} rows, first line {lines[0]}, fail";
+        return [$"{rowsFail} the model's filter '{filter}'. The model has seen no such rows, so their predictions may be far off."];
+    }
+
     /// <summary>The reader prints its own notes, so they are added only to the JSON output.</summary>
-    private static JsonArray WarningsOf(ParseResult parsed, SchemaRows rows)
+    private static JsonArray WarningsOf(ParseResult parsed, SchemaRows rows, string[] others)
     {
         var (empty, line) = rows.EmptyRows;
         string rowsAre = empty == 1 ? $"Line {line} has" : $"{empty} rows, first line {line}, have";
         string[] gaps = empty == 0 ? [] : [$"{rowsAre} no value that the model uses. Such rows get a prediction too."];
-        var warnings = Warn(parsed, rows.Misfits.PredictionWarnings.Concat(gaps));
+        var warnings = Warn(parsed, rows.Misfits.PredictionWarnings.Concat(gaps).Concat(others));
         foreach (string note in rows.AssumedPoints.Concat(rows.RowNotes()))
         {
             warnings.Add((JsonNode)TextTable.Printable(note));

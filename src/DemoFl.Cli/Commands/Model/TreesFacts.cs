@@ -76,6 +76,13 @@ internal static class TreesFacts
             ["bytes"] = bytes,
             ["trees"] = model.Trees.Length,
         };
-        Facts.Write(parsed, json, facts, output => output.WriteLine($"{path}: {model.Trees.Length} trees for XGBoost, {bytes} bytes."));
+        Facts.Write(parsed, json, facts, output =>
+        {
+            output.WriteLine($"{path}: {model.Trees.Length} trees for XGBoost, {bytes} bytes.");
+            if (model.Task.Schema.Inputs.Any(field => !model.Task.Schema.Fields[field].IsNumeric))
+            {
+                output.WriteLine("Prepare rows with demofl.trees.dmatrix: pandas numbers categories differently, which changes the predictions.");
+            }
+        });
     }
 }

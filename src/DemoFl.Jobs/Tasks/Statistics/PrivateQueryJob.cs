@@ -1,6 +1,7 @@
 using DemoFl.Learning;
 using DemoFl.Privacy;
 using DemoFl.Relay;
+using DemoFl.Tables;
 
 namespace DemoFl.Jobs;
 
@@ -35,6 +36,20 @@ internal static class PrivateQueryJob
         query = query with { Epsilon = values.Epsilon, Delta = values.Delta, Deviation = GaussianRounds.Deviation(noise, values.Leaders) };
         var run = new PrivateQueryRun(query, noise);
         var job = JobFactory.Make(values, run, query.ToState(), run.Length, noise.Rounds, title, attempts: 1);
-        return job with { Rules = job.Rules with { Noise = noise } };
+        return job with { Rules = job.Rules with { Noise = noise }, Description = job.Description with { Warnings = [.. DraftWarnings(values, query)] } };
+    }
+
+    /// <summary>The query has only the canonical form of its columns, so their marks come from the file.</summary>
+    private static IEnumerable<string> DraftWarnings(JobValues values, PrivateQuery query)
+    {
+        if (!values.HasSchema)
+        {
+            return [];
+        }
+
+        var schema = values.ReadSchema(values.Schema);
+        var layout = new PrivateQueryLayout(query);
+        var used = layout.Fields.Select(field => schema.Fields.IndexOf(layout.Schema.Fields[field]));
+        return OpenQuestions.OfDraftedBounds(schema, used.Where(index => index >= 0));
     }
 }

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography;
@@ -12,6 +13,7 @@ internal sealed class PostgresSession : QuerySession
 {
     private readonly NpgsqlConnection _connection;
     private readonly NpgsqlCommand _command;
+    private readonly bool _isUnverified;
     private DbDataReader? _answer;
     private bool _isConnected;
 
@@ -26,8 +28,23 @@ internal sealed class PostgresSession : QuerySession
         var settings = new NpgsqlConnectionStringBuilder($"Command Timeout=0;{connection}") { Pooling = false, TcpKeepAlive = true };
         settings.ApplicationName ??= "demofl";
         settings.Password = password;
+        _isUnverified = IsUnverified(connection);
         _connection = new NpgsqlConnection(settings.ConnectionString);
         _command = new NpgsqlCommand(query.Sql, _connection);
+    }
+
+    /// <summary>Whether a connection may leave this machine with the default SSL Mode, which accepts any server, also without TLS.</summary>
+    public static bool IsUnverified(string connection)
+    {
+        var settings = new NpgsqlConnectionStringBuilder(connection);
+        bool hasMode = new DbConnectionStringBuilder { ConnectionString = settings.ConnectionString }.ContainsKey("SSL Mode");
+        return !hasMode && !(settings.Host ?? "").Split(',', StringSplitOptions.TrimEntries).All(IsLocal);
+
+        static bool IsLocal(string host) =>
+            Path.IsPathRooted(host)
+            || host.StartsWith('@')
+            || host.Split(':')[0].Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            || (IPEndPoint.TryParse(host, out var address) && IPAddress.IsLoopback(address.Address));
     }
 
     public override void Dispose()
@@ -103,6 +120,14 @@ internal sealed class PostgresSession : QuerySession
         }
 
         _isConnected = true;
+        if (_isUnverified)
+        {
+            Query.Warn(
+                "The database server is not verified, so others on the network could read the rows. Add SSL Mode=VerifyFull to the "
+                    + "connection, or SSL Mode=Prefer if you trust the network."
+            );
+        }
+
         await using (var begin = new NpgsqlCommand("BEGIN READ ONLY; SET LOCAL DateStyle = ISO", _connection))
         {
             await begin.ExecuteNonQueryAsync(Cancellation);

@@ -90,6 +90,8 @@ internal sealed class QueryFile
         }
     }
 
+    public void Warn(string warning) => TableRead.Warn(_path, warning);
+
     /// <summary>Creates an error that names the file.</summary>
     public InvalidDataException Malformed(string why) => new($"{_path}: {why}.");
 

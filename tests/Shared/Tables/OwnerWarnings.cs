@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using DemoFl.Tables;
 
-namespace DemoFl.Trees.Tests;
+namespace DemoFl.Tests;
 
 /// <summary>Collects the warnings that nodes show their owners about the files in a folder.</summary>
 internal sealed class OwnerWarnings : IDisposable

@@ -1,0 +1,36 @@
+using DemoFl.Jobs;
+using DemoFl.Tables;
+
+namespace DemoFl.Cli.Tests.Data;
+
+/// <summary>A job warns of the parts of its schema that nobody has settled.</summary>
+public sealed class SchemaWarningTests : FolderTests
+{
+    [Theory]
+    [InlineData("task=training")]
+    [InlineData("task=trees")]
+    [InlineData("task=statistics")]
+    public void Job_WithAnEpsilon_WarnsOfDraftedBoundsUntilTheMarkIsRemoved(string task)
+    {
+        string table = Folder.Write("t.csv", $"dose,y\n{string.Concat(Enumerable.Range(0, 60).Select(i => $"{i}.5,{i % 2 == 0}\n"))}");
+        string draft = TableDescription.Of(table, "y").ToFileJson();
+
+        Assert.Contains("'dose' were drafted", Assert.Single(WarningsOf(draft, task, "epsilon=1")), StringComparison.Ordinal);
+        Assert.Empty(WarningsOf(draft, task));
+        Assert.Empty(WarningsOf(draft.Replace("\"drafted\": true", "", StringComparison.Ordinal), task, "epsilon=1"));
+    }
+
+    [Fact]
+    public void Model_WithTextColumns_NamesThoseThatAreNeitherExcludedNorIdentifiers()
+    {
+        const string Schema = """
+            {"fields": [{"name": "ward"}, {"name": "remark", "exclude": true}, {"name": "patient"}, {"name": "visit_id"},
+              {"name": "x", "type": "number"}, {"name": "y", "type": "boolean"}], "target": "y"}
+            """;
+
+        Assert.StartsWith("The model does not use 'ward', which", Assert.Single(WarningsOf(Schema)), StringComparison.Ordinal);
+    }
+
+    private string[] WarningsOf(string schema, params string[] keys) =>
+        [.. JobFactory.Make(JobFile.Read(null, [$"schema={Folder.Write("s.json", schema)}", .. keys])).Description.Warnings];
+}

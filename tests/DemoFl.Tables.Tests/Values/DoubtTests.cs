@@ -1,0 +1,85 @@
+namespace DemoFl.Tables.Tests.Values;
+
+/// <summary>A node tells its owner of values and settings that are valid, but probably not meant.</summary>
+public sealed class DoubtTests : ValueTests
+{
+    [Theory]
+    [InlineData("'type': 'number'", "61|64|70|72|75|999", "has 999")]
+    [InlineData("'type': 'number', 'unit': '%'", "0.1|0.25|0.4", "no value exceeds 1")]
+    [InlineData("'type': 'date'", "2021-03-05|9999-12-31", "has 9999-12-31")]
+    [InlineData("'type': 'date', 'format': '%d/%m/%y'", "05/03/81|05/03/67", "05/03/67, which is read as a date in the future")]
+    [InlineData("'type': 'datetime'", "2021-03-05T23:30:00Z", "has a time zone")]
+    public void Read_DoubtfulValues_WarnsUntilTheOwnerConfirmsThem(string field, string cells, string doubt)
+    {
+        string path = Column(cells, times: 5);
+
+        Assert.True(Warns(path, field, "{}", doubt));
+        Assert.Contains(TableCheck.Of(path, Schema(field)).Notes, note => note.Contains(doubt, StringComparison.Ordinal));
+        Assert.False(Warns(path, field, "{'asWritten': true}"));
+    }
+
+    [Theory]
+    [InlineData("'type': 'number', 'constraints': {'maximum': 999}", "61|64|70|72|75|999")]
+    [InlineData("'type': 'date', 'format': '%d/%m/%y'", "05/03/81|05/03/21")]
+    [InlineData("'type': 'date'", "2067-03-05")]
+    [InlineData("'type': 'datetime'", "2021-01-05T23:30:00+00:00|2021-07-05T23:30:00+01:00")]
+    [InlineData("'type': 'datetime'", "2021-03-05T00:00:00Z")]
+    public void Read_ValuesThatAreMeant_IsSilent(string field, string cells) => Assert.False(Warns(Column(cells, times: 5), field, "{}"));
+
+    [Fact]
+    public void Censored_InTheSchema_AppliesToEverySite()
+    {
+        const string Shared = "'type': 'number', 'censored': 'half'";
+        string path = Column("<0.5|2");
+        var announced = Schemas.SchemaTests.Parse(Schema(Shared).ToJson());
+
+        Assert.Equal([0.25, 2], Read(path, announced));
+        Assert.Equal([0.25, 2], Read(path, announced, Mapping("{'fields': {'x': {'censored': 'limit'}}}")));
+        Assert.True(Warns(path, "'type': 'number'", "{'censored': 'half'}", "its own rule"));
+        Assert.False(Warns(path, "'type': 'number'", "{'censored': 'limit'}"));
+        Assert.False(Warns(path, Shared, "{'censored': 'half'}"));
+    }
+
+    [Theory]
+    [InlineData(false, 20, "skipped as totals")]
+    [InlineData(true, 21, "but read as data")]
+    public void Read_TotalsRow_CountsUnderAnEpsilon(bool hasEpsilon, int expected, string warning)
+    {
+        string path = Folder.Write("t.csv", Rows.Of("name,x,y", 20, i => $"n{i},{i},2") + "Total,190,40\n");
+        using var warnings = new OwnerWarnings(path);
+        using var rows = SchemaRows.Open(path, Schema("'type': 'number'"));
+        rows.Clamps = hasEpsilon;
+
+        Assert.Equal(expected, Count(rows));
+        Assert.True(warnings.Has(warning));
+    }
+
+    [Theory]
+    [InlineData("Host=db.example", true)]
+    [InlineData("Server=localhost,db.example", true)]
+    [InlineData("Host=db.example;SSL Mode=VerifyFull", false)]
+    [InlineData("Host=db.example;sslmode=Prefer", false)]
+    [InlineData("Host=localhost:5433,127.0.0.1,::1,/run/postgresql", false)]
+    public void Connection_ToAnotherMachineWithoutSslMode_IsUnverified(string connection, bool expected) =>
+        Assert.Equal(expected, PostgresSession.IsUnverified(connection));
+
+    private static int Count(SchemaRows rows)
+    {
+        int count = 0;
+        while (rows.Read())
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private bool Warns(string path, string field, string mapping, string text = "")
+    {
+        using var warnings = new OwnerWarnings(path);
+        using var rows = SchemaRows.Open(path, Schema(field), Mapping(Mapping($"{{'fields': {{'x': {mapping} }} }}").ToJson()));
+        rows.SurveyValues();
+        Count(rows);
+        return warnings.Has(text);
+    }
+}
