@@ -109,7 +109,8 @@ internal sealed class CsvSet
         var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
         var (train, test) = Split(all.Count, task.DrawsByPerson ? all.Persons : null);
         limits.Job?.CheckDraws(all, limits.ForPrivacy ? [] : test, task);
-        var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)) { Filtered = filtered });
+        var heldOut = TestsAllRows ? all : all.View(test);
+        var parts = limits.Apply(new TrainTest(all.View(train), heldOut) { Filtered = filtered, Persons = all.Persons });
         if (task.IsAgreed || _scale == "none" || (task.Scales is null && _scale.Length == 0))
             return parts;
         var scale = _scale == "standard" || task.Scales is null ? new ColumnScale(parts.Train) : new ColumnScale(task.Scales);

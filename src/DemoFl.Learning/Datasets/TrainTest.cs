@@ -7,4 +7,7 @@ public sealed record TrainTest(Dataset Train, Dataset Test)
 {
     /// <summary>The effect of the task's filter on the whole table; null if no filter was applied.</summary>
     internal FilterCounts? Filtered { get; init; }
+
+    /// <summary>The persons of both parts, in the table's order; null if each example is a different person.</summary>
+    internal Tables.Persons? Persons { get; init; }
 }

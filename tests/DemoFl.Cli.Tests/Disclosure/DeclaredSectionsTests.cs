@@ -192,7 +192,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
                 isNumber
                     ? (isFirst ? FloatOrder.Powers : 2, "rough histogram, sum and sum of squares")
                     : (isFirst ? 0 : Outputs, "class counts"),
-                (isFirst && !isRelease3 ? 1 : 0, Constant),
+                (isFirst && !isRelease3 ? 1 : 0, "number of persons"),
             ];
         }
 

@@ -211,7 +211,7 @@ public sealed class FilterGuardTests : FolderTests
         return handlers[terms.Subject].AnswerAsync(OrderOf(terms), new Broadcast(job.Begin!.Content), default);
     }
 
-    private sealed class Broadcast(ReadOnlyMemory<byte> content) : IRoundContent
+    internal sealed class Broadcast(ReadOnlyMemory<byte> content) : IRoundContent
     {
         public Task<ReadOnlyMemory<byte>> BytesAsync(CancellationToken cancellation) => Task.FromResult(content);
 

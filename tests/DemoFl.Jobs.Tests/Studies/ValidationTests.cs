@@ -49,6 +49,24 @@ public sealed class ValidationTests : FolderTests
     }
 
     [Fact]
+    public async Task CrossValidate_VisitsWithoutCluster_EqualsRsFoldsOfPatients()
+    {
+        var expected = Cases["formula=pain ~ week + cluster(patient) | folds=4"]["measures"]!.AsObject().First().Value;
+
+        var result = await Trial.VisitsIn(Folder).AskAsync("validate | formula=pain ~ week | folds=4 | level=audited");
+
+        Assert.Equal(NumbersOf(expected)[0], (double)result.Tables[0].Rows[0][1]!, 1e-8);
+    }
+
+    [Fact]
+    public void Folds_OfClustersThatShareAPerson_AreOne()
+    {
+        var clusters = Analytics.Studies.RowGroups.By([1, 2, 2, 3, 4, 4]);
+
+        Assert.Equal([0, 0, 0, 0, 1, 1], clusters.JoinedBy(Analytics.Studies.RowGroups.By([7, 7, 8, 8, 9, 10])).IndexOf);
+    }
+
+    [Fact]
     public async Task Validate_OwnFigures_AreTheSitesAndStayThere()
     {
         var sites = Trial.In(Folder);

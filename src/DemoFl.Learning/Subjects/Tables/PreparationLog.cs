@@ -72,8 +72,17 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             columns["input " + input.Name] = Sketch((part, row) => part.FeaturesOf(row)[index]);
         }
 
+        List<RowSetSketch> sets = [new(count, count, [], columns)];
+        if (rows.Persons is { } persons)
+        {
+            // Under the same column names, a set of persons is far from every set of rows.
+            var sketch = PersonSketch.Of(persons, book.Salt);
+            var column = new RowSetSketch.Column(sketch.Digest, RowSetSketch.Pack(sketch));
+            sets.Add(new(persons.Count, persons.Count, [], columns.Keys.ToDictionary(name => name, _ => column)));
+        }
+
         string text = $"training where {task.Filter!.Text}";
-        var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [new(count, count, [], columns)]);
+        var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [.. sets]);
         ExactGroup.Enter(() => book.EnterFilter(question, refusesClose: level != ProtectionLevel.Audited));
 
         RowSetSketch.Column Sketch(Func<Dataset, int, double> valueOf)
@@ -121,6 +130,11 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             var features = ImmutableSortedDictionary
                 .Create<string, ColumnVersion>(StringComparer.Ordinal)
                 .SetItems(sketches.Select(sketch => KeyValuePair.Create(SketchKeys.Feature(sketch.Key), sketch.Value)));
+            if (rows.Persons is { } persons)
+            {
+                features = features.Add(PersonSketch.TrainingKey, PersonSketch.Of(persons, book.Salt));
+            }
+
             bool isSample = (long)HeldOut * order.Participants.Length >= MinRows;
             book.EnterPreparation(new ExactAnswers(ExactGroup.Of(order), MinRows, features), isSample);
         }

@@ -43,7 +43,8 @@ def evaluation(run, predictions):
 def held_out(run, predictions, shown, share):
     """The held-out rows are secret, so their metrics must be those of as many fresh rows, within five standard errors."""
     labels, random = labels_of(run.table, run.table.fresh), np.random.default_rng(0)
-    count = int(share * len(run.table.rows))
+    visits = np.bincount(run.table.person)
+    count = int(share * (visits.sum() ** 2 / (visits ** 2).sum()))  # Kish's effective sample size
     samples = [random.integers(len(labels), size=count) for _ in range(25)]
     samples = [rows for rows in samples if len(set(labels[rows])) >= len(classes_of(run.table))]
     if predictions.ndim == 2 and np.bincount(labels).min() * count < 10 * len(labels):

@@ -40,6 +40,7 @@ COLUMNS = {
     "constant": lambda z: np.full(len(z), 7.0),
 }
 FEW_VALUES = ("grade", "flag", "yes_no", "tick", "one_or_blank", "category")
+PERSON = "customer_id"
 ONE_VALUE = ("tick", "one_or_blank")
 CONTINUOUS = ("normal", "tenths", "narrow", "timestamp", "heavy", "zeros", "tiny")
 
@@ -83,6 +84,11 @@ class Table:
     target: str = "outcome"
 
     @property
+    def person(self):
+        """Each row's person, numbered from 0."""
+        return pd.factorize(self.rows[PERSON])[0] if PERSON in self.rows else np.arange(len(self.rows))
+
+    @property
     def inputs(self):
         return [name for name in self.kinds if name != self.target]
 
@@ -123,6 +129,17 @@ def draw_table(seed, columns=None, target=None, rows=None, fresh=2000):
     kinds = {**dict(zip(frame, columns)), "outcome": target}
     frame = pd.DataFrame({**frame, "outcome": TARGETS[target](random, _standardised(signal))})
     return Table(frame[:rows], site[:rows], frame[rows:].reset_index(drop=True), kinds)
+
+
+def draw_visits(seed):
+    """A table in which persons have several rows, in any order, that differ in one column. Each fresh row is a new person."""
+    random = np.random.default_rng([seed, 9])
+    table = draw_table(seed, rows=int(random.integers(700, 1000)))
+    visits = random.integers(1, random.choice([4, 12, 20]), len(table.rows))
+    person = random.permutation(np.repeat(np.arange(len(visits)), visits))
+    rows = table.rows.iloc[person].reset_index(drop=True).assign(**{PERSON: [f"C{number:04}" for number in person]})
+    rows, fresh = (frame.assign(amount=COLUMNS["normal"](random.normal(size=len(frame)))) for frame in (rows, table.fresh))
+    return Table(rows, table.site[person], fresh, {**table.kinds, "amount": "normal"})
 
 
 def write_csv(frame, path):

@@ -17,7 +17,7 @@ import numpy as np
 import table_checks as checks
 import table_references as references
 from command_host import CommandHost
-from table_generator import CONTINUOUS, draw_table
+from table_generator import CONTINUOUS, PERSON, draw_table, draw_visits
 from table_runs import Refusal, TableRun
 
 MODELS = ("exact", "linear", "coopetitive", "private")
@@ -61,15 +61,19 @@ def draw_keys(random, model, table):
     counts = {"loss": "poisson"} if table.kinds[table.target] == "counts" and random.random() < 0.5 else {}
     if model == "coopetitive":
         return {"model": "trees", "layout": "coopetitive", "rounds": 4, "lr": 0.7, "max-depth": 2, "max-bin": 32, **weights}
+    if PERSON in table.rows:
+        # Deep trees learn persons by heart, which held-out rows of the same persons would reward.
+        return {"model": "trees", "rounds": 8, "lr": 0.5, "max-depth": 6, "held-out": 0.3, **counts, **sometimes("subsample", 0.7)}
     return {
         "model": "trees", "rounds": int(random.integers(4, 9)), "lr": float(random.choice([0.1, 0.3, 0.5])),
         "max-depth": int(random.integers(2, 5)), **weights, **counts, **sometimes("held-out", 0.2), **sometimes("subsample", 0.7),
         **sometimes("lambda", 10), **sometimes("early-stopping", 2), **sometimes("max-bin", 64)}
 
 
-def check(host, seed, model, folder, in_processes=False):
+def check(host, seed, model, folder, in_processes=False, has_visits=False):
     """One draw: a table, a job, and every check."""
-    table, random = draw_table(seed), np.random.default_rng([seed, 1 + MODELS.index(model)])
+    table = draw_visits(seed) if has_visits else draw_table(seed)
+    random = np.random.default_rng([seed, 1 + MODELS.index(model)])
     keys = draw_keys(random, model, table)
     share = float(random.choice([0, 0.2])) if model == "linear" else keys.get("held-out", 0.1 if model == "exact" else 0)
     outcome = Outcome(seed, model, f"{table}; {' '.join(f'{key}={value}' for key, value in keys.items())}; held out {share}")
@@ -79,6 +83,8 @@ def check(host, seed, model, folder, in_processes=False):
         predictions, _ = run.predict(table.fresh)
         reference = functools.cache(functools.partial(_reference, run, model, keys, share))
         _score(outcome, run, predictions, reference)
+        if has_visits != any("' repeats" in message for message in run.messages):
+            outcome.faults.append("no owner hears of the repeated identifier" if has_visits else "an owner hears of repeats")
         outcome.faults += checks.evaluation(run, predictions)
         outcome.faults += checks.held_out(run, predictions, _held_out_metrics(run, model, keys), share) if share else []
         outcome.faults += checks.one_prediction(run, is_trees=model != "linear")
@@ -142,11 +148,12 @@ def _held_out_metrics(run, model, keys):
     return {"loss": kept.loss, "accuracy": kept.accuracy} if references.classes_of(run.table) else {"rmse": kept.loss}
 
 
-def show(outcome):
+def show(outcome, has_visits):
     print(f"seed {outcome.seed}, {outcome.model}: {outcome.verdict}: {outcome.text}")
     for line in [*outcome.faults, *filter(None, [outcome.refusal])]:
         print(f"  {line}")
-    print(f"  scripts/differential tables --first {outcome.seed} --draws 1 --model {outcome.model} --keep FOLDER", flush=True)
+    persons = " --persons" if has_visits else ""
+    print(f"  scripts/differential tables --first {outcome.seed} --draws 1 --model {outcome.model}{persons} --keep FOLDER", flush=True)
 
 
 def summarise(outcomes):
@@ -171,6 +178,7 @@ def main(arguments=None):
     parser.add_argument("--first", type=int, default=0, help="the first seed")
     parser.add_argument("--draws", type=int, default=20, help="the number of tables")
     parser.add_argument("--model", choices=MODELS, action="append", help="default: exact and linear, and the others on every fifth table")
+    parser.add_argument("--persons", action="store_true", help="draw several rows for each person")
     parser.add_argument("--processes", action="store_true", help="train through demofl.run, with a process for the server and each node")
     parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep the tables, schemas and runs here")
     options = parser.parse_args(arguments)
@@ -180,9 +188,9 @@ def main(arguments=None):
             for model in options.model or models_of(seed):
                 with tempfile.TemporaryDirectory(prefix="demofl-") as temporary:
                     folder = (options.keep or Path(temporary)).absolute() / f"{seed}-{model}"
-                    outcomes.append(check(host, seed, model, folder, options.processes))
+                    outcomes.append(check(host, seed, model, folder, options.processes, options.persons))
                 if outcomes[-1].verdict in ("failed", "refused"):
-                    show(outcomes[-1])
+                    show(outcomes[-1], options.persons)
     summarise(outcomes)
     # Every drawn table is an ordinary one, so a refusal counts against the product too.
     return int(any(outcome.verdict in ("failed", "refused") for outcome in outcomes))

@@ -1,6 +1,7 @@
 """XGBoost and scikit-learn on the pooled rows, from the generator's own values.
 
 Each reference takes a table, the job's keys and a seed, and returns its predictions for the fresh rows: a column per class, or numbers.
+It holds out persons, with all their rows.
 """
 
 import numpy as np
@@ -49,7 +50,7 @@ def scores(labels, predictions):
 def boosted(table, keys, seed, held_out, start=None, **parameters):
     labels, classes = labels_of(table, table.rows), len(classes_of(table))
     weights = _weights(keys, labels)
-    is_held = np.random.default_rng(seed).random(len(labels)) < held_out
+    is_held = np.random.default_rng(seed).random(len(labels))[table.person] < held_out
     objective = {0: "count:poisson" if keys.get("loss") == "poisson" else "reg:squarederror", 2: "binary:logistic"}.get(classes)
     # XGBoost has no minimum of rows, but with squared error the Hessian counts them. Its minimum gain of 1e-6 needs a unit target.
     is_squared = objective == "reg:squarederror"
@@ -59,7 +60,7 @@ def boosted(table, keys, seed, held_out, start=None, **parameters):
     parameters = {
         "tree_method": "hist", "nthread": 1, "seed": seed, "eta": keys["lr"], "max_depth": keys["max-depth"],
         "lambda": keys.get("lambda", 1), "subsample": keys.get("subsample", 1), "colsample_bytree": keys.get("colsample", 1),
-        "max_bin": keys.get("max-bin", 256), "min_child_weight": 10 if is_squared else 1,
+        "max_bin": keys.get("max-bin", 256), "min_child_weight": (10 if is_squared else 1) * np.bincount(table.person).mean(),
         **({"objective": objective, "base_score": mean} if objective else {
             "objective": "multi:softprob", "num_class": classes, "base_score": 0.5}),
         **({"eval_metric": "rmse"} if not classes else {}), **parameters}
@@ -95,7 +96,7 @@ def randomly_split(table, keys, seed):
 def linear(table, keys, seed, held_out):
     """Numbers are standardised, categories are one-hot, yes and ticks are 1, and other gaps get the mean."""
     labels = labels_of(table, table.rows)
-    is_kept = np.random.default_rng(seed).random(len(labels)) >= held_out
+    is_kept = np.random.default_rng(seed).random(len(labels))[table.person] >= held_out
     columns = []
     for name in table.inputs:
         values, kind = _coded(pd.concat([table.rows[name], table.fresh[name]])), table.kinds[name]

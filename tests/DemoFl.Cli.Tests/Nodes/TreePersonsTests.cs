@@ -1,0 +1,102 @@
+using DemoFl.Protocol;
+using DemoFl.Trees;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>Trees hold out persons, and their minimum counts count them.</summary>
+public sealed class TreePersonsTests : VisitsTests
+{
+    [Fact]
+    public async Task Leaves_OfVisits_HaveTenPatientsEach()
+    {
+        Write(Enumerable.Range(0, 100));
+        var model = TreeRun.ModelOf(await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=6", "held-out=0")));
+        using var rows = model.OpenRows(Table);
+
+        var leaves = model.Answer(rows).Index().ToLookup(row => row.Item.Outputs.Span[1], row => row.Index / Visits);
+
+        Assert.InRange(model.Trees[0].Count(node => node.Split is null), 2, 10);
+        Assert.All(leaves, patients => Assert.InRange(patients.Distinct().Count(), 10, 90));
+    }
+
+    [Fact]
+    public async Task Run_OfManyRowsOfFewPatients_IsRefused()
+    {
+        Write(Enumerable.Range(0, 19));
+
+        var refusal = await Assert.ThrowsAsync<UnusableSumException>(() => RunAsync(JobOf("task=trees", "rounds=1")));
+
+        Assert.Contains("19 persons together", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Run_WithTwoMorePatientsThanAnEarlierOne_IsRefused()
+    {
+        Write(Enumerable.Range(0, 100));
+        await RunAsync(JobOf("task=trees"), rounds: 1, keepsBook: true);
+        Write(Enumerable.Range(0, 102));
+
+        await Assert.ThrowsAsync<NoAnswerException>(() => RunAsync(JobOf("task=trees"), rounds: 1, keepsBook: true));
+    }
+
+    [Fact]
+    public void CoopetitiveBins_OfVisits_CountEachPatientOnce()
+    {
+        Write(Enumerable.Range(0, 30));
+        var task = JobOf().Table!;
+
+        long[] answer = JointBinning.Begin(task).Answer(PartyTable.Read(Source.TableOf(0), task, salt: null, default));
+
+        Assert.Equal(2 * 30, answer.Skip(1).Sum());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ResumedRun_DrawsAsItBegan(bool isOfRelease4)
+    {
+        using var warnings = new OwnerWarnings(Table);
+        Write(Enumerable.Range(0, 100));
+        var progress = TreeState.Of(await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=1"))).Progress;
+        var source = (isOfRelease4 ? Source with { State = Folder["empty"] } : Source).TableOf(0);
+        var table = PartyTable.Read(source, progress.Task, salt: null, default);
+
+        // With the patient's number as the target, the held-out rows show whose they are.
+        table = table with { Targets = [.. Enumerable.Range(0, 100).SelectMany(patient => Enumerable.Repeat((float)patient, Visits))] };
+        var heldOut = new TreeGrower(progress, table, Workers.All, new PartyDraws(source, default)).HeldOut(progress, 0).ToArray();
+
+        Assert.NotEmpty(heldOut);
+        Assert.Equal(isOfRelease4, heldOut.CountBy(row => row.Target).Any(patient => patient.Value < Visits));
+        Assert.Equal(isOfRelease4, warnings.Has("holds out rows and not persons"));
+    }
+
+    /// <summary>A second copy of a patient's rows changes the draws of the first.</summary>
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(200, false)]
+    public async Task ResumedRun_WithAppendedRows_WarnsIfOtherDrawsChange(int appended, bool warns)
+    {
+        using var warnings = new OwnerWarnings(Table);
+        Write(Enumerable.Range(0, 200), "label");
+        var state = await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=1"));
+        Write(Enumerable.Range(0, 200).Append(appended), "label");
+
+        await RunAsync(JobOf("task=trees", "rounds=2", "max-depth=1"), state);
+
+        Assert.Equal(warns, warnings.Has("since this run began"));
+    }
+
+    private async Task<SubjectState> RunAsync(Relay.Job job, SubjectState? state = null, int rounds = int.MaxValue, bool keepsBook = false)
+    {
+        var party = new TreeParty(() => Source.TableOf(0), keepsBook: keepsBook);
+        state ??= job.Begin!;
+        for (; rounds > 0 && job.About.Next(state) is NextStep.Ask { Question: SubjectQuestion question }; rounds--)
+        {
+            var order = new SubjectOrder(default, new Round(1), question.Terms, Layout.Masked, [default], 1, default, default);
+            var answer = await party.AnswerAsync(order, new FilterGuardTests.Broadcast(state.Content), default);
+            state = job.About.Take(state, order, SumOf(order, answer)).State;
+        }
+
+        return state;
+    }
+}

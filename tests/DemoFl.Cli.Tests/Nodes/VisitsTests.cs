@@ -1,0 +1,53 @@
+using DemoFl.Hosting.Nodes;
+using DemoFl.Jobs;
+using DemoFl.Node;
+using DemoFl.Protocol;
+using DemoFl.Sharing;
+
+namespace DemoFl.Cli.Tests.Nodes;
+
+/// <summary>A site whose patients each have twelve visits. The first feature is the patient's number.</summary>
+public abstract class VisitsTests : FolderTests
+{
+    protected const int Visits = 12;
+
+    private const string Schema = """
+        {"fields": [{"name": "number", "type": "number", "constraints": {"minimum": 0, "maximum": 500}},
+          {"name": "visit", "type": "number", "constraints": {"minimum": 0, "maximum": 20}},
+          {"name": "rare", "type": "boolean"}, {"name": "y", "type": "boolean"}], "target": "y"}
+        """;
+
+    protected string Table => Folder["t.csv"];
+
+    private protected DataSource Source => new(Table, new DataPartition(), DatasetLimits.None, Folder["state"]) { IsAudited = true };
+
+    protected static JobTerms TermsOf(Relay.Job job) =>
+        new(job.Rules.Training.Model, job.Table!.Input, 2, job.Parameters, Layout.Masked, 3, 3)
+        {
+            Table = TableTask.Parse(job.Table.Text),
+            Noise = job.Rules.Noise,
+            Run = default(RunId),
+        };
+
+    protected static RoundSum SumOf(RoundOrder order, PartyAnswer answer)
+    {
+        var vector = new RingVector(RingWidth.Bits64, order.Length);
+        var lanes = new RingVector(RingWidth.Bits64, Lanes.Count);
+        answer.Write(vector, lanes);
+        return new RoundSum(1, vector, lanes, []);
+    }
+
+    /// <summary>Writes the table. Under another name than patient_id, the identifiers are not recognised.</summary>
+    protected void Write(IEnumerable<int> patients, string identifier = "patient_id")
+    {
+        var lines =
+            from patient in patients
+            from visit in Enumerable.Range(0, Visits)
+            select $"p{patient},{patient},{visit},{patient < 3},{patient * patient % 17 < 8}";
+        File.WriteAllLines(Table, lines.Prepend($"{identifier},number,visit,rare,y"));
+    }
+
+    protected JobValues ValuesOf(params string[] keys) => JobFile.Read(null, [$"schema={Folder.Write("s.json", Schema)}", .. keys]);
+
+    protected Relay.Job JobOf(params string[] keys) => JobFactory.Make(ValuesOf(keys));
+}
