@@ -24,7 +24,7 @@ internal sealed record DataSource(string Spec, DataPartition Partition, DatasetL
     /// <summary>Makes the disclosure log follow the data; null if the node keeps no log.</summary>
     public DatasetLog? Log { get; init; }
 
-    /// <summary>The names of this process's parties; empty if it has one, which the data identifies.</summary>
+    /// <summary>The names of this process's parties; without them, the data names a party's draw log.</summary>
     public IReadOnlyList<string> Parties { get; init; } = [];
 
     public bool IsTable => Datasets.IsTable(Spec);

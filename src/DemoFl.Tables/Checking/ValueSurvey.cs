@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace DemoFl.Tables;
 
-/// <summary>A summary of one field's numbers or dates, with doubts about values that fit the schema. It is cheap enough for any read.</summary>
+/// <summary>A summary of one field's numbers or dates, with doubts about values that fit the schema.</summary>
 internal sealed partial class ValueSurvey(SchemaField column, FieldMapping mapping)
 {
     /// <summary>Sample size for inferring the unit and finding codes.</summary>

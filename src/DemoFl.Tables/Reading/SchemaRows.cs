@@ -192,8 +192,7 @@ public sealed class SchemaRows : IDisposable
 
     /// <summary>Also warns the owner of doubtful values at the end of the table. Call it before reading a row.</summary>
     internal void SurveyValues() =>
-        _surveys =
-        [
+        _surveys = [
             .. from field in Enumerable.Range(0, _cells.Length)
             where _cells[field] is NumberCells or DateCells
             select (field, new ValueSurvey(Schema.Fields[field], MappingOf(field))),

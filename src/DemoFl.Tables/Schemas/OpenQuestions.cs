@@ -35,8 +35,13 @@ internal static class OpenQuestions
     /// <summary>Nobody expects a model to learn from an identifier.</summary>
     private static IEnumerable<string> OfUnusedColumns(TableSchema schema)
     {
-        var texts = schema.Fields.Where((field, index) => field is { Type: FieldType.Text, IsExcluded: false } && index != schema.Identifier);
-        string[] names = [.. texts.Select(field => field.Name).Where(name => !PersonNames.IsLikely(name) && NameWords.Of(name) is not [.., "id"])];
+        var texts = schema.Fields.Where(
+            (field, index) => field is { Type: FieldType.Text, IsExcluded: false } && index != schema.Identifier
+        );
+        string[] names =
+        [
+            .. texts.Select(field => field.Name).Where(name => !PersonNames.IsLikely(name) && NameWords.Of(name) is not [.., "id"]),
+        ];
         if (names is not [])
         {
             yield return $"The model does not use {Listed(names)}, which the schema has as text without \"categories\". "

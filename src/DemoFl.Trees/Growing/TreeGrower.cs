@@ -18,7 +18,12 @@ internal sealed class TreeGrower
         var shifted = table.Values.Minus(start.Origins);
         ulong[] byRow = RowIdentities.Of(start, shifted, table.Targets, workers);
         ulong[] hashes = draws?.Of(start, table.Persons, byRow) ?? PartyDraws.New(table.Persons, byRow);
-        _shards = workers.DoRows(hashes.Length, (from, to) => new RowShard(start, shifted, from, table.Targets[from..to], hashes[from..to]) { IsCounted = table.IsCounted is [] ? [] : table.IsCounted[from..to] });
+        _shards = workers.DoRows(hashes.Length, (from, to) =>
+            new RowShard(start, shifted, from, table.Targets[from..to], hashes[from..to])
+            {
+                IsCounted = table.IsCounted is [] ? [] : table.IsCounted[from..to],
+            }
+        );
         _workers = workers;
     }
 

@@ -107,7 +107,12 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         }
 
         var persons = everyone!.Among(labelled.Kept.Where(IsOwn));
-        return table with { Persons = persons, IsCounted = RowIdentities.OnePerPerson(values, table.Targets, persons), Versions = salt is null ? versions : versions.Add(PersonSketch.TreesKey, PersonSketch.Of(persons, salt.Value)) };
+        return table with
+        {
+            Persons = persons,
+            IsCounted = RowIdentities.OnePerPerson(values, table.Targets, persons),
+            Versions = salt is null ? versions : versions.Add(PersonSketch.TreesKey, PersonSketch.Of(persons, salt.Value)),
+        };
 
         bool IsOwn(int number) => number % source.Parts == source.Part;
     }

@@ -71,7 +71,7 @@ public sealed class TrainingPersonsTests : VisitsTests
         Assert.False(warnings.Has(""));
 
         Write(Enumerable.Range(0, 20).Reverse(), "label");
-        Source.Load(1, TermsOf(JobOf()) with { Run = isNewRun ? new RunId(Guid.NewGuid()) : default(RunId), StartSha256 = start });
+        Source.Load(1, TermsOf(JobOf()) with { Run = isNewRun ? new RunId(2) : default(RunId), StartSha256 = start });
 
         Assert.Equal(warning is not null, warnings.Has(warning ?? ""));
     }
@@ -132,7 +132,8 @@ public sealed class TrainingPersonsTests : VisitsTests
         }
     }
 
-    private static float[] PatientsIn(Dataset rows) => [.. Enumerable.Range(0, rows.Count).Select(row => rows.FeaturesOf(row)[0]).Distinct().Order()];
+    private static float[] PatientsIn(Dataset rows) =>
+        [.. Enumerable.Range(0, rows.Count).Select(row => rows.FeaturesOf(row)[0]).Distinct().Order()];
 
     private TrainTest Load(Relay.Job job) => Source.Load(1, TermsOf(job))[0];
 }

@@ -11,7 +11,7 @@ public sealed class TreePersonsTests : VisitsTests
     {
         Write(Enumerable.Range(0, 100));
         var model = TreeRun.ModelOf(await RunAsync(JobOf("task=trees", "rounds=1", "max-depth=6", "held-out=0")));
-        using var rows = model.OpenRows(Table);
+        using var rows = ((ITableModel)model).OpenRows(Table);
 
         var leaves = model.Answer(rows).Index().ToLookup(row => row.Item.Outputs.Span[1], row => row.Index / Visits);
 
@@ -47,7 +47,8 @@ public sealed class TreePersonsTests : VisitsTests
 
         long[] answer = JointBinning.Begin(task).Answer(PartyTable.Read(Source.TableOf(0), task, salt: null, default));
 
-        Assert.Equal(2 * 30, answer.Skip(1).Sum());
+        // Each of the three features has a grid.
+        Assert.Equal(3 * 30, answer.Skip(1).Sum());
     }
 
     [Theory]

@@ -6,7 +6,7 @@ public sealed class DoubtTests : ValueTests
     [Theory]
     [InlineData("'type': 'number'", "61|64|70|72|75|999", "has 999")]
     [InlineData("'type': 'number', 'unit': '%'", "0.1|0.25|0.4", "no value exceeds 1")]
-    [InlineData("'type': 'date'", "2021-03-05|9999-12-31", "has 9999-12-31")]
+    [InlineData("'type': 'date'", "2021-03-05|1900-01-01", "has 1900-01-01")]
     [InlineData("'type': 'date', 'format': '%d/%m/%y'", "05/03/81|05/03/67", "05/03/67, which is read as a date in the future")]
     [InlineData("'type': 'datetime'", "2021-03-05T23:30:00Z", "has a time zone")]
     public void Read_DoubtfulValues_WarnsUntilTheOwnerConfirmsThem(string field, string cells, string doubt)

@@ -35,7 +35,11 @@ internal sealed class FormulaPredictions(ParseResult parsed, Option<bool> json, 
                 ["error"] = JsonOutput.Number(numbers[2]),
                 ["row"] = rows.Line,
                 ["identifier"] = KeyIn(rows).Select(rows.TextOf).SingleOrDefault(),
-                ["warnings"] = Warn(rows, undefined: double.IsNaN(numbers[1]) ? 1 : 0, rows.OutsideLines.FindAll(line => line == rows.Line)),
+                ["warnings"] = Warn(
+                    rows,
+                    undefined: double.IsNaN(numbers[1]) ? 1 : 0,
+                    rows.OutsideLines.FindAll(line => line == rows.Line)
+                ),
             };
             var known = Numbers.Zip(numbers).Where(n => !double.IsNaN(n.Second)).Select(n => $"{n.First} {ResultTable.TextOf(n.Second)}");
             string text =

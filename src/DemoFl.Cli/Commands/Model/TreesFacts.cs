@@ -81,7 +81,9 @@ internal static class TreesFacts
             output.WriteLine($"{path}: {model.Trees.Length} trees for XGBoost, {bytes} bytes.");
             if (model.Task.Schema.Inputs.Any(field => !model.Task.Schema.Fields[field].IsNumeric))
             {
-                output.WriteLine("Prepare rows with demofl.trees.dmatrix: pandas numbers categories differently, which changes the predictions.");
+                output.WriteLine(
+                    "Prepare rows with demofl.trees.dmatrix: pandas numbers categories differently, which changes the predictions."
+                );
             }
         });
     }

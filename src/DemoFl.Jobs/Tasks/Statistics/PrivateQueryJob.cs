@@ -36,7 +36,11 @@ internal static class PrivateQueryJob
         query = query with { Epsilon = values.Epsilon, Delta = values.Delta, Deviation = GaussianRounds.Deviation(noise, values.Leaders) };
         var run = new PrivateQueryRun(query, noise);
         var job = JobFactory.Make(values, run, query.ToState(), run.Length, noise.Rounds, title, attempts: 1);
-        return job with { Rules = job.Rules with { Noise = noise }, Description = job.Description with { Warnings = [.. DraftWarnings(values, query)] } };
+        return job with
+        {
+            Rules = job.Rules with { Noise = noise },
+            Description = job.Description with { Warnings = [.. DraftWarnings(values, query)] },
+        };
     }
 
     /// <summary>The query has only the canonical form of its columns, so their marks come from the file.</summary>

@@ -101,7 +101,9 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         {
             cancellation.ThrowIfCancellationRequested();
             double[] values = column.ValuesIn(rows);
-            var (summed, withheld) = rows.Persons is { } persons ? StrictMoments.Split(values, MinRows, persons) : StrictMoments.Split(values, MinRows);
+            var (summed, withheld) = rows.Persons is { } persons
+                ? StrictMoments.Split(values, MinRows, persons)
+                : StrictMoments.Split(values, MinRows);
 
             // The same values always get the same noise, so that repeated jobs cannot average it out.
             string context = $"{SketchKeys.Feature(column.Field.Name)} {rows.Count} {SketchOf(values, book).ValueDigest}";

@@ -200,7 +200,8 @@ public sealed partial class TableTask
 
     /// <summary>The same task on the rows that meet a condition; on all rows for null.</summary>
     /// <exception cref="FormatException">The condition is malformed or does not fit the schema.</exception>
-    internal TableTask Where(string? filter) => new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, filter, DrawsByPerson);
+    internal TableTask Where(string? filter) =>
+        new(Schema, Objective.Loss, Objective.ClassWeights, IsAgreed, Scales, filter, DrawsByPerson);
 
     private static JsonArray ArrayOf(double[] numbers) => [.. numbers.Select(n => (JsonNode)n)];
 

@@ -33,7 +33,7 @@ internal sealed class PostgresSession : QuerySession
         _command = new NpgsqlCommand(query.Sql, _connection);
     }
 
-    /// <summary>Whether a connection may leave this machine with the default SSL Mode, which accepts any server, also without TLS.</summary>
+    /// <summary>Whether a connection may leave this machine with the default SSL Mode, which accepts any server.</summary>
     public static bool IsUnverified(string connection)
     {
         var settings = new NpgsqlConnectionStringBuilder(connection);

@@ -61,7 +61,10 @@ internal sealed class CrossValidation : ScoreSource
     {
         var whole = await _model.FitAloneAsync(study);
         var outcome = Outcome.With(whole.Outcome);
-        var fold = study.Define("fold", rows => Deal(rows, outcome, GroupsOf(rows, study.Rules))) with { Levels = [.. Enumerable.Range(1, _folds).Select(k => $"{k}")] };
+        var fold = study.Define("fold", rows => Deal(rows, outcome, GroupsOf(rows, study.Rules))) with
+        {
+            Levels = [.. Enumerable.Range(1, _folds).Select(k => $"{k}")],
+        };
         var cells = outcome.CellsOf(Tabulation.Of(fold));
         string? thin = (await study.HaveEnoughAsync(outcome.Times is null ? cells : cells[1..])).Contains(false)
             ? outcome.Value.Name
