@@ -71,7 +71,8 @@ internal sealed class CsvSet
             mapping.KeepsTotals,
             mapping.KeepsFirstRow
         );
-        var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder);
+        var person = PersonFile.Read(_path, book: null);
+        var copy = new TableCopy(table, rows, TableExamples.LabelColumn(table, _label), _classes, keepsOrder, person);
         foreach (string note in rows.RowNotes())
             TableRead.Warn(_path, note);
         return (copy, Deal(copy.Labels, DatasetLimits.None));
@@ -80,7 +81,7 @@ internal sealed class CsvSet
     private TrainTest Deal(Dataset all, DatasetLimits limits)
     {
         limits.Job?.CheckClasses(all);
-        var (train, test) = HoldOut.Deal(all.Count, _testShare, _seed);
+        var (train, test) = Split(all.Count, all.Persons);
         limits.Job?.CheckDraws(all, test, task: null);
         var parts = limits.Apply(new TrainTest(all.View(train), TestsAllRows ? all : all.View(test)));
         if (_scale == "none")

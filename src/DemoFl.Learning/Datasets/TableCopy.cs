@@ -18,8 +18,9 @@ internal sealed class TableCopy
     /// <param name="labelColumn">The label's column.</param>
     /// <param name="classes">The declared classes.</param>
     /// <param name="keepsOrder">Whether the label stays in its column. Otherwise it moves to the end.</param>
+    /// <param name="person">The column of persons.</param>
     /// <exception cref="InvalidDataException">The table is malformed, or a label is no class.</exception>
-    public TableCopy(TableReader table, DataRows rows, int labelColumn, ClassList classes, bool keepsOrder)
+    public TableCopy(TableReader table, DataRows rows, int labelColumn, ClassList classes, bool keepsOrder, PersonChoice person)
     {
         int[] all = [.. Enumerable.Range(0, table.Columns.Count)];
         int[] order = keepsOrder ? all : [.. all.Where(column => column != labelColumn), labelColumn];
@@ -29,8 +30,10 @@ internal sealed class TableCopy
 
         var labels = new ClassLabels(table.Path);
         bool needsMark = _separator == ';';
+        var persons = new PersonReader(table, person);
         while (rows.Read())
         {
+            persons.Add();
             labels.Add(TableExamples.LabelOf(table, labelColumn), table.Line);
             string[] cells = [.. order.Select(column => column == labelColumn ? LabelCell(table, column) : table.CopyOf(column))];
             needsMark =
@@ -40,7 +43,10 @@ internal sealed class TableCopy
         }
 
         var (numbers, count, names) = _lines.Count > 0 ? labels.Number(table.Classes, classes) : throw TableExamples.NoRows(table.Path);
-        Labels = new Dataset(new FeatureRows(0, []), numbers, count, TableExamples.NamesOf(table, all, labelColumn, names));
+        Labels = new Dataset(new FeatureRows(0, []), numbers, count, TableExamples.NamesOf(table, all, labelColumn, names))
+        {
+            Persons = persons.FindForJob(hasEpsilon: false),
+        };
         LabelColumn = Array.IndexOf(order, labelColumn);
         Mark = needsMark ? mark : DecimalMark.Unknown;
     }

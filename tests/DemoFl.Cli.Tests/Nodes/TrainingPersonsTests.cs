@@ -26,6 +26,17 @@ public sealed class TrainingPersonsTests : VisitsTests
         Assert.False(warnings.Has("too good"));
     }
 
+    [Fact]
+    public void Copy_ForDataSplit_HoldsOutThePatientsThatTrainingDoes()
+    {
+        Write(Enumerable.Range(0, 100));
+
+        var test = Datasets.Copy(Table, keepsOrder: true)!.Value.Labels.Test;
+
+        var patients = Enumerable.Range(0, test.Count).Select(row => test.RowOf(row) / Visits).Distinct().Order();
+        Assert.Equal(PatientsIn(Load(JobOf()).Test).Select(number => (int)number), patients);
+    }
+
     [Theory]
     [InlineData("label", "rounds=3")]
     [InlineData("patient_id", "where=visit == 0")]
