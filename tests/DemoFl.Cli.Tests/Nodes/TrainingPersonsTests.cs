@@ -31,7 +31,7 @@ public sealed class TrainingPersonsTests : VisitsTests
     {
         Write(Enumerable.Range(0, 100));
 
-        var test = Datasets.Copy(Table, keepsOrder: true)!.Value.Labels.Test;
+        var test = Datasets.Copy(Table, keepsOrder: true)!.Value.Labels.Test.Unscaled!;
 
         var patients = Enumerable.Range(0, test.Count).Select(row => test.RowOf(row) / Visits).Distinct().Order();
         Assert.Equal(PatientsIn(Load(JobOf()).Test).Select(number => (int)number), patients);
