@@ -83,7 +83,8 @@ def check(host, seed, model, folder, in_processes=False, has_visits=False):
         predictions, _ = run.predict(table.fresh)
         reference = functools.cache(functools.partial(_reference, run, model, keys, share))
         _score(outcome, run, predictions, reference)
-        if has_visits != any("' repeats" in message for message in run.messages):
+        # In one process, the nodes share the threads that read tables, and their warnings cannot be told apart.
+        if in_processes and has_visits != any("' repeats" in message for message in run.messages):
             outcome.faults.append("no owner hears of the repeated identifier" if has_visits else "an owner hears of repeats")
         outcome.faults += checks.evaluation(run, predictions)
         outcome.faults += checks.held_out(run, predictions, _held_out_metrics(run, model, keys), share) if share else []

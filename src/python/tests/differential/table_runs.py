@@ -28,10 +28,14 @@ class TableRun:
             self.command("data", "describe", site, f"--out={schema}", f"--with={schema}" if i else f"--target={table.target}")
         draft = json.loads(schema.read_text())
         self.fields = {field["name"]: field for field in draft["fields"]}
+        drafted = json.dumps(draft)
         self._name_rare_categories()
+        is_edited = json.dumps(draft) != drafted
         for field in draft["fields"]:
             field.pop("question", None)  # The drawn values are all meant as written.
         schema.write_text(json.dumps(draft, indent=1))
+        for site in sites if is_edited else []:
+            self.command("data", "check", site, f"--schema={schema}")  # Each owner accepts the added categories.
         self._classes = [str(name) for name in classes_of(table)]
         keys = {**keys, "schema": schema}
         if "class-weights" in keys:
