@@ -27,11 +27,10 @@ expect_fitted <- function(cohort, result, design, model, shown, scale) {
 
 outcome_of <- function(rows) if (is.null(rows$event)) rows$y else rows$event
 
-# Each site deals its patients in the file's order. Without clusters or repeats, it deals its rows in the order of their outcomes.
+# Each site deals its patients in the file's order, or else its rows in the order of their outcomes.
 folds_of <- function(question, rows) {
-  patients <- pooled[rownames(rows), "patient"]
-  by_outcome <- order(order(outcome_of(rows), if (is.null(rows$time)) rows$y else rows$time))
-  turn <- ifelse(!is.null(rows$patient) | ave(duplicated(patients), rows$site, FUN = any), match(patients, patients), by_outcome)
+  first <- match(units_of(rows), units_of(rows))
+  turn <- if (is.null(rows$patient)) order(order(outcome_of(rows), if (is.null(rows$time)) rows$y else rows$time)) else first
   (ave(turn, rows$site, FUN = function(own) match(own, sort(unique(own)))) - 1) %% question$folds
 }
 
