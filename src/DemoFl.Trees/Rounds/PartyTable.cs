@@ -111,7 +111,7 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         {
             Persons = persons,
             IsCounted = RowIdentities.OnePerPerson(values, table.Targets, persons),
-            Versions = salt is null ? versions : versions.Add(PersonSketch.TreesKey, PersonSketch.Of(persons, salt.Value)),
+            Versions = salt is null ? versions : versions.Add(ModelPersons.TreesKey, ModelPersons.Of(persons, salt.Value)),
         };
 
         bool IsOwn(int number) => number % source.Parts == source.Part;

@@ -76,7 +76,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
         if (rows.Persons is { } persons)
         {
             // Under the same column names, a set of persons is far from every set of rows.
-            var sketch = PersonSketch.Of(persons, book.Salt);
+            var sketch = ModelPersons.Of(persons, book.Salt);
             var column = new RowSetSketch.Column(sketch.Digest, RowSetSketch.Pack(sketch));
             sets.Add(new(persons.Count, persons.Count, [], columns.Keys.ToDictionary(name => name, _ => column)));
         }
@@ -134,7 +134,7 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
                 .SetItems(sketches.Select(sketch => KeyValuePair.Create(SketchKeys.Feature(sketch.Key), sketch.Value)));
             if (rows.Persons is { } persons)
             {
-                features = features.Add(PersonSketch.TrainingKey, PersonSketch.Of(persons, book.Salt));
+                features = features.Add(ModelPersons.TrainingKey, ModelPersons.Of(persons, book.Salt));
             }
 
             bool isSample = (long)HeldOut * order.Participants.Length >= MinRows;

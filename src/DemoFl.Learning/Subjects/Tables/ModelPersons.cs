@@ -4,7 +4,7 @@ using DemoFl.Tables;
 namespace DemoFl.Learning;
 
 /// <summary>Sketches the persons that a model learns from, so that the disclosure log counts the persons by whom two jobs differ.</summary>
-internal static class PersonSketch
+internal static class ModelPersons
 {
     /// <summary>The sketch's key for trees. Control characters keep it apart from the names of columns.</summary>
     public const string TreesKey = "\u0010persons of trees";
