@@ -35,7 +35,7 @@ internal static class AnalyticsDeclarations
         new("regression-audited", "regression", Protection.Audited)
         {
             Title = "Regression",
-            Server = "exact category counts, and each step's gradient and X'WX",
+            Server = "exact category counts, the number of sites with rows, and each step's gradient and X'WX",
             Parties = "the same without small counts",
             Result = "coefficients and standard errors",
             Caveat = Differencing,
@@ -43,7 +43,7 @@ internal static class AnalyticsDeclarations
         new("regression-strict", "regression", Protection.Strict)
         {
             Title = "Regression",
-            Server = "noisy category counts, then each step's exact gradient and X'WX",
+            Server = "noisy category counts, then the number of sites with rows and each step's exact gradient and X'WX",
             Result = "coefficients, standard errors and the number of rows used",
             Caveat = "X'WX shows how often two frequent categories occur together, and an extreme outlier.",
         },
