@@ -17,7 +17,7 @@ public class CoverageTests
         .. new[] { RoundStage.Uploading, RoundStage.Intersecting, RoundStage.Agreeing, RoundStage.Closing, RoundStage.Releasing }
             .Select(s => $"leader lost while {s}"),
         "reorganisations completed", "slots handed on", "leader sets voted for", "replacements pressed for", "accomplices answered Seed", "accomplices answered Announcement",
-        "second nonces announced",
+        "second nonces announced", "waits for acceptable leaders", "replacements without data",
         "early closings of all parties", "early closings with absent parties", "early sums released to an evil server",
         "closings in attempt 2 after an early one", "closings in attempt 3 after an early one",
         "updates kept from an earlier round", "waits for the last round's parties",

@@ -59,6 +59,13 @@ internal sealed class Shrinker(TimeSpan budget)
             }
         }
 
+        // The lists are drawn for these numbers of nodes and leaders.
+        if (scenario.Leadership != LeaderPlan.None)
+        {
+            yield return scenario with { Leadership = LeaderPlan.None, Rules = scenario.Rules with { Candidates = default } };
+            yield break;
+        }
+
         foreach (var candidate in FewerNodes(scenario).Concat(SimplerRules(scenario)))
         {
             yield return candidate;

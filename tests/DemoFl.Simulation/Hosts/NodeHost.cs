@@ -31,8 +31,14 @@ internal sealed class NodeHost
         (_federation, Resident, Incarnation) = (federation, resident, incarnation);
         IsLegacy = federation.Scenario.Exact?.IsLegacy(resident, federation.Events.Now) ?? false;
         var randomness = Randomness.For(federation.Scenario.Seed, $"{resident.Name} {session}");
-        _machine = new NodeMachine(
-            new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory), randomness.Next());
+        var settings = new NodeSettings(federation.Scenario.Rules.Run, resident.Id, incarnation, resident.CanLead, resident.Policy, memory)
+        {
+            HasData = resident.HasData,
+            PartyRule = (_, leaders) => leaders?.Seats.All(seat => resident.Accepts(federation.Population.NameOf(seat.Holder))) == false
+                ? new PartyRefusal("a leader is not on the list", "its owner's policy (leaders)")
+                : null,
+        };
+        _machine = new NodeMachine(settings, randomness.Next());
         _seals = new Seals(federation.Scenario.Rules.Run, resident.Id, incarnation, new Keyring(resident.Id, randomness, federation.Signatures));
         _unsettled = new UnsettledEffects(slot => Channels.ToHolder(slot) is { IsSettled: false });
         _work = new NodeWork(this, federation, _seals.Book, randomness, federation.NewLink($"{resident.Name} uploads {session}"), held);

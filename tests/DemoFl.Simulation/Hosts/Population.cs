@@ -17,7 +17,8 @@ internal sealed class Population
     {
         _federation = federation;
         _randomness = Randomness.For(federation.Scenario.Seed, "population");
-        Residents = [.. Enumerable.Range(0, federation.Scenario.Nodes).Select(i => new Resident(i, federation.Scenario))];
+        int nodes = Scenario.Nodes + Scenario.Leadership.WithoutData;
+        Residents = [.. Enumerable.Range(0, nodes).Select(i => new Resident(i, federation.Scenario))];
         _byId = Residents.ToDictionary(r => r.Id);
         foreach (var resident in Residents)
         {
@@ -27,7 +28,7 @@ internal sealed class Population
 
     public IReadOnlyList<Resident> Residents { get; }
 
-    public int LeftForGood => Residents.Count(r => r.LeftForGood);
+    public int LeftForGood => Residents.Count(r => r.LeftForGood && r.HasData);
 
     private Scenario Scenario => _federation.Scenario;
 
@@ -45,7 +46,7 @@ internal sealed class Population
             _processes[process.Key] = NewLife();
             foreach (var resident in process)
             {
-                var latest = TimeSpan.FromSeconds(resident.Index < early ? 0.3 : 6);
+                var latest = TimeSpan.FromSeconds(resident.Index < early || !resident.HasData ? 0.3 : 6);
                 StartAt(_randomness.UpTo(latest), resident);
             }
         }
@@ -110,7 +111,8 @@ internal sealed class Population
         var rest = Residents.Where(r => r.Process != process && !r.LeftForGood).ToArray();
         var rules = Scenario.Rules;
         return gathered && rest.Length >= Math.Max(rules.KMin, rules.EffectiveLeaders) && rest.Count(r => r.CanLead) >= rules.EffectiveLeaders
-            && rest.Count(r => r.Habit == Habit.Diligent) >= rules.KMin;
+            && rest.Count(r => r.HasData && r.Habit == Habit.Diligent) >= rules.KMin
+            && Scenario.Leadership.Core.All(index => Residents[index].Process != process);
     }
 
     private void Thaw(int process, ProcessLife life)

@@ -9,11 +9,15 @@ internal sealed class Resident(int index, Scenario scenario)
 
     public int Index => index;
 
-    public int Process => index / scenario.NodesPerProcess;
+    public bool HasData => index < scenario.Nodes;
 
-    public bool CanLead => index % scenario.NodesPerProcess == 0;
+    public int Process => HasData ? index / scenario.NodesPerProcess : scenario.Processes + index - scenario.Nodes;
 
-    public Habit Habit => scenario.Habits[index];
+    public bool CanLead => (!HasData || index % scenario.NodesPerProcess == 0) && !scenario.Leadership.Unwilling.Contains(index);
+
+    public Habit Habit => HasData ? scenario.Habits[index] : Habit.Diligent;
+
+    public ValueList<string> AcceptedLeaders { get; } = scenario.Leadership.Lists.ElementAtOrDefault(index);
 
     /// <summary>In league with an evil server.</summary>
     public bool IsCorrupt { get; } = scenario.Evil?.Corrupt.Contains(index) ?? false;
@@ -31,6 +35,8 @@ internal sealed class Resident(int index, Scenario scenario)
     public NodePolicy Policy => Habit == Habit.Strict
         ? new NodePolicy(MinKMin: scenario.Rules.KMin + 1, AllowPlain: false)
         : new NodePolicy(MinLeaders: Math.Min(2, scenario.Rules.Leaders), AllowPlain: scenario.Rules.Layout == Layout.Plain);
+
+    public bool Accepts(string leader) => AcceptedLeaders.Count == 0 || leader == Name || AcceptedLeaders.Contains(leader);
 
     public static string NameOf(int index) => $"node-{index:00}";
 }

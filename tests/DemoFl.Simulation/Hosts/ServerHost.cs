@@ -56,6 +56,7 @@ internal sealed class ServerHost
         Step(new CoordinatorInput.NodeArrived(resident.Id, resident.Name, stream.Node.Incarnation, resident.CanLead, stream.Connection)
         {
             IsLegacy = stream.Node.IsLegacy, SignsEarly = stream.Node.SignsEarly, TrainingTime = resident.LastTraining,
+            HasData = resident.HasData, AcceptedLeaders = resident.AcceptedLeaders,
         });
     });
 

@@ -14,6 +14,7 @@ internal sealed class Promises
     private readonly PartyPromises _parties;
     private readonly SharePromises _shares;
     private readonly LeaderPromises _leaders;
+    private readonly CandidatePromises _candidates;
     private readonly SumPromises _sums;
     private readonly TimePromises _times;
     private readonly AveragingPromises _averaging;
@@ -27,6 +28,7 @@ internal sealed class Promises
         _parties = new PartyPromises(federation, words);
         _shares = new SharePromises(federation);
         _leaders = new LeaderPromises(federation, words);
+        _candidates = new CandidatePromises(federation);
         _sums = new SumPromises(federation.Scenario, words, federation.Tally);
         _times = new TimePromises(federation);
         _averaging = new AveragingPromises(federation.Tally);
@@ -82,6 +84,7 @@ internal sealed class Promises
         {
             _journal.On(effect);
             _terms.On(effect);
+            _candidates.On(effect);
             _sums.On(effect);
         }
     }
@@ -110,6 +113,7 @@ internal sealed class Promises
             Promise.Require(
                 frame.IsHybrid || frame.Context.Kind == SealedKind.Confirm || _federation.Population.Find(receiver) is not { IsCorrupt: false },
                 $"P9: {sender.Resident.Name} seals a {frame.Context.Kind} under keys of the curve alone");
+            _candidates.OnSealed(sender, receiver, frame);
             _shares.OnSealed(sender, receiver, frame);
             _parties.OnSealed(sender, frame);
             _views?.OnSealed(sender, receiver, frame);

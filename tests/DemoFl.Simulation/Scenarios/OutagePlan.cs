@@ -24,7 +24,7 @@ internal sealed record OutagePlan(ImmutableArray<Outage> Outages)
     {
         var draw = Randomness.For(seed, "outages");
         int sites = draw.Between(3, 6);
-        var rules = ScenarioDraw.From(seed).Rules with
+        var rules = ScenarioDraw.WithAnyLeaders(seed).Rules with
         {
             Leaders = 3,
             Election = ElectionMode.First,

@@ -61,6 +61,8 @@ internal sealed record Scenario(
     /// <summary>The indices of the nodes that do not sign early, like those of older releases.</summary>
     public ImmutableArray<int> OlderNodes { get; init; } = [];
 
+    public LeaderPlan Leadership { get; init; } = LeaderPlan.None;
+
     public int Processes => (Nodes + NodesPerProcess - 1) / NodesPerProcess;
 
     public int Diligent => Habits.Count(h => h == Habit.Diligent);
@@ -106,6 +108,7 @@ internal sealed record Scenario(
         + $"on loss {Rules.Care.OnLoss}, tenure {Rules.Care.Tenure}{(Rules.Care.LeadersIntersect ? ", leaders intersect" : "")}{(KeepsHybridOffersBack ? ", classical offers" : "")}, "
         + $"habits [{string.Join(' ', Habits.Where(h => h != Habit.Diligent))}]\n  faults {Swarm.Faults} until {Swarm.HealedAt.TotalSeconds:0.0} s, troubles "
         + $"[{string.Join("; ", Swarm.Disturbances)}]{(Evil is null ? "" : $"\n  {Evil}")}"
+        + (Leadership == LeaderPlan.None ? "" : $"\n  candidates {Rules.Candidates}, {Leadership}")
         + (KeepsTraining ? "\n  training is kept" : "")
         + (Rules.DeadlineCap is { } cap ? $"\n  deadlines follow progress up to {cap}" : "")
         + (Outages is null ? "" : $"\n  {string.Join("\n  ", Outages.Outages)}")

@@ -9,6 +9,13 @@ internal static class ScenarioDraw
 {
     public static Scenario From(ulong seed)
     {
+        var scenario = WithAnyLeaders(seed);
+        bool limitsLeaders = seed % 6 == 1 && scenario.Rules.Delivery.HasLeaders;
+        return limitsLeaders ? LeaderPlan.AddTo(scenario, Randomness.For(seed, "candidates")) : scenario;
+    }
+
+    public static Scenario WithAnyLeaders(ulong seed)
+    {
         var (scenario, draw) = (WithoutExactAveraging(seed), Randomness.For(seed, "exact averaging"));
         return !scenario.IsChain && draw.OneIn(3) ? ExactPlan.AddTo(scenario, draw) : scenario;
     }
