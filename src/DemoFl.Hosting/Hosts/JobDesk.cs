@@ -18,7 +18,7 @@ internal sealed class JobDesk : IJobDesk
     {
         var values = Refusing(settings, () => ValuesOf(settings));
         return new ParsedJob(
-            values.Texts,
+            ReleasedKeys.QueuedTextsOf(values),
             () => Refusing(settings, () => values.Task.ServerResources(values).ToArray()),
             folder => Refusing(settings, () => StoredJob.Load(folder, values.WithInputsIn(folder), JobFactory.Make), folder)
         )

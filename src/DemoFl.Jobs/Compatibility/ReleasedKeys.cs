@@ -28,5 +28,9 @@ internal static class ReleasedKeys
     public static Dictionary<string, string> TextsOf(JobValues values) =>
         values.Texts.Where(text => Order.Contains(text.Key) || values.IsGiven(text.Key)).ToDictionary();
 
+    /// <summary>A job's texts without an unused <c>candidates</c>, which a cluster's server of release 4 would reject.</summary>
+    public static Dictionary<string, string> QueuedTextsOf(JobValues values) =>
+        values.Texts.Where(text => text.Key != LeaderKeys.Candidates.Key || values.Candidates.Length > 0).ToDictionary();
+
     public static bool IsWritten(JobSetting setting, string text) => text != setting.Default || AlwaysWritten.Contains(setting.Key);
 }

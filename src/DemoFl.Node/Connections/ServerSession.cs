@@ -97,7 +97,8 @@ internal sealed class ServerSession : IDisposable
         try
         {
             var roster = new RosterExchange(options);
-            var (run, accepted) = await ProveAsync(options, roster, looks, bound, control, memories, turn.Answered, either.Token);
+            var declared = options with { Owner = options.Jobs?.LastRules ?? options.Owner };
+            var (run, accepted) = await ProveAsync(declared, roster, looks, bound, control, memories, turn.Answered, either.Token);
             var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
             var server = TrustedServer(roster, accepted);
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job")) with { Run = run };
@@ -125,7 +126,9 @@ internal sealed class ServerSession : IDisposable
 
             bool isPreview = (accepted.Preview && options.Jobs?.Previews(run) == true) || (looks && job.HasWeights);
             options.Jobs?.Accept();
-            if (isPreview)
+
+            // The job decides which version of the policy applies, so the request may have declared another one's leaders.
+            if (isPreview || declared.Leads != options.Leads || !LeadersOf(declared).SequenceEqual(LeadersOf(options)))
             {
                 throw new UnreadTableException(null, job);
             }
@@ -276,6 +279,9 @@ internal sealed class ServerSession : IDisposable
     private static bool IsFinal(StatusCode code) => code is StatusCode.PermissionDenied or StatusCode.FailedPrecondition or StatusCode.InvalidArgument
         or StatusCode.Unauthenticated or StatusCode.Unimplemented;
 
+    private static IEnumerable<string> LeadersOf(NodeOptions options) =>
+        AcceptedLeaders.ToWire(LeaderNames.ForServer(options.Owner?.Policy, options.Trust), options.Name);
+
     private static JoinRequest Request(NodeOptions options, bool looks) => new()
     {
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.Leads, Token = options.Token,
@@ -283,7 +289,7 @@ internal sealed class ServerSession : IDisposable
         RoundDetails = true, SgdOnly = (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
         Datasets = options.Jobs is not null, SignsEarly = true, AdaptiveTables = true,
         WithoutData = !options.HasData,
-        AcceptedLeaders = { AcceptedLeaders.ToWire(LeaderNames.ForServer(options.Owner?.Policy, options.Trust), options.Name) },
+        AcceptedLeaders = { LeadersOf(options) },
         WantsSettings = options.Jobs?.Owner is { ApprovesJobs: true } or { KeepsModels: true },
         KeepsModel = options.Jobs?.Owner.KeepsModels ?? false,
         Looks = looks, Hybrid = true, HearsOfCopies = true, HearsChanges = true, FetchesPartiesFrom = options.FetchesPartiesFrom,

@@ -108,7 +108,16 @@ internal sealed class JobAttendance : IAsyncDisposable
     public bool Previews(RunId run) => (HasPresence || Owner.HasNamedDatasets || _holds.Has(run)) && run != _previewed;
 
     /// <inheritdoc cref="OpenJobs.Equip"/>
-    public NodeOptions Equip(NodeOptions node, JobOffer offer) => _jobs.Equip(node, Offer = offer);
+    public NodeOptions Equip(NodeOptions node, JobOffer offer)
+    {
+        Offer = offer;
+        var equipped = _jobs.Equip(node, offer);
+        LastRules = equipped.Owner ?? new OwnerRules(new OwnerPolicy());
+        return equipped;
+    }
+
+    /// <summary>The rules for the job that the node saw last, which may be of a reloaded policy; null before the first job.</summary>
+    public OwnerRules? LastRules { get; private set; }
 
     /// <inheritdoc cref="OpenJobs.WithBudget"/>
     public NodeOptions WithBudget(NodeOptions node) => _jobs.WithBudget(node, Offer!);

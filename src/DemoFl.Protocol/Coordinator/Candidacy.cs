@@ -1,8 +1,8 @@
 namespace DemoFl.Protocol;
 
 /// <summary>
-/// Decides which nodes may lead: those that are willing, that the job allows, and that the owners' lists accept. Election, rotation and
-/// replacement all ask here. Nodes enforce their own lists, so a wrong decision costs only progress.
+/// Decides which nodes may lead: those that are willing, that the job and the roster allow, and that the owners' lists accept.
+/// Election, rotation and replacement all ask here. Nodes enforce their own lists, which the coordinator follows for liveness.
 /// </summary>
 internal sealed class Candidacy(CoordinatorRules rules, Membership members)
 {
@@ -15,6 +15,7 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
     private const int NamesShown = 5;
 
     private readonly HashSet<string> _named = [.. rules.Candidates];
+    private readonly HashSet<string> _inRoster = [.. rules.RosterCandidates];
     private RoundNeeds _needs = new(rules, question: null);
 
     /// <summary>The nodes to which the last review limited the candidates; null if it did not.</summary>
@@ -31,7 +32,7 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
     public bool Admits(Member member) => IsAllowed(member) && _shortlist?.Contains(member.Node) != false;
 
     /// <summary>Whether a node only stands in for other candidates.</summary>
-    public bool IsSpare(Member member) => !member.HasData && _named.Count == 0;
+    public bool IsSpare(Member member) => !member.HasData && !rules.NamesCandidates;
 
     public int SparesIn(IEnumerable<Seat> seats) => seats.Count(seat => members.Find(seat.Holder) is { } holder && IsSpare(holder));
 
@@ -91,10 +92,11 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
         }
     }
 
-    public void CountRound(bool isAborted)
+    public void CountRound(CoordinatorRound round)
     {
-        _relaxedRoundsLeft = Math.Max(0, _relaxedRoundsLeft - 1);
-        if (!isAborted)
+        // A round that lacked parties shows that the owners who sat out are needed after all.
+        _relaxedRoundsLeft = round.HadTooFew ? 0 : Math.Max(0, _relaxedRoundsLeft - 1);
+        if (round.AbortReason is null)
         {
             _elections = 0;
         }
@@ -107,7 +109,7 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
     /// <summary>The wait for owners that the next round needs and that refuse these leaders; null if it can open.</summary>
     public CoordinatorEvent.WaitingForCandidates? Obstacle(LeaderSet? leaders)
     {
-        Member[] parties = [.. members.Unsorted.Where(m => _needs.MaySelect(m) && members.IsKeyed(m.Node))];
+        Member[] parties = [.. members.Unsorted.Where(_needs.MaySelect)];
         Member[] objectors = [.. parties.Where(party => Objects(party, leaders))];
         if (objectors.Length == 0 || _needs.IsMetBy(parties.Length - objectors.Length, parties.Length))
         {
@@ -155,10 +157,20 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
             return "only parties may lead this job. Let more of them lead";
         }
 
-        string[] lacking = Unmatched(_named, members.Unsorted.Where(IsAllowed));
+        if (_inRoster.Count > 0 && members.Unsorted.Any(m => m.IsIn(_named) && !m.IsIn(_inRoster)))
+        {
+            return $"the roster lets only {Some(_inRoster)} lead. Change candidates in the job";
+        }
+
+        string[] lacking = Unmatched(_named.Count > 0 ? _named : _inRoster, members.Unsorted.Where(IsAllowed));
         if (lacking.Length > 0)
         {
-            return $"the candidates {Some(lacking)} are absent or do not lead. Start them, or change candidates in the job";
+            return $"the candidates {Some(lacking)} are absent or do not lead. Start them, or name others";
+        }
+
+        if (rules.NamesCandidates)
+        {
+            return "too few candidates are named. Name more, or lower leaders in the job";
         }
 
         if (Processes(members.Unsorted.Where(IsAllowed)) > Capacity)
@@ -171,16 +183,19 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
         return names.Length > 0 ? $"{Some(names)} will not lead. Add nodes that do, or lower leaders in the job" : null;
     }
 
-    /// <summary>Most sites, counting the absent. Without authentication anyone could forge a majority, so all must agree.</summary>
+    /// <summary>All connected sites, or most of the job's sites if authentication keeps a majority from being forged.</summary>
     private int Quorum()
     {
         int sites = Math.Max(members.PartyCount, Math.Max(rules.MinimumNodes, rules.Sites.Count));
         int majority = (sites / 2) + 1;
-        return rules.AuthenticatesNodes ? majority : Math.Max(majority, members.PartyCount);
+        return rules.AuthenticatesNodes ? Math.Min(majority, members.PartyCount) : members.PartyCount;
     }
 
     private bool IsAllowed(Member member) =>
-        member.CanLead && (_named.Count == 0 || member.IsIn(_named)) && (member.HasData || !_needs.PartiesLead);
+        member.CanLead
+        && (_named.Count == 0 || member.IsIn(_named))
+        && (_inRoster.Count == 0 || member.IsIn(_inRoster))
+        && (member.HasData || !_needs.PartiesLead);
 
     private IEnumerable<Member> CandidatesWithout(IEnumerable<NodeId> nodes) => members.Unsorted.Where(Admits).ExceptBy(nodes, m => m.Node);
 

@@ -249,13 +249,11 @@ public sealed class CoordinatorMachine
             case CoordinatorPhase.BackingOff when _run.Backoff.Deadline is null && !_leaders.IsIntact(_members):
             case CoordinatorPhase.Regrouping when !_leaders.IsIntact(_members) || !_pace.Awaits(IsEligible, now) || _hold:
             case CoordinatorPhase.Awaiting when !_leaders.IsIntact(_members) || (_obstacle is null && _run.Missing(IsEligible).IsEmpty):
-            case CoordinatorPhase.Awaiting when _obstacle is not null && (hasNews || _hold || HasNewKeys(input)):
+            case CoordinatorPhase.Awaiting when _obstacle is not null && (hasNews || _hold):
                 GoOn(now, effects);
                 break;
         }
     }
-
-    private static bool HasNewKeys(CoordinatorInput input) => input is CoordinatorInput.NodeSaid { Message: NodeMessage.KeysEstablished };
 
     /// <summary>Has leaders elected, once enough nodes are there.</summary>
     private void BeginTerm(TimeSpan now, List<CoordinatorEffect> effects)
@@ -381,7 +379,7 @@ public sealed class CoordinatorMachine
         round.End(now);
         _pace.Conclude(round);
         _run.Conclude(round, party => _members.Find(party) is not null, party => _members.Find(party)?.Name ?? $"{party}", now, effects);
-        _candidacy.CountRound(isAborted: round.AbortReason is not null);
+        _candidacy.CountRound(round);
         _candidacy.Expect(_run.NextQuestion);
         RejectSgdOnly(effects);
         if (_run.Outcome is { } outcome)

@@ -78,6 +78,11 @@ public sealed record CoordinatorRules(
     /// </summary>
     public ValueList<string> Candidates { get; init; }
 
+    /// <summary>The same list from the signed roster. If there are both, a leader must be on both. Set by the host.</summary>
+    public ValueList<string> RosterCandidates { get; init; }
+
+    internal bool NamesCandidates => Candidates.Count > 0 || RosterCandidates.Count > 0;
+
     /// <summary>Whether a roster or a CA authenticates the nodes, so that a majority of them cannot be forged. Set by the host.</summary>
     public bool AuthenticatesNodes { get; init; }
 

@@ -18,7 +18,7 @@ internal sealed class Gathering(CoordinatorRules rules, Membership members, Cand
     private int Needed => Math.Max(_isOver ? 0 : rules.MinimumNodes, Math.Max(rules.KMin, LeadingParties));
 
     /// <summary>The slots that are left to parties. Named candidates are awaited by name instead.</summary>
-    private int LeadingParties => rules.Candidates.Count > 0 ? 0 : rules.EffectiveLeaders - (members.Count - members.PartyCount);
+    private int LeadingParties => rules.NamesCandidates ? 0 : rules.EffectiveLeaders - (members.Count - members.PartyCount);
 
     /// <summary>Time passes. Who is not there by the end of it will find the run begun.</summary>
     public void Wait(TimeSpan now)

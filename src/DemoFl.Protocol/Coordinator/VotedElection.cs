@@ -8,9 +8,14 @@ internal sealed class VotedElection(Vacancies vacant, IReadOnlySet<NodeId> silen
 {
     private readonly ServerMessage.ElectionOpened _opening = vacant.Opening with { ByVotes = true };
     private readonly VoteTally _votes = new(vacant.Count);
+    private readonly HashSet<NodeId> _standingSpares = [];
 
     public override void Open(Membership members, List<CoordinatorEffect> effects)
     {
+        // Only as many spares stand as can be seated. They take turns, so that a faulty one does not block every election.
+        NodeId[] spares = [.. members.Everyone.Where(m => Vacant.IsSpare(m) && Vacant.AreOpenTo(m)).Select(m => m.Node)];
+        int first = (int)(Vacant.Term.Value % (ulong)Math.Max(1, spares.Length));
+        _standingSpares.UnionWith(spares[first..].Concat(spares[..first]).Take(Vacant.ForSpares));
         foreach (var member in members.Everyone)
         {
             Welcome(member, effects);
@@ -21,7 +26,8 @@ internal sealed class VotedElection(Vacancies vacant, IReadOnlySet<NodeId> silen
     public override void Welcome(Member member, List<CoordinatorEffect> effects)
     {
         _votes.Await(member);
-        effects.Add(new CoordinatorEffect.Send(member.Node, _opening with { Barred = !Vacant.AreOpenTo(member) }));
+        bool stands = Vacant.AreOpenTo(member) && (!Vacant.IsSpare(member) || _standingSpares.Contains(member.Node));
+        effects.Add(new CoordinatorEffect.Send(member.Node, _opening with { Barred = !stands }));
     }
 
     public override void OnSaid(Member member, NodeMessage message)

@@ -62,6 +62,7 @@ export function headline(state, now) {
   if (run.outcome) return [run.outcome.succeeded ? `Done: ${count(done, unit)} committed` : 'The run has ended early', `${run.outcome.reason}.`]
   const nodes = [...state.nodes.values()].filter(n => n.present)
   const keyed = nodes.filter(n => n.keyed).length
+  if (run.waiting?.reason && ['Gathering', 'Awaiting'].includes(run.phase)) return ['Waiting for leaders', `${run.waiting.reason}.`]
   switch (run.phase) {
     case 'Gathering':
       return ['Waiting for nodes', run.waiting ? `${run.waiting.present} of ${run.waiting.needed} ${run.waiting.for} are here.` : '']

@@ -56,6 +56,7 @@ internal sealed class LiveRun : IDisposable
 
         var backoff = settings.IsLocalRun ? RunBackoff.Local : RunBackoff.SingleRun;
         job = job with { Rules = job.Rules with { Sites = job.Description.Sites, AuthenticatesNodes = settings.Trust.VouchesForKeys } };
+        job = job with { Rules = job.Rules with { RosterCandidates = new(settings.Rosters?.Current.Content.Candidates ?? []) } };
         _run = new CoordinatedRun(
             job with
             {

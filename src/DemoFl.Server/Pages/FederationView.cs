@@ -89,8 +89,8 @@ internal sealed class FederationView
         Waiting = happened switch
         {
             CoordinatorEvent.WaitingForNodes m => new WaitFacts(Nodes, m.Present, m.Needed),
-            CoordinatorEvent.WaitingForCandidates m => new WaitFacts(Processes, m.Processes, m.Needed),
-            CoordinatorEvent.ElectionStarted or CoordinatorEvent.RoundStarted => null,
+            CoordinatorEvent.WaitingForCandidates m => new WaitFacts(Processes, m.Processes, m.Needed, m.Reason),
+            CoordinatorEvent.ElectionStarted or CoordinatorEvent.RoundStarted or CoordinatorEvent.WaitingForParties => null,
             _ => Waiting,
         };
         if (happened is CoordinatorEvent.TurnedAway away)

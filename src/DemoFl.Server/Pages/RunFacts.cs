@@ -28,7 +28,7 @@ internal sealed record RunFacts(
 }
 
 /// <summary>So many nodes, or processes that can lead, are there, and so many are needed.</summary>
-internal sealed record WaitFacts(string For, int Present, int Needed);
+internal sealed record WaitFacts(string For, int Present, int Needed, string? Reason = null);
 
 /// <summary>How a run ended.</summary>
 internal sealed record OutcomeFacts(bool Succeeded, string Reason);

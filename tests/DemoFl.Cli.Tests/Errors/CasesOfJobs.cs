@@ -150,6 +150,10 @@ internal static class CasesOfJobs
             f => LedgerOfOthers(f),
         ["layout is coopetitive, which supports only trees, and model is {model}. Set model to trees, or layout to masked."] =
             f => ["run", "--set", "layout=coopetitive"],
+        ["leaders is {n}, and candidates names only {n}. Name more, or lower leaders."] =
+            f => ["run", "--set", "candidates=a,b"],
+        ["candidates is set, and this layout has no leaders. Leave candidates out."] =
+            f => ["run", "--set", "candidates=a,b,c", "--set", "layout=plain"],
         ["leaders is {n}, and {n} are required with layout coopetitive. Leave it out."] =
             f => ["run", "--set", "layout=coopetitive", "--set", "model=trees", "--set", "schema=s.json", "--set", "leaders=5"],
         ["{key} is set, which needs revealed sums, and layout is coopetitive. Leave it out."] =

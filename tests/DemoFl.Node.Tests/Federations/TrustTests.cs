@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography.X509Certificates;
+using DemoFl.Node.Owner;
 
 namespace DemoFl.Node.Tests.Federations;
 
@@ -148,6 +149,37 @@ public sealed class TrustTests : IDisposable
         Assert.Contains("--token", refusal.Message, StringComparison.Ordinal);
         Assert.False(first.Completion.IsCompleted);
         Assert.DoesNotContain(federation.Log.All, l => l.Text.Contains(token, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Run_PoliciesNameLeadersAndOneDeclines_SeatsTheOthersAndSumsEveryone()
+    {
+        var rules = Rules.Of(4, 3);
+        await using var federation = await Federation.StartAsync(rules with { Leaders = 2, KMin = 4, Care = rules.Care with { Tenure = 1 } });
+        var members = new List<Member>();
+        for (int i = 0; i < 4; i++)
+        {
+            var owner = new OwnerRules(new OwnerPolicy { Leaders = ["n-1", "n-2", "n-3"], Leads = i != 1 });
+            var trust = new RosterTrust(RosterOf(4));
+            members.Add(federation.Join($"n-{i}", StubTrainer.Steady(), o => o with { Key = _keys[i], Trust = trust, Owner = owner }));
+        }
+
+        await federation.CompleteAsync();
+
+        var seats = federation.Events.All.OfType<CoordinatorEvent.LeadersSeated>().SelectMany(seated => seated.Leaders.Seats);
+        Assert.Equal(new HashSet<NodeId> { members[2].Id, members[3].Id }, seats.Select(seat => seat.Holder).ToHashSet());
+        Assert.DoesNotContain(federation.Events.All, e => e is CoordinatorEvent.Aborted);
+    }
+
+    [Fact]
+    public async Task RunAsync_PolicyNamesLeadersWithoutARoster_RefusesWithWhatToDo()
+    {
+        await using var federation = await Federation.StartAsync(Rules.Of(3, 1));
+        var node = federation.Join("n-0", StubTrainer.Steady(), o => o with { Owner = new OwnerRules(new() { Leaders = ["n-1"] }) });
+
+        var refusal = await Assert.ThrowsAsync<NodeRefusedException>(() => node.Completion.WaitAsync(TimeSpan.FromSeconds(20)));
+
+        Assert.Contains("'n-1' is a name, and this node has no roster; give --roster", refusal.Message, StringComparison.Ordinal);
     }
 
     public void Dispose()

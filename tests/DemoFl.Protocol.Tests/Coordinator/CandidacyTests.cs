@@ -38,6 +38,23 @@ public class CandidacyTests
     }
 
     [Fact]
+    public void Election_JobAndRosterNameCandidates_SeatsThoseOnBothLists()
+    {
+        _server = new(Rules with { Candidates = Names(0, 3, 4), RosterCandidates = Names(1, 3, 4) });
+        Start([], [], [], [], []);
+        Assert.Equal([3, 4], _server.Holders);
+    }
+
+    [Fact]
+    public void Election_LeadersKnowTheNoise_IgnoresOneOwnersListAndSaysWhatToDo()
+    {
+        _server = new(Rules with { Noise = new NoiseTerms(1 << 20, 50, 0.5, PrivacyUnit.Record), KMin = 5, AuthenticatesNodes = true });
+        Start([], [], [], [], [3, 4]);
+        Assert.Equal([0, 1], _server.Holders);
+        Assert.EndsWith("set candidates in the job to node-03, node-04", Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Replacement_OwnerHasAList_GoesToANodeOnIt()
     {
         Start([3, 4], [], [], [], []);
