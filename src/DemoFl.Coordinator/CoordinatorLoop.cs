@@ -123,6 +123,7 @@ public sealed class CoordinatorLoop(
             Job = JobAnnouncement.Of(job, session.ChoosesDataset, session.WantsSettings),
             KeepAlive = session.TakesKeepAlives,
             Prefetch = true,
+            WithoutData = !session.HasData,
             Availability = job.Rules.Backoff is { WaitsForOutages: true },
         };
 
@@ -218,6 +219,7 @@ public sealed class CoordinatorLoop(
                 LastWord = m.Message is ServerMessage.RunFinished or ServerMessage.RunSuspended ? frame : null;
                 if (m.Message is ServerMessage.RoundOpened opened)
                 {
+                    work.Guarantee = GuaranteeOf(opened.Spec);
                     _orders.Tell(sessions.All.Where(s => s.Understands(opened)), frame, opened.Spec.Round, opened.Spec.Participants);
                     break;
                 }
@@ -271,6 +273,18 @@ public sealed class CoordinatorLoop(
                 watcher.Ends(m.Succeeded, m.Reason);
                 break;
         }
+    }
+
+    private Learning.JobGuarantee GuaranteeOf(RoundOrder round)
+    {
+        bool partiesLead = machine.Leaders?.Seats.Any(seat => round.Participants.Contains(seat.Holder)) == true;
+        return new Learning.GuaranteeTerms(job.Definition.Declaration, job.Rules.Delivery, job.Rules.EffectiveLeaders, job.Rules.KMin)
+        {
+            IsAuthenticated = job.Rules.AuthenticatesNodes,
+            Reseals = job.Rules.Care.OnLoss == LossPolicy.Reseal,
+            HasStandby = machine.HasStandby,
+            NeededPartiesLead = partiesLead && round.KMin >= round.Participants.Length,
+        }.ToGuarantee();
     }
 
     /// <summary>Encodes a message. Frames that open a term or round carry the signed run head.</summary>

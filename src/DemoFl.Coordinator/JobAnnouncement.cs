@@ -9,6 +9,8 @@ internal static class JobAnnouncement
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
 
+    private static readonly string[] RecoveryKeys = ["candidates", "on-leader-lost", "parties"];
+
     public static V1.Job Of(Job job, bool withBrief, bool withSettings)
     {
         var layout = AnswerTensor.OrWeightsOf(job);
@@ -64,7 +66,11 @@ internal static class JobAnnouncement
 
     private static V1.JobBrief BriefOf(Job job, bool withSettings)
     {
-        var settings = job.Settings.Where(s => withSettings && !ServerKeys.Contains(s.Key)).Select(s => $"{s.Key}={s.Value}");
+        // Every owner reviews a plan, and its request states the job's guarantee.
+        string[] ofPlans = job.Description.Plan.Length > 0 ? RecoveryKeys : [];
+        var settings = job
+            .Settings.Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
+            .Select(s => $"{s.Key}={s.Value}");
         return new V1.JobBrief
         {
             Number = job.Submission.Number,

@@ -43,4 +43,7 @@ public sealed record RoundReport(
 
     /// <summary>The task's progress after this round; null if it counts protocol rounds.</summary>
     public TaskProgress? Progress { get; init; }
+
+    /// <summary>The job's guarantee with the nodes that were present when this round opened; null for a resumed closing.</summary>
+    internal Learning.JobGuarantee? Guarantee { get; init; }
 }

@@ -96,6 +96,11 @@ internal static class NodeCommand
         Description = "Save each job's final model in the state folder, under models/NAME.",
     };
 
+    private static readonly Option<bool> NoData = new(Flags.NoData)
+    {
+        Description = "Join as a spare: a node without data, which only leads. It needs a place in the roster, or a certificate.",
+    };
+
     public static Command Create(TimeProvider? clock = null)
     {
         var command = new Command("node", """
@@ -114,7 +119,7 @@ internal static class NodeCommand
         {
             Servers, Proxy, Name, Count, Keys, TlsAuthority, Token, AllowPlain, Allow, MinLeaders, MinKMin, MinRows, NoBook, Stay, KeepTrying,
             Insecure, Metrics, Json, Level, ExitWithInput,
-            Dataset, ListDataset, RequireApproval, ApproveRoster, KeepModel, WithText, Repeatable, Dither, Beside,
+            NoData, Dataset, ListDataset, RequireApproval, ApproveRoster, KeepModel, WithText, Repeatable, Dither, Beside,
         };
         command.Options.Insert(0, new ConfigOption());
         Data.AddTo(command);
@@ -127,8 +132,19 @@ internal static class NodeCommand
         return command;
     }
 
-    public static DataSettings DataOf(ParseResult parsed) =>
-        Data.Read(parsed, parsed.GetValue(Dataset)!.Length > 0).WithNamed(parsed.GetValue(Dataset)!, parsed.GetValue(ListDataset)!);
+    public static DataSettings DataOf(ParseResult parsed)
+    {
+        if (!parsed.GetValue(NoData))
+        {
+            string[] named = parsed.GetValue(Dataset)!;
+            return Data.Read(parsed, named.Length > 0).WithNamed(named, parsed.GetValue(ListDataset)!);
+        }
+
+        Option[] ofParties = [.. Data.Options, Dataset, ListDataset, Count, Beside, Allow, AllowPlain, MinRows, RequireApproval, KeepModel];
+        return Array.Find(ofParties, option => parsed.GetResult(option) is { Implicit: false }) is { } given
+            ? throw new CliException($"{given.Name} is for a node with data, and this one has --no-data. Leave one of them out.")
+            : DataSettings.Empty;
+    }
 
     private static async Task<int> RunAsync(ParseResult parsed, TimeProvider? clock)
     {
@@ -160,7 +176,7 @@ internal static class NodeCommand
                     events?.Write(new NodeLine.Started());
                 }
 
-                if (named.Length == 0)
+                if (named.Length == 0 && !data.IsEmpty)
                 {
                     Data.WarnIfSynthetic(parsed);
                 }

@@ -25,9 +25,11 @@ internal sealed class OwnData
     /// <summary>Whether the command line names data or a trainer.</summary>
     public bool IsGiven(ParseResult parsed) => IsExternal(parsed) || parsed.GetResult(_data) is { Implicit: false };
 
+    public Option[] Options => [_data, _trainer, _partition, _parts, _index, _partitionSeed, _threads];
+
     public void AddTo(Command command)
     {
-        foreach (var option in new Option[] { _data, _trainer, _partition, _parts, _index, _partitionSeed, _threads })
+        foreach (var option in Options)
         {
             command.Options.Add(option);
         }

@@ -45,6 +45,12 @@ internal static class RunCommand
         DefaultValueFactory = _ => [],
     };
 
+    private static readonly Option<int> Spares = new("--spares")
+    {
+        Description = "Also start this many nodes without data, which only lead. They take the names of the job's candidates that are "
+            + "not parties; without candidates they stand by as spare-1, spare-2 and so on.",
+    };
+
     public static Command Create()
     {
         var command = new Command("run", """
@@ -70,7 +76,7 @@ internal static class RunCommand
             Exit codes: 0 done, 1 the run failed, 2 wrong input, 3 refused, 4 server unreachable, 130 interrupted.
             """)
         {
-            JobPath, Set, Party, Trainer, WithText, ExitWithInput,
+            JobPath, Set, Party, Trainer, Spares, WithText, ExitWithInput,
             Folder, Resume, AllowPlain, MinLeaders, MinKMin, HttpPort, KeepCheckpoints, Report, DryRun, ListSettings, Format, Json, Level,
         };
         command.SetAction((parsed, _) => RunAsync(parsed));
@@ -123,6 +129,7 @@ internal static class RunCommand
         var options = new RunOptions(
             folder, parsed.GetValue(Resume), parsed.GetValue(AllowPlain), parsed.GetValue(MinLeaders), parsed.GetValue(MinKMin), parsed.GetValue(HttpPort),
             parsed.GetValue(Level)) { OlderCheckpoints = parsed.GetValue(KeepCheckpoints).Older, Parties = parties };
+        options = options with { Spares = OwnData.InRange(parsed, Spares, 0, LocalLeaders.MaxSpares) };
         if (options.Resume)
         {
             job = StartDefaults.ApplyStored(job, folder);

@@ -98,7 +98,9 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 KeySeconds = known.KeySeconds,
                 Reorganisations = [.. _reorganisations.Rows.TakeWhile(r => r.Round <= row.Round).Skip(_told)],
                 Rounds = [row],
+                Guarantee = report.Guarantee,
             };
+            _report = known with { Guarantee = report.Guarantee ?? known.Guarantee };
             _told += news.Reorganisations.Count;
             Add(row);
         }
@@ -125,6 +127,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
             {
                 ElectionSeconds = news.ElectionSeconds,
                 KeySeconds = news.KeySeconds,
+                Guarantee = news.Guarantee ?? known.Guarantee,
                 Evaluations = [.. known.Evaluations.UnionBy(news.Evaluations, e => e.Round)],
                 Reorganisations =
                 [

@@ -61,6 +61,11 @@ public sealed record RunReport
     [JsonPropertyName("evaluations")]
     public IReadOnlyList<EvaluationRow> Evaluations { get; init; } = [];
 
+    /// <summary>The guarantee of the last committed round; null before it.</summary>
+    [JsonInclude]
+    [JsonPropertyName("guarantee")]
+    internal Learning.JobGuarantee? Guarantee { get; init; }
+
     /// <summary>The parties that rounds ended without: a row for each party and reason.</summary>
     [JsonInclude]
     [JsonPropertyName("dropped")]

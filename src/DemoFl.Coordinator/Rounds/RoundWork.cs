@@ -38,6 +38,9 @@ public sealed class RoundWork(
     /// <summary>The newest evaluated round.</summary>
     public RoundReport? Latest { get; private set; }
 
+    /// <inheritdoc cref="RoundReport.Guarantee"/>
+    internal JobGuarantee? Guarantee { get; set; }
+
     /// <summary>Completes with what makes it impossible to go on; cancelled where another coordinates by now.</summary>
     public Task<Exception> Fatal => _fatal.Task;
 
@@ -75,7 +78,9 @@ public sealed class RoundWork(
             var (order, state, model, clipping) = (_committed!, _state, Model, _clipping);
             var (count, calibration, repeats) = _costs.Reading;
             var whole = committed with { Took = committed.Took + calibration };
-            EvaluateNext(() => Publish(Report(whole, order, state, model, count) with { Clipping = clipping, Repeats = repeats }));
+            var guarantee = Guarantee;
+            EvaluateNext(() =>
+                Publish(Report(whole, order, state, model, count) with { Clipping = clipping, Repeats = repeats, Guarantee = guarantee }));
         }
     }
 

@@ -151,10 +151,13 @@ public sealed partial class Session
         Interlocked.CompareExchange(ref _mailbox, null, mailbox);
     }
 
+    /// <summary>The part of a frame that this node may see.</summary>
+    internal ServerFrame ViewOf(ServerFrame frame) => HasData ? frame : SpareView.Of(frame);
+
     /// <summary>Queues a frame; a node that has fallen too far behind is closed instead.</summary>
     public void Send(ServerFrame frame)
     {
-        if (!_outbox.Writer.TryWrite(frame))
+        if (!_outbox.Writer.TryWrite(ViewOf(frame)))
         {
             Close();
         }

@@ -19,6 +19,11 @@ internal sealed record DataSettings(IReadOnlyDictionary<string, string> Specs, D
     /// <summary>The names that the server may know.</summary>
     public IReadOnlyList<string> Listed { get; private init; } = [];
 
+    /// <summary>The settings of a node without data.</summary>
+    public static DataSettings Empty { get; } = new(new Dictionary<string, string>(), new DataPartition(), Threads: 1);
+
+    public bool IsEmpty => Specs.Count == 0;
+
     public bool HasTrainer => Specs.Values.Any(IsTrainer);
 
     public static bool IsTrainer(string spec) => spec.StartsWith(TrainerPrefix, StringComparison.Ordinal);

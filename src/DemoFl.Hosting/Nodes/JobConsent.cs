@@ -83,7 +83,7 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
         }
         else if (host.RequiresApproval)
         {
-            RequireJob(OwnerRequest.OfJob(JobRequests.Of(job)));
+            RequireJob(OwnerRequest.OfJob(JobRequests.Of(job) with { Guarantee = new OwnerGuarantee(host, name, job).OfJob() }));
         }
     }
 
@@ -117,7 +117,9 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
         {
             try
             {
-                _review = new Review(job.Digest, written, new PlanReview(offer, source, cancellation).ToRequest());
+                var request = new PlanReview(offer, source, cancellation).ToRequest();
+                string[] guarantee = new OwnerGuarantee(host, name, job).OfPlan(offer.Plan.Sites);
+                _review = new Review(job.Digest, written, request with { Guarantee = guarantee });
             }
             catch (Exception e) when (Refusals.IsExpected(e))
             {

@@ -110,10 +110,11 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             for (int party = 0; party < Count; party++)
             {
                 keys.Add(KeyOf(NameOf(party)));
-                var trainer = datasets.First.TrainerFor(party, default, MinRows, log: null);
+                var trainer = Data.IsEmpty ? SpareJobs.Trainer : datasets.First.TrainerFor(party, default, MinRows, log: null);
                 var options = WithState(OptionsOf(party, keys[party], trainer, connections[0].Address, group, incarnation));
                 options = options with { Spares = spares };
-                var jobs = new JobAttendance(options, connections, new PartyJobs(this, datasets, party), Stays);
+                IJobOwner owner = Data.IsEmpty ? new SpareJobs(this) : new PartyJobs(this, datasets, party);
+                var jobs = new JobAttendance(options, connections, owner, Stays);
                 var node = new Node.Node(options with { Jobs = jobs }, connections[0], Observer, logging.CreateLogger<Node.Node>(), Clock);
                 parties.Add((node, jobs));
             }
@@ -154,6 +155,9 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             keys.ForEach(key => key.Dispose());
         }
     }
+
+    /// <summary>Writes a message that may quote the server.</summary>
+    public void Tell(string message) => Messages.WriteLine(string.Join('\n', message.Split('\n').Select(TextTable.Printable)));
 
     /// <summary>Omits the join token.</summary>
     public override string ToString() => Name;
@@ -206,6 +210,7 @@ internal sealed record NodeHost(Uri[] Servers, string Name, DataOwner Owner, Dat
             Insecure = Insecure,
             Token = Token,
             CanLead = party == 0,
+            HasData = !Data.IsEmpty,
             Incarnation = incarnation,
             Policy = FloorsNow,
             AllowedByName = Allowed,

@@ -91,7 +91,7 @@ internal sealed class PartyJobs(NodeHost host, DatasetCatalog datasets, int part
         }
     }
 
-    public void Tell(string message) => host.Messages.WriteLine(string.Join('\n', message.Split('\n').Select(TextTable.Printable)));
+    public void Tell(string message) => host.Tell(message);
 
     private PartyDataset ViewOf(NodeDataset dataset, JobOffer offer) =>
         dataset.ViewFor(party, host.MinRows, host.KeepsBook) with

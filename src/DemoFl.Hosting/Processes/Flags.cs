@@ -29,6 +29,7 @@ internal static class Flags
     public const string MinRows = "--min-rows";
     public const string Name = "--name";
     public const string NoBook = "--no-book";
+    public const string NoData = "--no-data";
     public const string NoLog = "--no-log";
     public const string Partition = "--partition";
     public const string PartitionSeed = "--partition-seed";

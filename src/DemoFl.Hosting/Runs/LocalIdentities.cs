@@ -14,6 +14,9 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     /// <inheritdoc cref="RunOptions.Parties"/>
     public IReadOnlyList<LocalParty> Parties { get; set; } = [];
 
+    /// <inheritdoc cref="LocalLeaders.Spares"/>
+    public IReadOnlyList<string> Spares { get; set; } = [];
+
     public string KeyFolder => Path.Combine(folder, "keys");
 
     public string RosterFile => Path.Combine(folder, "roster.txt");
@@ -55,10 +58,10 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
 
         string[] names = [.. Enumerable.Range(0, job.Processes).SelectMany(NamesOf)];
         CreateKeys([.. names.Select(NodeKeyFileOf).Where(file => !File.Exists(file))]);
-        foreach (string name in names)
+        foreach (string name in names.Concat(Spares))
         {
             using var key = IdentityKey.LoadOrCreate(NodeKeyFileOf(name));
-            roster = roster.With(new RosterEntry(name, key.PublicKey));
+            roster = roster.With(new RosterEntry(name, key.PublicKey) { IsSpare = Spares.Contains(name) });
         }
 
         roster.Save(RosterFile);
@@ -73,28 +76,24 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
     {
         return
         [
-            "node",
-            Flags.Server,
-            address,
-            Flags.Name,
-            NameOf(process),
+            .. CommonArguments(NameOf(process), address, level),
             .. DataArguments(process),
-            Flags.Keys,
-            KeyFolder,
-            Flags.Roster,
-            RosterFile,
-            Flags.NoLog,
-            Flags.Json,
-            Flags.ExitWithInput,
-            Flags.Log,
-            level.ToString(),
             // Who starts the run has all tables.
             .. job.Task.ConsentFor(job) is { } task ? [Flags.Allow, task, Flags.MinRows, job.Texts[TreeKeys.MinRows.Key]] : Array.Empty<string>(),
             .. IsAudited ? [Flags.Policy, PolicyFile] : Array.Empty<string>(),
-            Flags.NoBook,
             $"{Flags.Dither}={Learning.DitherSource.Seeded}",
         ];
     }
+
+    /// <summary>The command line of a node without data.</summary>
+    public IEnumerable<string> SpareArguments(string name, string address, LogLevel level) =>
+        [.. CommonArguments(name, address, level), Flags.NoData];
+
+    private string[] CommonArguments(string name, string address, LogLevel level) =>
+    [
+        "node", Flags.Server, address, Flags.Name, name, Flags.Keys, KeyFolder, Flags.Roster, RosterFile, Flags.NoLog, Flags.NoBook,
+        Flags.Json, Flags.ExitWithInput, Flags.Log, level.ToString(),
+    ];
 
     /// <summary>The ids ascend in the order of the parties. Groups are drawn in the order of the ids, and are then alike in every run.</summary>
     private static void CreateKeys(string[] files)
@@ -125,7 +124,7 @@ internal sealed class LocalIdentities(JobValues job, string folder, params IRead
         return [Flags.Count, $"{count}", Flags.Data, job.Data, Flags.Partition, job.Partition, .. part, Flags.Threads, $"{threads}"];
     }
 
-    private IEnumerable<string> NamesOf(int process)
+    public IEnumerable<string> NamesOf(int process)
     {
         var (first, count) = PartiesOf(process);
         if (Parties.Count > 0)

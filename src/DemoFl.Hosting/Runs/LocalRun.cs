@@ -20,6 +20,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
 
     private readonly TaskCompletionSource<string> _address = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly LocalIdentities _identities = new(job, options.Folder, ServerName);
+    private readonly LocalLeaders _leaders = new(job, options);
     private readonly Lock _showing = new();
     private readonly List<ChildProcess> _nodes = [];
     private readonly StallWatchdog _standstill = new(job.Parties, TimeProvider.System);
@@ -50,6 +51,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         _identities.Parties = await trainers.StartAsync(options.Parties, start, cancellation);
         job = StartDefaults.Apply(job);
         _repeatable = RepeatableRun.Decide(job, options) ? [Flags.Repeatable] : [];
+        _identities.Spares = _leaders.Spares;
         _names = _identities.Prepare();
         using var server = ChildProcess.Start(ServerName, ServerArguments(), OnServerLine, Failures.OnServerLog);
         int exitCode;
@@ -152,7 +154,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 break;
             }
 
-            if (CodeOf(exitCode) == exitCode || !CanGoOn(running.Count))
+            if (CodeOf(exitCode) == exitCode || !CanGoOn([.. running.Values.Select(process => process.Name)]))
             {
                 return node!;
             }
@@ -163,8 +165,10 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
         return await new TaskCompletionSource<ChildProcess>().Task;
     }
 
-    private bool CanGoOn(int processes) =>
-        processes * (job.Parties / job.Processes) >= job.KMin && processes >= Math.Max(1, job.Delivery.Leaders(job.Leaders));
+    private bool CanGoOn(string[] processes) =>
+        processes.Except(_leaders.Spares).Count() * (job.Parties / job.Processes) >= job.KMin
+        && processes.Count(process => _leaders.Candidates.Any(name => LocalIdentities.IsHosted(name, process)))
+            >= Math.Max(1, job.Delivery.Leaders(job.Leaders));
 
     private IEnumerable<string> ServerArguments()
     {
@@ -183,6 +187,13 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
 
     private void StartNodes(string address)
     {
+        string[] floors = [Flags.MinLeaders, $"{options.MinLeaders}", Flags.MinK, $"{options.MinKMin}"];
+        foreach (string spare in _leaders.Spares)
+        {
+            var arguments = _identities.SpareArguments(spare, address, options.Log).Concat(floors);
+            _nodes.Add(ChildProcess.Start(spare, arguments, OnNodeLine, line => Failures.OnLog(line, $"{spare}: ")));
+        }
+
         for (int process = 0; process < job.Processes; process++)
         {
             if (_identities.PartiesOf(process).Count == 0)
@@ -190,7 +201,7 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
                 continue;
             }
 
-            var arguments = _identities.NodeArguments(process, address, options.Log).Concat([Flags.MinLeaders, $"{options.MinLeaders}", Flags.MinK, $"{options.MinKMin}", .. _repeatable]);
+            var arguments = _identities.NodeArguments(process, address, options.Log).Concat([.. floors, .. _repeatable]);
             string name = _identities.NameOf(process), owner = options.Parties.Count > 0 ? $"{name}: " : "";
             _nodes.Add(ChildProcess.Start(
                 name, options.AllowPlain ? arguments.Append(Flags.AllowPlain) : arguments, OnNodeLine, line => Failures.OnLog(line, owner)));

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Jobs;
@@ -13,6 +14,7 @@ internal sealed class RunCheck
     private readonly List<string> _warnings = [];
 
     private bool _onlyRefused = true;
+    private JobGuarantee? _guarantee;
 
     private RunCheck()
     {
@@ -27,7 +29,9 @@ internal sealed class RunCheck
         var check = new RunCheck();
         check.Plan = options.Parties.Count > 0 ? check.PlanOfParties(job, options) : check.PlanOf(job, options);
         check.CheckWithoutData(job, options, report);
-        check._warnings.AddRange(CareText.Warnings(job));
+        var leaders = new LocalLeaders(job, options);
+        check._guarantee = check._problems.Count == 0 ? leaders.Guarantee() : null;
+        check._warnings.AddRange(CareText.Warnings(job, leaders.Candidates.Length));
         check.CheckRoom();
         return check;
     }
@@ -54,6 +58,7 @@ internal sealed class RunCheck
     public JsonObject ToJson()
     {
         var facts = Plan?.ToJson() ?? [];
+        facts["guarantee"] = JsonSerializer.SerializeToNode(_guarantee);
         facts["warnings"] = JsonOutput.ArrayOf(_warnings);
         facts["problems"] = JsonOutput.ArrayOf(_problems);
         return facts;
@@ -62,6 +67,12 @@ internal sealed class RunCheck
     public void Write(TextWriter output)
     {
         Plan?.Write(output);
+        if (_guarantee is not null)
+        {
+            output.WriteLine($"privacy   {_guarantee.Privacy}");
+            output.WriteLine($"recovery  {_guarantee.Recovery}");
+        }
+
         foreach (string warning in _warnings)
         {
             output.WriteLine($"warning   {warning}");
@@ -76,6 +87,11 @@ internal sealed class RunCheck
     private void CheckWithoutData(JobValues job, RunOptions options, string? report)
     {
         CheckPolicy(job, options);
+        if (new LocalLeaders(job, options).Problem() is { } unfit)
+        {
+            AddWrong(unfit);
+        }
+
         string[] data = [.. options.Parties.Select(party => party.Data).DefaultIfEmpty(job.Data)];
         if (job.Task.NeedsTrainers(job) && !data.All(DataSettings.IsTrainer))
         {

@@ -13,6 +13,9 @@ internal sealed record RunOptions(
     /// <summary>The parties with their own data; empty if the run splits the job's.</summary>
     public IReadOnlyList<LocalParty> Parties { get; init; } = [];
 
+    /// <summary>The number of nodes without data.</summary>
+    public int Spares { get; init; }
+
     /// <summary>What is done to a leader, for a demonstration; null for nothing.</summary>
     public LeaderKill? Kill { get; init; }
 }

@@ -7,7 +7,7 @@ namespace DemoFl.Identity;
 public sealed record RosterEntry(string Name, ReadOnlyMemory<byte> PublicKey, bool IsServer = false)
 {
     /// <summary>Ends the line of a spare. Readers that do not know it see a comment, and trust the node as a leader.</summary>
-    internal const string SpareMark = " #: spare";
+    private const string SpareMark = " #: spare";
 
     /// <summary>Whether this node has no data: it may lead, and is never a party.</summary>
     public bool IsSpare { get; init; }

@@ -24,7 +24,7 @@ internal static class RosterText
             string? complaint = ParseLine(line, out RosterEntry? entry) ?? Register(entry!, number, names, keys);
             if (complaint is null)
             {
-                bool isMarked = raw.TrimEnd().EndsWith(RosterEntry.SpareMark, StringComparison.Ordinal);
+                bool isMarked = raw.ToString().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) is [_, _, _, "#:", "spare"];
                 entries.Add(entry! with { IsSpare = isMarked && !entry.IsServer });
             }
             else

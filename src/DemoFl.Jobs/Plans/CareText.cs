@@ -12,26 +12,25 @@ internal static class CareText
         job.LeadersIntersect ? "intersecting among themselves" : "intersecting through the coordinator",
         job.Tenure == 0 ? "no term limit" : $"one slot handed on every {job.Tenure.ToString("N0", CultureInfo.InvariantCulture)} rounds");
 
-    /// <summary>What becomes of a round that loses one.</summary>
-    public static string Loss(JobValues job) =>
-        $"{(job.OnLeaderLost == LossPolicy.Reseal ? "another node takes its slot and the round continues" : "the round is aborted")}; one that hangs is noticed after {Seconds(Patience(job))}";
+    /// <summary>The time until a loss is noticed.</summary>
+    public static string Loss(JobValues job) => $"a leader that hangs is noticed after {Seconds(Patience(job))}";
 
     /// <summary>Settings that are allowed, and leave a lost leader's round no way to go on.</summary>
-    public static IEnumerable<string> Warnings(JobValues job)
+    public static IEnumerable<string> Warnings(JobValues job, int processes)
     {
         if (!job.Delivery.HasLeaders || job.OnLeaderLost == LossPolicy.Abort)
         {
             yield break;
         }
 
-        int processes = Math.Min(job.Parties, job.Processes);
         if (job.Leaders == 1)
         {
             yield return "A single leader has no other leader to approve its replacement: a round that loses it is aborted. Raise leaders.";
         }
         else if (job.Leaders == processes)
         {
-            yield return $"All {processes} processes lead, and a node holds one slot: a round that loses a leader is aborted. Raise processes.";
+            yield return $"All {processes} processes lead, and a node holds one slot: a round that loses a leader is aborted. "
+                + (job.Candidates is [] ? "Raise processes, or add --spares and name them as candidates." : "Name more candidates.");
         }
 
         if (Patience(job) >= job.CloseDeadline)

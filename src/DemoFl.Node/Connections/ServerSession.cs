@@ -101,6 +101,11 @@ internal sealed class ServerSession : IDisposable
             var (run, accepted) = await ProveAsync(declared, roster, looks, bound, control, memories, turn.Answered, either.Token);
             var keepAlives = accepted.KeepAlive ? bound.KeepAlives(clock) : null;
             var server = TrustedServer(roster, accepted);
+            if (!options.HasData && !accepted.WithoutData)
+            {
+                throw new NodeRefusedException("The server's release would take a node without data for a party. Upgrade the server.");
+            }
+
             var job = AnnouncedJob.FromWire(Field.Present(accepted.Job, "job")) with { Run = run };
             var keyHash = Hash256.Of(server.PublicKey.Span);
             options.Record?.Note(RecordNote.Joined(run, server.Name, keyHash, job.Filter));
@@ -113,13 +118,14 @@ internal sealed class ServerSession : IDisposable
 
             options.Jobs?.RequireConsent(options);
             options = options.Jobs?.WithBudget(options) ?? options;
-            if (job.HasWeights && options.Trainer is TableTrainer table && !table.HasRead(job))
+            bool trains = job.HasWeights && options.HasData;
+            if (trains && options.Trainer is TableTrainer table && !table.HasRead(job))
             {
                 throw new UnreadTableException(table, job) { Run = run };
             }
 
             Task<string?> AskTrainerAsync() => options.Trainer.ObjectionAsync(job, either.Token);
-            if (job.HasWeights && await memories.Training.CheckAsync(run, accepted.Job, AskTrainerAsync, either.Token) is { } objection)
+            if (trains && await memories.Training.CheckAsync(run, accepted.Job, AskTrainerAsync, either.Token) is { } objection)
             {
                 throw Holdup.Unfit.ToException(options.Name, objection);
             }
@@ -286,7 +292,8 @@ internal sealed class ServerSession : IDisposable
     {
         ProtocolVersion = JoinStatement.CurrentVersion, Incarnation = Field.Of(options.Incarnation), CanLead = options.Leads, Token = options.Token,
         Credentials = Records.ToWire(new Credentials(options.Name, options.Key.PublicKey, options.Certificate)), KeepAlive = true, Subjects = true,
-        RoundDetails = true, SgdOnly = (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
+        RoundDetails = true,
+        SgdOnly = options.HasData && (options.Jobs?.Trainer ?? options.Trainer) is not (TableTrainer or EmbeddedTrainer),
         Datasets = options.Jobs is not null, SignsEarly = true, AdaptiveTables = true,
         WithoutData = !options.HasData,
         AcceptedLeaders = { LeadersOf(options) },

@@ -32,6 +32,8 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <summary>Whether the handlers may be those of a program that embeds the node.</summary>
     private bool IsEmbedded { get; init; }
 
+    private bool HasData { get; init; } = true;
+
     private bool ReadsTables { get; init; }
 
     private bool AllowsExactTraining { get; init; }
@@ -48,6 +50,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
             Floors = options.Policy,
             IsEmbedded = options.Jobs is null,
             Latch = options.EpsilonLatch,
+            HasData = options.HasData,
             ReadsTables = options.Trainer is TableTrainer,
             Allowed = options.Subjects,
             AllowsExactTraining = options.AllowedByName.Concat(options.Owner?.Policy.Subjects ?? []).Contains(Declarations.Training),
@@ -64,7 +67,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
         return OwnerRules.Refusal([.. _rules.Policy.Refuses(server, serverKey, run), .. refusals, .. unbound])
             ?? (BelowFloors(job) is { } floor ? new PartyRefusal(floor, floor) : null)
             ?? Downgrade(declared)
-            ?? (job is { HasWeights: true, Filter: not null } && !ReadsTables ? CannotFilter : null)
+            ?? (job is { HasWeights: true, Filter: not null } && HasData && !ReadsTables ? CannotFilter : null)
             ?? (declared.SumsStaySecret ? NotAllowed(declared) : null);
     }
 
@@ -76,7 +79,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
     /// <exception cref="RecordException">The note cannot be stored.</exception>
     public void Enter(JobTerms job)
     {
-        if (job.Noise is not null && AsParty(job) is null)
+        if (HasData && job.Noise is not null && AsParty(job) is null)
         {
             Latch.Set(Dataset);
         }
@@ -205,7 +208,7 @@ internal sealed partial class DisclosureGate(OwnerRules? rules, OwnerRecord? rec
 
     /// <summary>Every other exact task already needs the owner's consent by name.</summary>
     private PartyRefusal? Downgrade(Declaration declared) =>
-        declared is { TrainsWeights: true, Protection: not Protection.Dp } && !AllowsExactTraining && Latch.IsSet(Dataset)
+        declared is { TrainsWeights: true, Protection: not Protection.Dp } && HasData && !AllowsExactTraining && Latch.IsSet(Dataset)
             ? new PartyRefusal(
                 "this node joined a job with an epsilon, and the server now trains without noise; start the node with --allow training "
                     + "to accept that",

@@ -68,11 +68,16 @@ internal sealed class OpenJobs(IJobOwner owner, RunMemories memories)
         owner.Close(hasEnded);
     }
 
-    /// <summary>An approval covers no weaker aggregation mode or protection level than the announced one.</summary>
+    /// <summary>An approval covers no weaker aggregation mode or protection level than announced, and no smaller coalition.</summary>
     private static NodeOptions Confined(NodeOptions node, JobOffer offer) =>
         node with
         {
-            Policy = node.Policy with { AllowPlain = node.Policy.AllowPlain && !offer.Terms.Delivery.HasLeaders },
+            Policy = node.Policy with
+            {
+                AllowPlain = node.Policy.AllowPlain && !offer.Terms.Delivery.HasLeaders,
+                MinLeaders = Math.Max(node.Policy.MinLeaders, offer.Terms.Leaders),
+                MinKMin = Math.Max(node.Policy.MinKMin, offer.Terms.KMin),
+            },
             Subjects = node.Subjects.Where(handler => !IsWeaker(Declarations.Find(handler.Key), offer.Declaration.Level)).ToDictionary(),
         };
 

@@ -28,6 +28,10 @@ internal sealed record JobRequest(
     string[] Reveals
 )
 {
+    /// <inheritdoc cref="OwnerRequest.Guarantee"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Guarantee { get; init; }
+
     [JsonIgnore]
     public string Title => Job == 0 ? "the job" : $"job {Job}";
 }

@@ -59,6 +59,10 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>What the owner is told that the answers reveal. An approval does not cover more.</summary>
     public string[]? Disclosures { get; init; }
 
+    /// <summary>Sentences on collusion and on a lost leader, or null. They are no part of the terms or the ID.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Guarantee { get; init; }
+
     public RequestState State { get; init; }
 
     public DateTimeOffset Time { get; init; }

@@ -66,6 +66,9 @@ public sealed class CoordinatorMachine
     /// <summary>L, when seated.</summary>
     public LeaderSet? Leaders => _leaders.Seated;
 
+    /// <summary>Whether another node could take the slot of any one leader now.</summary>
+    public bool HasStandby => _leaders.Seated?.Seats.All(seat => _leaders.CanReplace(seat, _members)) == true;
+
     /// <summary>The highest round opened.</summary>
     public Round Round => _run.LastRound;
 

@@ -49,7 +49,8 @@ internal sealed class RosterWatch : IDisposable
     public void Check(Session session)
     {
         var (name, key, certificate) = (session.Credentials.Name, session.Credentials.PublicKey, session.Credentials.Certificate);
-        if (_trust.Judge(new IdentityClaim(name, key, certificate), _clock.GetUtcNow()) is TrustDecision.Refused refused)
+        var decision = NodeRoles.RefusalOf(session, _trust) ?? _trust.Judge(new IdentityClaim(name, key, certificate), _clock.GetUtcNow());
+        if (decision is TrustDecision.Refused refused)
         {
             _audit.Record(
                 new AuditEvent(AuditKind.JoinRefused, session.From.Peer, session, "a newer roster", refused.Reason),

@@ -23,6 +23,7 @@ const MARKS = {
   out: ['M-4-4l8 8M4-4l-8 8', 'sits out'],
   gone: ['M-4-4l8 8M4-4l-8 8', 'gone'],
   idle: ['', 'not selected for this round'],
+  spare: ['', 'without data'],
 }
 
 const SILENT = 'M0-6V1M0 5v.6'

@@ -4,7 +4,7 @@ import { html, keyed, set } from './draw.js'
 import { reasonOf } from './reasons.js'
 import { doing, openRound } from './words.js'
 
-const DOING = { in: 'update is in', training: 'training', late: 'late', out: 'sits out', gone: 'gone', idle: 'not selected' }
+const DOING = { in: 'update is in', training: 'training', late: 'late', out: 'sits out', gone: 'gone', idle: 'not selected', spare: 'without data' }
 
 /** @param remove called with a node; null where nobody can remove any. */
 export function drawNodes(state, now, remove) {

@@ -32,7 +32,7 @@ export function reasonOf(node, round, run, now) {
   }
   if (does === 'out') return { kind: 'out', why: sentence(node.why ?? 'gave no reason'), next: NEXT[node.cause] ?? NEXT.Declined }
   if (does === 'late') return { kind: 'late', why: 'update is taking more than twice the median time', next: `No action yet: the round waits for it until its deadline. ${NEXT.Late}` }
-  if (!node.keyed && does === 'idle' && run.leaders > 0 && run.term > 0) {
+  if (!node.keyed && ['idle', 'spare'].includes(does) && run.leaders > 0 && run.term > 0) {
     return { kind: 'keyless', why: 'no keys with the leaders yet', next: 'No action yet: key agreement completes once it reaches every leader. If this persists, a connection is too slow; raise key-deadline.' }
   }
   if (node.slot !== undefined && node.awaited) return { kind: 'awaited', why: 'the round is waiting for this leader', next: 'No action needed: after close-deadline the round is aborted and the leader is replaced.' }

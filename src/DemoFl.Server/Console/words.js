@@ -50,6 +50,7 @@ export const stageOf = round => round?.stages.at(-1).name
 /** What a node does in the round: one word, by which it is drawn, too. */
 export function doing(node, round, now) {
   if (!node.present) return 'gone'
+  if (node.withoutData) return 'spare'
   if (node.part === 'Training') return round?.lateAfter && now > round.lateAfter ? 'late' : 'training'
   return { In: 'in', Out: 'out' }[node.part] ?? 'idle'
 }

@@ -83,6 +83,7 @@ internal sealed class LiveRun : IDisposable
                 Members = listener.Members,
                 Needs = job.Definition.Requirement,
                 Sites = job.Description.Sites,
+                TakesSpares = job.Rules.Delivery.HasLeaders && !job.Definition.Declaration.SumsStaySecret,
                 Meets = (node, name) => Contacts[node] = name,
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
@@ -146,7 +147,7 @@ internal sealed class LiveRun : IDisposable
     /// <summary>The progress in the task's own unit, or null.</summary>
     internal V1.ProgressCount? Progress => Loop.Status.Progress;
 
-    /// <summary>The names of the authenticated nodes that have asked to join, admitted or not.</summary>
+    /// <summary>The names of the authenticated sites that have asked to join, admitted or not.</summary>
     public ConcurrentDictionary<NodeId, string> Contacts { get; } = new();
 
     public CoordinatorService Coordinator { get; }

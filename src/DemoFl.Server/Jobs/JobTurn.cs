@@ -138,7 +138,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
             return (state, "");
         }
 
-        var present = run.Sessions.All.Select(s => s.Credentials.Name).ToHashSet();
+        var present = run.Sessions.All.Where(s => s.HasData).Select(s => s.Credentials.Name).ToHashSet();
         var online = sites.Names.ToHashSet();
         var holds = sites.HoldsOf(job.Submission.Number);
         bool hasEnough =
@@ -150,7 +150,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         var absent = known.Union(awaited).Except(present).ToArray();
 
         // A resumed run starts by itself when its wait for the previous parties ends.
-        bool expectsMore = absent.Any(MayJoin) || (job.Rules.GathersOnResume && !_hasAdvanced);
+        bool expectsMore = absent.Any(MayJoin) || ExpectsSpare() || (job.Rules.GathersOnResume && !_hasAdvanced);
         string lack = lacksKeys
             ? $"the nodes cannot agree on keys{(doubts.Count > 0 ? "" : "; their rosters may differ")}"
             : Lack(present.Count);
@@ -219,6 +219,11 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         return (state, $"too few parties can answer{Clauses(reasons)}");
     }
 
+    /// <summary>Whether the job lacks leaders while a node without data is about to join.</summary>
+    private bool ExpectsSpare() =>
+        _lack is CoordinatorEvent.WaitingForCandidates
+        && current.Nodes.Any(node => node is { WithoutData: true, InRun: false, Left: false, Holds.Count: 0 });
+
     private JobWait WaitFor(CoordinatorEvent.Refused fault) =>
         new(NameOf(fault.Node), fault.Cause == DeclineCause.Unrecorded ? JobWait.NodeDisk : JobWait.Trainer);
 
@@ -238,7 +243,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     private static string Some(string[] names) =>
         string.Join(", ", names.Take(NamesShown)) + (names.Length > NamesShown ? $" and {names.Length - NamesShown} more" : "");
 
-    private string NameOf(NodeId node) => current.Run?.Contacts.GetValueOrDefault(node) ?? node.ToString();
+    private string NameOf(NodeId node) =>
+        current.Run?.Contacts.GetValueOrDefault(node) ?? current.Run?.Sessions.Find(node)?.Credentials.Name ?? node.ToString();
 
     private string Lack(int present) =>
         _lack switch

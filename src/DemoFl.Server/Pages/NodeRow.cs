@@ -29,6 +29,10 @@ internal sealed record NodeRow(
     /// The category of <see cref="Why"/>: an <see cref="OutCause"/>, an <see cref="RejectionCause"/> for a disconnected node, or null.
     /// </summary>
     public string? Cause { get; init; }
+
+    /// <summary>Whether the node is a spare, which only leads.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WithoutData { get; init; }
 }
 
 /// <summary>The reason that the server rejected or evicted a node.</summary>

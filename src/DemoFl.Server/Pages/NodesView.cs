@@ -33,6 +33,7 @@ internal sealed class NodesView(Ledger<NodeId, NodeRow> rows)
             case CoordinatorInput.NodeArrived m:
                 (_connections[m.Node], _names[m.Node.ToString()]) = (m.Connection, m.Name);
                 var known = rows.Find(m.Node) ?? new NodeRow(m.Node.Value.ToString(), m.Name, Present: true);
+                known = known with { WithoutData = !m.HasData };
                 rows.Put(m.Node, (_sentAway.Remove(m.Node) ? known with { Why = null, Cause = null } : known) with { Present = true });
                 return true;
             case CoordinatorInput.NodeDeparted m when _connections.GetValueOrDefault(m.Node) == m.Connection && _connections.Remove(m.Node):

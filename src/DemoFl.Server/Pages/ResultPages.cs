@@ -74,7 +74,8 @@ internal sealed class ResultPages(CurrentRun current, PageAccess access, TimePro
                                 .Holds.Select(h => $"job {h.Job}: {h.Reason}")
                                 .Append(Wire.RosterMessages.Words(node.Roster))
                                 .Where(t => t != ""),
-                        ]
+                        ],
+                        node.WithoutData
                     )),
             ],
             [.. (current.Attendance?.List() ?? []).Select(m => new MemberRow(m.Name, m.Online, m.LastSeenUnixMs, m.Version, m.Reasons))]

@@ -29,7 +29,13 @@ internal sealed record ResultsOverview(
 internal sealed record MemberRow(string Name, bool Online, long LastSeen, string Version, IReadOnlyList<string> Reasons);
 
 /// <summary>A connected node, the datasets that its owner lists, and its reasons for staying out of jobs.</summary>
-internal sealed record OnlineRow(string Name, IReadOnlyList<string> Datasets, bool InRun, IReadOnlyList<string> Holds);
+internal sealed record OnlineRow(
+    string Name,
+    IReadOnlyList<string> Datasets,
+    bool InRun,
+    IReadOnlyList<string> Holds,
+    bool WithoutData = false
+);
 
 /// <summary>A job's origin, and the last value of each curve.</summary>
 internal sealed record JobSummary(uint Number, string Author, string Purpose, string Waiting, IReadOnlyDictionary<string, double> Metrics);

@@ -23,8 +23,8 @@ internal sealed class NodePresence
     /// <summary>Grows when a node comes online or lifts a hold, so that a stalled job may find its parties.</summary>
     public long Openings => Interlocked.Read(ref _openings);
 
-    /// <summary>The connected nodes, sorted by name.</summary>
-    public IReadOnlyList<OnlineNode> Online => [.. All.Where(node => !node.Left)];
+    /// <summary>The connected nodes with data, sorted by name.</summary>
+    public IReadOnlyList<OnlineNode> Online => [.. All.Where(node => !node.Left && !node.WithoutData)];
 
     /// <summary>The connected nodes and those that left after a refusal, sorted by name. The messages are shared: do not change them.</summary>
     public IReadOnlyList<OnlineNode> All
@@ -41,9 +41,12 @@ internal sealed class NodePresence
         }
     }
 
-    /// <summary>The nodes that have seen a job and not joined it, with their reasons.</summary>
+    /// <summary>The nodes with data that have seen a job and not joined it, with their reasons.</summary>
     public IReadOnlyList<(string Name, JobHold Hold)> HoldsOf(uint job) =>
-        [.. All.SelectMany(node => node.Holds.Where(hold => hold.Job == job).Take(1).Select(hold => (node.Name, hold)))];
+        [
+            .. All.Where(node => !node.WithoutData)
+                .SelectMany(node => node.Holds.Where(hold => hold.Job == job).Take(1).Select(hold => (node.Name, hold))),
+        ];
 
     /// <summary>Stores a node's report, closes its older session, and returns the holds that are new.</summary>
     public JobHold[] Report(Session session, NodeReport report)
@@ -74,6 +77,7 @@ internal sealed class NodePresence
                 Datasets = { report.Datasets },
                 Holds = { report.Holds },
                 Roster = report.Roster,
+                WithoutData = !session.HasData,
             };
             _online[session.Node] = (session, node);
             _departed.Remove(session.Node);
@@ -100,6 +104,7 @@ internal sealed class NodePresence
                     Name = entry.Node.Name,
                     Holds = { refusals },
                     Left = true,
+                    WithoutData = entry.Node.WithoutData,
                 };
                 if (_departed.Count > MaxDeparted)
                 {

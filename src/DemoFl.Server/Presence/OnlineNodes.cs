@@ -14,9 +14,10 @@ internal static class OnlineNodes
     {
         var store = current.Jobs?.Store;
         var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
+        var spares = (current.Run?.Sessions.All ?? []).Where(s => !s.HasData).Select(s => s.Credentials.Name).ToHashSet();
         var known = current.Presence.All;
         var doubts = RosterDoubts(current.Run);
-        var others = (store is null ? [.. doubts.Keys] : inRun)
+        var others = (store is null ? [.. doubts.Keys, .. spares] : inRun)
             .Except(known.Select(node => node.Name))
             .Select(name => new OnlineNode { Name = name });
         var (nodes, bytes) = (new List<OnlineNode>(), 0);
@@ -29,6 +30,7 @@ internal static class OnlineNodes
                 Holds = { node.Holds.Where(hold => store is null || (store.Find(hold.Job) is { } job && !JobStore.IsOver(job))) },
                 InRun = inRun.Contains(node.Name),
                 Left = node.Left,
+                WithoutData = node.WithoutData || spares.Contains(node.Name),
                 Roster = doubts.GetValueOrDefault(node.Name) ?? node.Roster,
             };
             if (row is { Left: true, Holds.Count: 0 })

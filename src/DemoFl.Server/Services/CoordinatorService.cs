@@ -44,7 +44,7 @@ internal sealed class CoordinatorService(
         if (session.Previews || (session.OnlyLooks && loop.Definition.HasWeights))
         {
             traffic.Count(Traffic.ControlDown, welcome);
-            await Answer.SendingAsync(context, () => responses.WriteAsync(welcome, context.CancellationToken));
+            await Answer.SendingAsync(context, () => responses.WriteAsync(session.ViewOf(welcome), context.CancellationToken));
             return;
         }
 
@@ -107,6 +107,11 @@ internal sealed class CoordinatorService(
         Answer.SendingAsync(context, async () =>
         {
             var (session, named) = (CallOrigin.SessionOf(context, sessions), new Round(request.Round));
+            if (!session.HasData)
+            {
+                throw new RpcException(new Grpc.Core.Status(StatusCode.PermissionDenied, "A node without data gets no model."));
+            }
+
             Hash256? known = request.Known.IsEmpty ? null : Field.Hash(request.Known, "known");
             var wanted = request.Next ? await session.Selection.NextAsync(named, TimeProvider.System, context.CancellationToken) : named;
             if (wanted is { } round)

@@ -26,7 +26,7 @@ internal sealed class FinalModelDelivery(Job job, string folder, TrafficMeter tr
     /// <param name="ended">Cancelled when that stream ends.</param>
     public void Add(Session session, KeptStream<ServerFrame> stream, CancellationToken ended)
     {
-        if (session.KeepsModel && job.Definition.Task.HasModel)
+        if (session.KeepsModel && session.HasData && job.Definition.Task.HasModel)
         {
             _recipients[session] = new Recipient(stream, new(TaskCreationOptions.RunContinuationsAsynchronously), ended);
         }

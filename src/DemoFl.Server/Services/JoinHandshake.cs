@@ -31,7 +31,10 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
     /// <summary>The names of the nodes that may join; empty for any.</summary>
     public IReadOnlyList<string> Sites { get; init; } = [];
 
-    /// <summary>Told the id and name of each authenticated node.</summary>
+    /// <summary>Whether nodes without data can lead the job. They need not be among its <see cref="Sites"/>.</summary>
+    public bool TakesSpares { get; init; } = true;
+
+    /// <summary>Told the id and name of each authenticated node with data.</summary>
     public Action<NodeId, string>? Meets { get; init; }
 
     /// <summary>Told of a node that has proven who it is and is not let in, and why.</summary>
@@ -84,7 +87,15 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
                 await responses.WriteInTimeAsync(news, cancellation);
             }
 
-            RequireSite(session);
+            if (session.HasData)
+            {
+                RequireSite(session);
+            }
+            else if (!TakesSpares)
+            {
+                throw Refused(StatusCode.FailedPrecondition, "NOT_A_SITE", "the job's layout has no use for a node without data");
+            }
+
             RequireKnowledge(session, request);
             await KeepAsync(session, request.Token);
             session.Head = RunHeads.FromWire(proof.Head, run, IsWordOfAServer);
@@ -148,7 +159,8 @@ internal sealed partial class JoinHandshake(ServerSettings settings, RunId run, 
     {
         var credentials = session.Credentials;
         var claim = new IdentityClaim(credentials.Name, credentials.PublicKey, credentials.Certificate);
-        if ((Members?.Nodes ?? settings.Trust).Judge(claim, clock.GetUtcNow()) is TrustDecision.Refused refused)
+        var decision = NodeRoles.RefusalOf(session, settings.Trust) ?? (Members?.Nodes ?? settings.Trust).Judge(claim, clock.GetUtcNow());
+        if (decision is TrustDecision.Refused refused)
         {
             Refuses?.Invoke(session, refused.Reason);
             throw Refused(StatusCode.PermissionDenied, "IDENTITY_REFUSED", refused.Reason.TrimEnd('.'), refused.Passes ? Later : null);

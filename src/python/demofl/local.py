@@ -36,7 +36,7 @@ def run(
     resume: bool = False, progress: bool = True, callbacks: Sequence[Callback] = (), on_event: Optional[Listener] = None,
     parallel: bool = False, accept_failures: bool = False, options: Optional[Mapping[str, Any]] = None, verbose: bool = False,
     evaluate: Union[Evaluator, bool, None] = None, strategy: Union[Strategy, str, None] = None,
-    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, **settings: Any,
+    trainer: Optional[Callable[[int], Any]] = None, executor: Optional[Executor] = None, spares: int = 0, **settings: Any,
 ) -> Result:
     """Runs a job with a server and a node for each party, and the same protocol as across machines. Raises :class:`Error`.
 
@@ -77,6 +77,8 @@ def run(
     executor
         A ``concurrent.futures.Executor`` on which the trainers work, such as Dask's ``client.get_executor(pure=False)``. Its workers get
         a pickled trainer, or the function ``trainer``, with every call, and see the party's data and unmasked update.
+    spares
+        The number of nodes without data, which only lead. They take the names of the job's ``candidates`` that are not parties.
     settings
         Job keys, with ``_`` for ``-``, and ``lambda_``. They override ``job``. ``schema`` may be a dict, ``data`` a DataFrame,
         ``start`` a dict of arrays, also a nested one, and ``fitted`` a :class:`Result`. By default, the first trainer's
@@ -127,7 +129,8 @@ def run(
             watcher.keys = {} if _settings.is_path(job) else keys
             if resume:
                 watcher.catch_up()
-            arguments += _settings.flags({**watcher.options(options or {}), "folder": place, "resume": bool(resume)})
+            options = {"spares": spares or None, **(options or {})}
+            arguments += _settings.flags({**watcher.options(options), "folder": place, "resume": bool(resume)})
             arguments = [*_settings.job_arguments(job, keys, place, host.trainers[0] if host.trainers else None), *arguments]
             _watch_model(host, keys.get("start"), place)
             _follow(["run", *arguments, *FOLLOW], host, watcher, place, accept_failures)

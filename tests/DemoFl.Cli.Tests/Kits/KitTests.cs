@@ -92,6 +92,7 @@ public sealed class KitTests : ConfiguredTests
         Assert.Equal(["uni", "east"], Roster.Content.Candidates);
         Assert.Equal(["north", "east"], Roster.Content.Members.Entries.Where(entry => entry.IsSite).Select(entry => entry.Name));
         Assert.Equal("spare", (await InstallAsync("uni")).Text("kind"));
+        Assert.True(NodeCommand.DataOf(Parse("node", "--config", Folder["uni", "node.yaml"])).IsEmpty);
     }
 
     [Fact]

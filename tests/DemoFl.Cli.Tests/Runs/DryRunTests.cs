@@ -65,7 +65,8 @@ public sealed class DryRunTests : FolderTests
         Assert.Empty(plan["warnings"]!.AsArray());
         var (output, _) = await RunCommand.Create().RunAsync(line);
         Assert.Contains("leaders   appointed, intersecting among themselves, one slot handed on every 3 rounds\n", output, StringComparison.Ordinal);
-        Assert.Contains("failover  another node takes its slot and the round continues; one that hangs is noticed after 2 s\n", output, StringComparison.Ordinal);
+        Assert.Contains("recovery  One lost leader can be replaced within a round.\n", output, StringComparison.Ordinal);
+        Assert.Contains("failover  a leader that hangs is noticed after 2 s\n", output, StringComparison.Ordinal);
     }
 
     [Theory]

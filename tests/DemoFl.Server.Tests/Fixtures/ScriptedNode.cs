@@ -41,7 +41,8 @@ internal sealed class ScriptedNode : IDisposable
 
     /// <summary>Joins; with the key of an earlier node, as that node in another life.</summary>
     public static async Task<ScriptedNode> JoinAsync(
-        GrpcChannel channel, string name, Hash256 binding = default, IdentityKey? key = null, bool takesKeepAlives = false)
+        GrpcChannel channel, string name, Hash256 binding = default, IdentityKey? key = null, bool takesKeepAlives = false,
+        bool hasData = true)
     {
         var node = new ScriptedNode(channel, name, key ?? IdentityKey.Create());
         await node._control.RequestStream.SayInTimeAsync(new NodeFrame
@@ -53,6 +54,7 @@ internal sealed class ScriptedNode : IDisposable
                 CanLead = true,
                 Credentials = Records.ToWire(node.Credentials),
                 KeepAlive = takesKeepAlives,
+                WithoutData = !hasData,
             },
         }, CancellationToken.None);
         var challenge = await node.ExpectAsync(f => f.Challenge);

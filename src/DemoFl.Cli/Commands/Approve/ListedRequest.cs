@@ -72,6 +72,7 @@ internal sealed record ListedRequest(
             ("columns", string.Join(", ", job.Columns)),
             ("settings", string.Join(", ", job.Settings)),
             .. Labelled("reveals", job.Reveals),
+            .. Labelled("guarantee", job.Guarantee ?? []),
         ];
         return new(job.Id, place.Name, job.Title, rows, facts, state => place.Approvals.Decide(request, state))
         {
@@ -93,12 +94,18 @@ internal sealed record ListedRequest(
             ["terms"] = request.Terms,
             ["details"] = JsonOutput.ArrayOf(request.Details),
         };
+        if (request.Guarantee is { } guarantee)
+        {
+            facts["guarantee"] = JsonOutput.ArrayOf(guarantee);
+        }
+
         (string, string)[] rows =
         [
             ("request", request.Title),
             ("author", request.Author),
             ("asked", $"{request.Time:u}"),
             .. Labelled("details", request.Details),
+            .. Labelled("guarantee", request.Guarantee ?? []),
         ];
         return new(request.Id, place.Name, $"a {request.Kind}", rows, facts, state => place.Approvals.Decide(request, state))
         {

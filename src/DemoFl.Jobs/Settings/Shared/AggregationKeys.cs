@@ -54,7 +54,7 @@ internal static class AggregationKeys
             new(["parties", "fraction"], $"a round selects at most {RoundSpec.MaxParticipants} parties", TooMany),
             new(
                 ["leaders", "parties", "processes", "layout"],
-                "there are no more leaders than processes that host a party, except in a plain run",
+                "there are no more leaders than processes that host a party, except in a plain run or with candidates",
                 TooManyLeaders
             ),
         ],
@@ -91,7 +91,8 @@ internal static class AggregationKeys
             : null;
 
     private static string? TooManyLeaders(JobValues v) =>
-        Math.Min(v.Parties, v.Processes) is var processes && v.Delivery.Leaders(v.Leaders) > processes
-            ? $"leaders is {v.Leaders}; one process holds at most one slot, and there are {processes}. Lower leaders, or raise processes."
+        v.Candidates is [] && Math.Min(v.Parties, v.Processes) is var processes && v.Delivery.Leaders(v.Leaders) > processes
+            ? $"leaders is {v.Leaders}; one process holds at most one slot, and there are {processes}. "
+                + "Lower leaders, raise processes, or name candidates without data."
             : null;
 }

@@ -1,0 +1,91 @@
+using System.Globalization;
+using DemoFl.Identity;
+using DemoFl.Jobs;
+using DemoFl.Learning;
+using DemoFl.Node.Standby;
+using DemoFl.Protocol;
+
+namespace DemoFl.Hosting.Nodes;
+
+/// <summary>
+/// States a job's guarantee for an owner. The coalitions follow from the terms that the node enforces and from its own roster. Only the
+/// sentence about recovery uses the server's description of the job.
+/// </summary>
+internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
+{
+    private const int NamesShown = 10;
+
+    private readonly RosterTrust? _trust = host.Trust as RosterTrust;
+
+    public string[] OfJob() => Sentences(sites: ListOf(QueueKeys.Sites));
+
+    /// <summary>The approval of a plan also covers later jobs, which may have as few leaders as the node accepts.</summary>
+    public string[] OfPlan(IReadOnlyList<string> sites)
+    {
+        int floor = Math.Max(host.Floors.MinLeaders, host.Owner.Policy?.MinLeaders ?? 0);
+        string[] sentences = Sentences(sites);
+        return floor < job.Terms.Leaders
+            ? [.. sentences, $"Your approval also covers this plan with only {floor} leaders, unless you raise min-leaders."]
+            : sentences;
+    }
+
+    private string[] Sentences(IReadOnlyList<string> sites)
+    {
+        var nodes = _trust?.Roster.Entries.Where(entry => !entry.IsServer) ?? [];
+        RosterEntry[] accepted = [.. nodes.Where(entry => entry.Name == name || Allows(host.Owner.Policy?.Leaders, entry))];
+        var guarantee = TermsWith(accepted.Where(entry => entry.IsSpare ? !job.Declaration.SumsStaySecret : Allows(sites, entry)))
+            .ToGuarantee();
+        string[] spares = [.. accepted.Where(entry => entry.IsSpare).Select(entry => entry.Name)];
+        if (spares.Length == 0 || !job.Terms.Delivery.HasLeaders || job.Declaration.SumsStaySecret)
+        {
+            return [guarantee.Privacy, guarantee.Recovery];
+        }
+
+        string shown = string.Join(", ", spares.Take(NamesShown)) + (spares.Length > NamesShown ? " and others" : "");
+        return [guarantee.Privacy, $"Your node accepts these members without data as leaders: {shown}.", guarantee.Recovery];
+    }
+
+    private GuaranteeTerms TermsWith(IEnumerable<RosterEntry> members)
+    {
+        int leaders = job.Terms.Leaders;
+        string[] named = ListOf(LeaderKeys.Candidates.Key);
+        RosterEntry[] candidates =
+        [
+            .. members.Where(entry => Allows(named, entry) && Allows(_trust?.Store?.Current.Content.Candidates, entry)),
+        ];
+        double parties = NumberOf(CommonKeys.Parties.Key) ?? job.Terms.KMin;
+        double selected = Math.Ceiling(parties * (NumberOf(ModelKeys.Fraction.Key) ?? 1));
+        bool needsEveryParty = selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
+        var terms = new GuaranteeTerms(job.Declaration, job.Terms.Delivery, leaders, job.Terms.KMin)
+        {
+            IsAuthenticated = host.Trust.VouchesForKeys,
+            Reseals = TextOf(LeaderKeys.OnLeaderLost.Key) != "abort",
+        };
+        if (_trust is { Authority: null })
+        {
+            return terms with
+            {
+                HasStandby = candidates.Length > leaders,
+                NeededPartiesLead = needsEveryParty && candidates.Any(c => c.IsSite),
+            };
+        }
+
+        // Without a complete roster, the node cannot tell which candidates have data.
+        return terms with
+        {
+            HasStandby = (named.Length > 0 ? named.Length : parties) > leaders,
+            NeededPartiesLead = needsEveryParty,
+        };
+    }
+
+    /// <summary>Whether a list of names or ids is absent, or has a member.</summary>
+    private static bool Allows(IReadOnlyList<string>? list, RosterEntry entry) =>
+        list is null or [] || list.Contains(entry.Name) || list.Contains(Hash256.Of(entry.PublicKey.Span).ToString());
+
+    private string? TextOf(string key) =>
+        job.Brief.Settings.FirstOrDefault(setting => setting.StartsWith($"{key}=", StringComparison.Ordinal))?[(key.Length + 1)..];
+
+    private string[] ListOf(string key) => TextOf(key) is { } text and not QueryKey.None ? text.Split(',') : [];
+
+    private double? NumberOf(string key) => double.TryParse(TextOf(key), CultureInfo.InvariantCulture, out double number) ? number : null;
+}

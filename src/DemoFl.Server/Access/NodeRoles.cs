@@ -1,0 +1,32 @@
+using DemoFl.Coordinator.Sessions;
+using DemoFl.Identity;
+
+namespace DemoFl.Relay.Access;
+
+/// <summary>Decides whether a node may have the role that it claims: that of a site, or of a spare without data.</summary>
+internal static class NodeRoles
+{
+    /// <summary>The refusal of a session's role, or null. Its identity is checked separately.</summary>
+    public static TrustDecision? RefusalOf(Session session, ITrustPolicy trust)
+    {
+        string name = session.Credentials.Name;
+
+        // Such nodes cost nothing to start, and a few of them could hold every slot.
+        if (!session.HasData && !trust.VouchesForKeys)
+        {
+            return new TrustDecision.Refused(
+                $"'{name}' has no data, and such a node must be authenticated. Start the server with --roster or --federation-key."
+            );
+        }
+
+        // As a party, it would get the model.
+        if (session.HasData && trust is RosterTrust { Roster: var roster } && roster.Find(name) is { IsSpare: true })
+        {
+            return new TrustDecision.Refused(
+                $"The roster lists '{name}' as a spare. Start it with --no-data, or have it listed as a site."
+            );
+        }
+
+        return null;
+    }
+}
