@@ -6,6 +6,9 @@ internal sealed record FederationPlan
     /// <summary>Processes of one party each, node-1 and on.</summary>
     public int Nodes { get; init; } = 8;
 
+    /// <summary>The names of further nodes without data, which the scenario starts.</summary>
+    public IReadOnlyList<string> Spares { get; init; } = [];
+
     /// <summary>N_l.</summary>
     public int Leaders { get; init; } = 3;
 

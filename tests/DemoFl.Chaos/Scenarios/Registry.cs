@@ -23,6 +23,7 @@ internal static class Registry
         new MembershipChanges(),
         new WholeYear(),
         new LongTraining(),
+        new SparesLead(),
         new Endurance(rounds: 100, every: 5),
     ];
 

@@ -104,6 +104,9 @@ internal sealed class ChaosTrainer : V1.Trainer.TrainerBase, IAsyncDisposable
         });
     }
 
+    /// <summary>Ends the held trainings up to a round, and keeps holding later ones.</summary>
+    public void ReleaseThrough(ulong round) => Change(() => Hold(round + 1, [.. _held.Keys]));
+
     /// <summary>Ends a held training of this party with an error; its next one is as usual.</summary>
     public void Fail(string party) => Change(() =>
     {
