@@ -34,6 +34,11 @@ internal static class SiteLines
     {
         string connection = node.Left ? "offline" : "online";
         yield return node.InRun ? "in the run" : connection;
+        if (node.WithoutData || member is { WithoutData: true })
+        {
+            yield return "a spare without data";
+        }
+
         if (member is { Online: false, LastSeenUnixMs: var seen })
         {
             bool isKnown = seen > 0 && seen <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();

@@ -1,6 +1,7 @@
 using System.Text;
 using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
+using DemoFl.Learning;
 using DemoFl.Reporting;
 using DemoFl.Storage;
 using DemoFl.Tables;
@@ -41,7 +42,7 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
         }
 
         answer = answer is null ? null : answer with { Date = DateOnly.FromDateTime(File.GetLastWriteTimeUtc(checkpoint)) };
-        foreach (var (name, content) in answer is null ? [] : FilesOf(task.Name, answer))
+        foreach (var (name, content) in answer is null ? [] : FilesOf(task.Name, answer, GuaranteeIn(report)))
         {
             DurableFile.Write(Path.Combine(folder, name), stream => stream.Write(Encoding.UTF8.GetBytes(content)));
         }
@@ -50,18 +51,32 @@ internal sealed record RunResults(string? Checkpoint, TaskResult? Answer)
     }
 
     /// <summary>Every name begins with "result": clients and servers of release 3 reject a job that lists other files.</summary>
-    internal static IEnumerable<(string Name, string Content)> FilesOf(string task, TaskResult answer)
+    internal static IEnumerable<(string Name, string Content)> FilesOf(string task, TaskResult answer, JobGuarantee? guarantee = null)
     {
         var json = answer.ToJson(task);
         json[TaskResult.ShownField] = answer.ShownToJson();
+        var page = guarantee is null ? answer : answer.With([], $"{guarantee.Privacy} {guarantee.Recovery}");
         return
         [
             .. answer.Tables.Select(table => ($"result-{table.Name}.csv", CsvOf(table))),
             .. answer.Parts is [] ? PaperFilesOf("", answer) : answer.Parts.SelectMany(part => PaperFilesOf($"{part.Name}-", part.Result)),
             (Text, answer.ToText()),
-            (Page, answer.ToPage()),
+            (Page, page.ToPage()),
             (Json, json.ToJsonString(JsonOutput.Indented) + "\n"),
         ];
+    }
+
+    /// <summary>A damaged report does not cost the result.</summary>
+    private static JobGuarantee? GuaranteeIn(string report)
+    {
+        try
+        {
+            return RunReport.Read(report)?.Guarantee;
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
     }
 
     private static IEnumerable<(string Name, string Content)> PaperFilesOf(string prefix, TaskResult answer) =>

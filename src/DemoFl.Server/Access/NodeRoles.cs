@@ -19,8 +19,18 @@ internal static class NodeRoles
             );
         }
 
+        // Owners and queries take the roles from the roster.
+        var entry = (trust as RosterTrust)?.Roster.Find(name);
+        if (!session.HasData && entry is { IsSite: true })
+        {
+            return new TrustDecision.Refused(
+                $"The roster lists '{name}' as a site, and it has no data. "
+                    + "End its line with ' #: spare', or list it under spares in the federation file."
+            );
+        }
+
         // As a party, it would get the model.
-        if (session.HasData && trust is RosterTrust { Roster: var roster } && roster.Find(name) is { IsSpare: true })
+        if (session.HasData && entry is { IsSpare: true })
         {
             return new TrustDecision.Refused(
                 $"The roster lists '{name}' as a spare. Start it with --no-data, or have it listed as a site."

@@ -23,6 +23,9 @@ export function drawOnline(state, results) {
   })
 }
 
-const datasetsOf = ({ datasets }) => (datasets.length > 0 ? `datasets: ${datasets.join(', ')}` : 'lists no datasets')
+function datasetsOf({ datasets, withoutData }) {
+  if (withoutData) return 'a spare without data'
+  return datasets.length > 0 ? `datasets: ${datasets.join(', ')}` : 'lists no datasets'
+}
 
 const lastSeenOf = ({ lastSeen }) => (lastSeen > 0 ? `last seen ${new Date(lastSeen).toLocaleString()}` : 'not seen by this server since it started')

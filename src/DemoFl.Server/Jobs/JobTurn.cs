@@ -194,7 +194,12 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
                 : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : AbsenceOf(name));
 
         string AbsenceOf(string name) =>
-            current.Attendance?.Excludes(name) == true ? "not in the roster; check the job's sites" : "offline";
+            current.Attendance switch
+            {
+                { } roster when roster.Excludes(name) => "not in the roster; check the job's sites",
+                { } roster when roster.IsSpare(name) => "a spare without data; take it out of the job's sites",
+                _ => "offline",
+            };
 
         string CauseOf(string name) =>
             holds.GetValueOrDefault(name)?.Kind switch

@@ -50,7 +50,10 @@ internal static class OnlineNodes
 
     /// <summary>The names of all nodes that stand by or are in the run.</summary>
     public static HashSet<string> Names(CurrentRun current) =>
-        [.. current.Presence.Online.Select(node => node.Name), .. (current.Run?.Sessions.All ?? []).Select(s => s.Credentials.Name)];
+        [
+            .. current.Presence.All.Where(node => !node.Left).Select(node => node.Name),
+            .. (current.Run?.Sessions.All ?? []).Select(s => s.Credentials.Name),
+        ];
 
     /// <summary>The reports of the nodes in a run whose rosters lack another node of that run, by name.</summary>
     public static Dictionary<string, RosterStanding> RosterDoubts(LiveRun? run)

@@ -30,6 +30,8 @@ internal sealed class RosterAttendance : IDisposable
     /// <summary>Whether no node of this name can join until the roster changes.</summary>
     public bool Excludes(string name) => _trust.Authority is null && !IsListed(name);
 
+    public bool IsSpare(string name) => _trust.Roster.Find(name) is { IsSpare: true };
+
     /// <summary>Notes a report of an admitted node.</summary>
     public void Reported(string name, NodeReport report)
     {
@@ -69,6 +71,7 @@ internal sealed class RosterAttendance : IDisposable
             var member = new MemberStatus
             {
                 Name = name,
+                WithoutData = IsSpare(name),
                 Online = online.Contains(name),
                 LastSeenUnixMs = _lastSeen.GetValueOrDefault(name),
                 Version = _versions.GetValueOrDefault(name, ""),

@@ -16,7 +16,7 @@ internal sealed class FederationIdentities
 
     public string RosterFile => Path.Combine(_folder, "roster.txt");
 
-    public static FederationIdentities Make(string folder, IEnumerable<string> nodes, IEnumerable<string> servers)
+    public static FederationIdentities Make(string folder, IEnumerable<string> nodes, IEnumerable<string> servers, IReadOnlyList<string> spares)
     {
         var identities = new FederationIdentities(folder);
         Directory.CreateDirectory(identities.KeyFolder);
@@ -27,10 +27,10 @@ internal sealed class FederationIdentities
             roster = roster.With(new RosterEntry(name, key.PublicKey, IsServer: true));
         }
 
-        foreach (string name in nodes)
+        foreach (string name in nodes.Concat(spares))
         {
             using var key = IdentityKey.LoadOrCreate(Path.Combine(identities.KeyFolder, $"{name}.key"));
-            roster = roster.With(new RosterEntry(name, key.PublicKey));
+            roster = roster.With(new RosterEntry(name, key.PublicKey) { IsSpare = spares.Contains(name) });
             identities._names[new NodeId(Hash256.Of(key.PublicKey.Span)).ToString()] = name;
         }
 

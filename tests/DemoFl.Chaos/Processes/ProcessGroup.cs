@@ -19,7 +19,7 @@ internal abstract class ProcessGroup : IAsyncDisposable
         (_workshop, Plan, Events) = (workshop, plan, new EventLog(workshop.Patience));
         Folder = Directory.CreateTempSubdirectory("demofl-chaos-").FullName;
         Nodes = [.. Enumerable.Range(1, plan.Nodes).Select(i => $"node-{i}")];
-        Identities = FederationIdentities.Make(Folder, Nodes.Concat(plan.Spares), servers);
+        Identities = FederationIdentities.Make(Folder, Nodes, servers, plan.Spares);
         GridUpdates.SaveStart(StartFile, plan.Dimension);
         _leaders = new LeaderView(NameOf);
         Events.Happened += _leaders.On;

@@ -46,7 +46,8 @@ internal static class CasesOfJobs
             f => ["run", "--set", "fraction=0.1"],
         ["fraction {n} of {n} parties selects {n}, more than {n} a round. Lower fraction."] =
             f => ["run", "--set", "parties=25001"],
-        ["leaders is {n}; one process holds at most one slot, and there are {n}. Lower leaders, raise processes, or name candidates without data."] =
+        ["leaders is {n}; one process holds at most one slot, and there are {n}. "
+            + "Lower leaders, raise processes, or name candidates without data."] =
             f => ["run", "--set", "processes=2"],
         ["ring {n} leaves {n} bits a value for {n} parties, fewer than {n}. Use ring 32 or a smaller fraction."] =
             f => ["run", "--set", "ring=16", "--set", "parties=300"],

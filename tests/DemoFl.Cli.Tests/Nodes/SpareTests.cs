@@ -1,10 +1,15 @@
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
 using DemoFl.Node;
+using DemoFl.Wire;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace DemoFl.Cli.Tests.Nodes;
 
 /// <summary>Nodes without data, among three sites that stay.</summary>
+[Collection(nameof(ConsoleCollection))]
 public sealed class SpareTests : FolderTests
 {
     private const string Led = "dataset=trial leaders=2 candidates=uni,audit,notary";
@@ -33,6 +38,10 @@ public sealed class SpareTests : FolderTests
         {
             Assert.True(await federation.RunAsync((uint)index + 1, keys) is not null, keys);
         }
+
+        // The parties lead the last job, and no spare is admitted to it.
+        Assert.Equal((2, false), (federation.Guarantee!.Coalition, federation.Guarantee.SurvivesLostLeader));
+        Assert.Contains("if two of them lead", federation.Guarantee.Privacy, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -53,19 +62,44 @@ public sealed class SpareTests : FolderTests
     }
 
     [Theory]
-    [InlineData(false, "has no data, and such a node must be authenticated")]
-    [InlineData(true, "The roster lists 'uni' as a spare")]
-    public async Task Join_SpareWithoutARosterOrWithData_IsRejected(bool hasRosterAndData, string reason)
+    [InlineData("uni", false, false, "has no data, and such a node must be authenticated")]
+    [InlineData("bob", true, false, "The roster lists 'bob' as a site")]
+    [InlineData("uni", true, true, "The roster lists 'uni' as a spare")]
+    public async Task Join_RoleThatNoRosterGives_IsRejected(string name, bool hasRoster, bool hasData, string reason)
     {
-        await using var federation = await StandingFederation.StartAsync(Folder, hasRosterAndData ? Trust() : null);
+        await using var federation = await StandingFederation.StartAsync(Folder, hasRoster ? Trust() : null);
         var data = new DataSettings(new Dictionary<string, string> { [DataSettings.Unnamed] = "generated:train=50" }, new(), 1);
         var job = federation.RunAsync(1, Network);
 
-        var node = federation.Start("uni", host => host with { Stays = false, Data = hasRosterAndData ? data : DataSettings.Empty });
+        var node = federation.Start(name, host => host with { Stays = false, Data = hasData ? data : DataSettings.Empty });
 
         Assert.Contains(reason, (await Assert.ThrowsAsync<NodeRefusedException>(() => node)).Message, StringComparison.Ordinal);
         federation.Suspend();
         await job;
+    }
+
+    [Fact]
+    public async Task Join_ServerThatIgnoresTheRole_IsRefused()
+    {
+        await using var server = await LocalWeb.StartAsync(
+            web => web.MapGrpcService<EarlierServer>(),
+            services => services.AddSingleton(new EarlierServer()).AddGrpc()
+        );
+
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(
+            "node",
+            "--no-data",
+            "--server",
+            server.Urls.First(),
+            "--keys",
+            Folder["keys"]
+        );
+
+        Errors.ErrorTable.AssertSays(
+            "The server's release would take a node without data for a party. Upgrade the server.",
+            exitCode,
+            error.TrimEnd().Split('\n')[^1]
+        );
     }
 
     private async Task<StandingFederation> StartAsync(string? approver)
@@ -102,5 +136,34 @@ public sealed class SpareTests : FolderTests
         }
 
         return new RosterTrust(roster);
+    }
+
+    private sealed class EarlierServer : V1.Coordinator.CoordinatorBase
+    {
+        public override async Task Attend(
+            IAsyncStreamReader<V1.NodeFrame> requestStream,
+            IServerStreamWriter<V1.ServerFrame> responseStream,
+            ServerCallContext context
+        )
+        {
+            using var key = IdentityKey.Create();
+            await requestStream.MoveNext();
+            await responseStream.WriteAsync(
+                new V1.ServerFrame
+                {
+                    Challenge = new() { Challenge = Field.Of(default(Protocol.Hash256)), Run = Field.Of(default(Protocol.RunId)) },
+                }
+            );
+            await requestStream.MoveNext();
+            await responseStream.WriteAsync(
+                new V1.ServerFrame
+                {
+                    Accepted = new()
+                    {
+                        Server = new() { Name = "server", PublicKey = Field.Of(key.PublicKey) },
+                    },
+                }
+            );
+        }
     }
 }

@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Identity;
@@ -34,6 +35,9 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
 
     /// <summary>Suspends the job when a node sees this round end; 0 for never.</summary>
     public ulong SuspendAfter { get; set; }
+
+    /// <summary>The guarantee in the last job's report.</summary>
+    public JobGuarantee? Guarantee { get; private set; }
 
     public static async Task<StandingFederation> StartAsync(
         TemporaryFolder folder,
@@ -92,10 +96,12 @@ internal sealed class StandingFederation(TemporaryFolder folder, ServerSettings 
         var (opened, progress) = Server.OpenFolder(here, job);
         using var files = opened;
         job = job with { Rules = job.Rules with { Run = files.Run } };
-        var events = new EventLines(TextWriter.Null);
+        var report = new ReportFile(here.Folder, job.Settings, TimeProvider.System);
+        var events = report.And(new EventLines(TextWriter.Null));
         using var run = new LiveRun(here, job, new JournaledRun(files, job), progress, events, listener, TimeProvider.System);
         Current.Run = run;
-        var (succeeded, _) = await run.RunAsync(_stop.Token);
+        var (succeeded, _) = await report.UntilEndAsync(run.RunAsync(_stop.Token), files);
+        Guarantee = RunReport.Read(Path.Combine(here.Folder, RunReport.FileName))?.Guarantee;
         (Current.Run, SuspendAfter) = (null, 0);
         return succeeded ? folder["state", "models", "alice", $"{files.Run}"] : null;
     }
