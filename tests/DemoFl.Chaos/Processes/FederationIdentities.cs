@@ -16,7 +16,8 @@ internal sealed class FederationIdentities
 
     public string RosterFile => Path.Combine(_folder, "roster.txt");
 
-    public static FederationIdentities Make(string folder, IEnumerable<string> nodes, IEnumerable<string> servers, IReadOnlyList<string> spares)
+    public static FederationIdentities Make(
+        string folder, IEnumerable<string> nodes, IEnumerable<string> servers, IReadOnlyList<string> spares)
     {
         var identities = new FederationIdentities(folder);
         Directory.CreateDirectory(identities.KeyFolder);
