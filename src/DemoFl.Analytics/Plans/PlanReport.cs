@@ -27,6 +27,7 @@ internal static class PlanReport
             Parts = sections,
             Methods = StudyMethods.Join([.. answered.Select(part => (part.Label, part.Result))]),
             Warnings = [.. TaskResult.WarningsOf(sections)],
+            Subheading = summary,
             Notes = [summary],
             Details = new JsonObject
             {

@@ -20,7 +20,7 @@ internal static class PageHead
         section rect { fill: var(--bar); } rect.open { opacity: .45; }
         figure { margin: 1rem 0 0; } svg.figure { height: auto; max-width: 50rem; }
         td { white-space: pre; } .scroll + p { margin-top: .8rem; }
-        * + h1 { margin-top: 3.5rem; } header { font-size: 2rem; font-weight: 700; }
+        * + h1, footer { margin-top: 3.5rem; } header { font-size: 2rem; font-weight: 700; }
         .ends { display: flex; justify-content: space-between; color: var(--dim); font-size: .85rem; }
         .scroll { overflow-x: auto; } table { border-collapse: collapse; font-variant-numeric: tabular-nums; }
         table { border-block: 2px solid; } table > :first-child > :first-child > th { border-bottom: 1px solid; padding-block: .35rem; }

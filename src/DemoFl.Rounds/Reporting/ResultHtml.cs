@@ -25,7 +25,8 @@ internal static class ResultHtml
 
         var ownWarnings = result.Warnings.Except(TaskResult.WarningsOf(result.Parts));
         var sections = result.Parts.Select(part => Of(part.Result with { Methods = [] }));
-        return PageHead.Join(result.Title, [FrontOf(result), Warnings(ownWarnings), Notes(result), .. sections]);
+        string front = $"{FrontOf(result)}<p>{Text(result.Subheading)}</p>\n{Warnings(ownWarnings)}";
+        return PageHead.Join(result.Title, [front, .. sections, $"<footer>{Notes(result)}</footer>\n"]);
     }
 
     public static string Of(TaskResult result) =>
