@@ -36,6 +36,12 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
 
     public int Answered { get; private set; }
 
+    /// <summary>What the owners do with their tables between questions.</summary>
+    public Move[] Moves { get; set; } = [];
+
+    /// <summary>Whether they keep their state folders meanwhile.</summary>
+    public bool KeepsState { get; init; } = true;
+
     /// <summary>The reasons for refusing the last sequence's questions.</summary>
     public SortedSet<string> Refusals { get; } = [];
 
@@ -105,6 +111,11 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     {
         using var folder = TemporaryFolder.InMemory();
         var (sites, answers) = (table.In(folder, load), new List<Sum[]?>());
+        if (Moves is not [])
+        {
+            sites.Offer = new MovingTables(folder, Moves, KeepsState).Next;
+        }
+
         foreach (var probe in probes)
         {
             // A filter's refusal comes from the log's rule on counts, which only the need for an approval keeps from telling.

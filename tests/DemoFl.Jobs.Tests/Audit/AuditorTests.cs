@@ -65,6 +65,18 @@ public sealed class AuditorTests(ITestOutputHelper output)
         Assert.Equal(Finding.LocallyAlone, await new Auditor(new PlantedTable(seed: 322)).RunAsync(withinSites));
     }
 
+    [Theory]
+    [InlineData("three tables")]
+    [InlineData("two tables")]
+    public async Task Run_TheTablesMoveBetweenQuestions_SucceedsOnlyWithoutTheStateFolder(string route)
+    {
+        var table = new PlantedTable(seed: 1, oddShare: 1);
+        Move[] moves = [Move.Export, Move.Rename];
+
+        Assert.True(await new Auditor(table) { Moves = moves, KeepsState = false }.RunAsync(Routes[route]) >= Finding.Recovered);
+        Assert.Equal(Finding.Nothing, await new Auditor(table) { Moves = moves }.RunAsync(Routes[route]));
+    }
+
     /// <summary>The patient has the only event among the rows without either, and with the larger load the last one.</summary>
     [Fact]
     public async Task Run_ACoxCoefficientOfOneEvent_TellsOnlyWithoutTheOwnersRules()
@@ -95,6 +107,7 @@ public sealed class AuditorTests(ITestOutputHelper output)
         {
             var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed)));
             Probe[] probes = [.. Enumerable.Range(0, random.Next(2, 7)).Select(_ => Probe.Draw(random))];
+            auditor.Moves = seed % 2 == 0 ? [] : random.GetItems(Enum.GetValues<Move>(), probes.Length);
             findings.Add((seed, await auditor.RunAsync(probes)));
             (questions, answered) = (questions + probes.Length, answered + auditor.Answered);
             if (findings[^1].Finding >= Finding.Recovered)

@@ -43,6 +43,9 @@ internal sealed class Hospitals
     /// <summary>Each site's lines. The column load is empty, and nobody is a mayor.</summary>
     public List<List<string>> Rows { get; }
 
+    /// <summary>Makes a site's dataset from its file, for each question.</summary>
+    public Func<string, OwnerTableSource> Offer { get; set; } = path => Datasets.TableOf($"csv:{path}", DatasetLimits.None);
+
     public bool HasOldNode { get; set; }
 
     public bool HasRelease3Node { get; set; }
@@ -66,11 +69,7 @@ internal sealed class Hospitals
     public OwnerTableSource SourceOf(int site)
     {
         string path = _folder.Write($"{site}.csv", $"{_header}\n{string.Join('\n', Rows[site])}\n");
-        return Datasets.TableOf($"csv:{path}", DatasetLimits.None) with
-        {
-            IsAudited = IsAudited,
-            Tell = line => Findings.Enqueue((site, line)),
-        };
+        return Offer(path) with { IsAudited = IsAudited, Tell = line => Findings.Enqueue((site, line)) };
     }
 
     public static TableSchema ParsedSchema() => TableSchema.Parse(System.Text.Encoding.UTF8.GetBytes(Schema));
