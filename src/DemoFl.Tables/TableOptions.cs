@@ -12,4 +12,8 @@ public sealed record TableOptions(
     DecimalMark Mark = DecimalMark.Unknown,
     Encoding? Encoding = null,
     string? Sheet = null
-);
+)
+{
+    /// <summary>The column by which a draft or check counts persons.</summary>
+    internal PersonChoice Person { get; init; } = PersonChoice.Undecided;
+}

@@ -47,9 +47,15 @@ internal static class Release3Study
         RefusesSmallStrata = false,
         CountsEmptyFollowUp = false,
         SkipsWeightedPhSums = false,
+        SignalsPersons = false,
     };
 
-    public static StudyRules RulesOf(StudyState state) => state.Format == Format ? Rules : Release4Study.RulesOf(state);
+    /// <summary>The signal needs only a coordinator that reads it, so it does not depend on the format.</summary>
+    public static StudyRules RulesOf(StudyState state)
+    {
+        var later = Release4Study.RulesOf(state);
+        return state.Format == Format ? Rules with { SignalsPersons = later.SignalsPersons } : later;
+    }
 
     public static SubjectQuestion Offer(SubjectQuestion dryRun, string drawback) =>
         dryRun with

@@ -10,6 +10,7 @@ internal static class Release4Study
         RefusesSmallStrata = false,
         CountsEmptyFollowUp = false,
         SkipsWeightedPhSums = false,
+        SignalsPersons = false,
     };
 
     public static StudyRules RulesOf(StudyState state) => state.Revision == 0 ? Rules : StudyRules.Current;

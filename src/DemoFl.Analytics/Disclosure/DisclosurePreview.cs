@@ -63,16 +63,16 @@ internal static class DisclosurePreview
         [
             .. ByQuestions(test.Combined(), found =>
                 $"{Names(found)} {(found[0].Questions is [_] ? "reveals" : "together reveal")} "
-                + $"{Columns(found)} of {Rows(found)} of your rows."
+                + $"{Columns(found)} of {Rows(found)} of your {test.Unit}."
             ),
             .. ByQuestions(test.CloseGroups(minRows, includesPooled: true), found =>
                 $"{Names(found)} {(found[0].Questions is [_] ? "has" : "have")} groups that differ by as few as "
-                + $"{found.Min(e => e.Rows)} of your rows. "
+                + $"{found.Min(e => e.Rows)} of your {test.Unit}. "
                 + $"That reveals the totals of {Columns(found)} over them."
             ),
             .. ByQuestions(test.Alone(), found =>
-                $"{Names(found)} singles out {Rows(found)} of your rows. That reveals their {Columns(found)}, unless other sites have "
-                + "similar rows or a rare category is merged."
+                $"{Names(found)} singles out {Rows(found)} of your {test.Unit}. That reveals their {Columns(found)}, unless other sites "
+                + "have similar rows or a rare category is merged."
             ),
             .. from question in questions[firstNew..]
             where Array.Exists(question.Sets, set => set.Groups is { BySize: true })

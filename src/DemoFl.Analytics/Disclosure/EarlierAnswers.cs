@@ -151,7 +151,7 @@ internal sealed class EarlierAnswers(OwnerTableSource source, OwnerBook book)
                 null => null,
                 { Questions: [_] } when Array.Exists(weights.Sets, set => set.Groups is not null) =>
                     "the intercepts of its groups could expose a row at this site; use cluster() instead, or larger groups",
-                _ => "together with earlier answers, its sums would expose a few rows; use the same rows and groups as before",
+                _ => $"together with earlier answers, its sums would expose a few {test.Unit}; use the same rows and groups as before",
             };
         }
     }

@@ -1,4 +1,5 @@
 using DemoFl.Protocol;
+using DemoFl.Tables;
 
 namespace DemoFl.Learning;
 
@@ -27,7 +28,8 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
         if (_read?.Column != state.Column)
         {
             var (values, opened) = (column(state.Column).ToArray(), new QueryLog(source()));
-            _read = (state.Column, opened, OwnerTable.Of(values.Length, [(state.Column, values)], opened.Book.Salt));
+            var persons = ReadPersons(state.Column, values.Length, cancellation);
+            _read = (state.Column, opened, OwnerTable.Of(values.Length, [(state.Column, values)], opened.Book.Salt, persons));
         }
 
         var (_, log, table) = _read.Value;
@@ -39,6 +41,41 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
         }
 
         log.Record(order, query);
-        return log.Answer(HistogramParty.Count(state, table[0], cancellation));
+        long[] counts = HistogramParty.Count(state, table[0], cancellation);
+        return log.Answer(state.SignalsPersons ? WithPersons(counts, state, table) : counts);
+    }
+
+    /// <inheritdoc cref="HistogramState.SignalsPersons"/>
+    private static long[] WithPersons(long[] counts, HistogramState state, OwnerTable table)
+    {
+        double[] values = table[0];
+        int BinOf(int row) => double.IsNaN(values[row]) ? -1 : HistogramParty.BinOf(values[row], state.Edges);
+        var persons = table.ByPerson?.Mergeable(counts.Length - 1, BinOf, state.MinRows ?? 0);
+        var bins = counts[..^1].Select((rows, bin) => persons is null ? rows : PersonSignal.Pack(rows, rows - persons[bin].Count));
+        return [.. bins, PersonSignal.AddTo(counts[^1], table)];
+    }
+
+    /// <summary>The persons of a column's rows, which are read without a schema.</summary>
+    private Persons? ReadPersons(string name, int rows, CancellationToken cancellation)
+    {
+        var dataset = source();
+        using var file = dataset.OpenUnmapped?.Invoke(new TableSchema([new SchemaField(name, FieldType.Number)], null, null));
+        if (file is null)
+        {
+            return null;
+        }
+
+        var reader = new PersonReader(file.Table, dataset.Person);
+        while (reader.HasCandidates && file.Table.Read())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            reader.Add();
+        }
+
+        var all = reader.FindForJob(hasEpsilon: false);
+        var own = all?.Among(Enumerable.Range(0, all.Rows).Where(row => row % dataset.Parts == dataset.Part));
+        return own is null || own.Rows == rows
+            ? own
+            : throw new NoAnswerException("its dataset has changed during the question; ask again");
     }
 }

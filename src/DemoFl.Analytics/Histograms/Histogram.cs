@@ -49,7 +49,8 @@ public sealed class Histogram : IRoundSubject
         var current = HistogramState.In(state.Content);
         if (current is { MinRows: { } least, Counts: [] })
         {
-            return new NextStep.End(false, $"'{current.Column}' has fewer than {least} values; choose another column, or add sites");
+            string unit = current.Persons.HasFlag(PersonFindings.Repeats) ? "persons' values" : "values";
+            return new NextStep.End(false, $"'{current.Column}' has fewer than {least} {unit}; choose another column, or add sites");
         }
 
         return current.Counts is { } counts
@@ -62,6 +63,15 @@ public sealed class Histogram : IRoundSubject
     public SubjectStep Take(SubjectState state, RoundOrder order, RoundSum sum)
     {
         var (current, counts) = (HistogramState.In(state.Content), sum.Integers());
+        long[] persons = [.. counts];
+        if (current is { SignalsPersons: true, Parties: { } parties })
+        {
+            current = current with { Persons = PersonSignal.TakeFrom(ref counts[^1], parties.Length) };
+            var unpacked = Array.ConvertAll(counts, PersonSignal.Unpack);
+            counts = Array.ConvertAll(unpacked, bin => bin.Lower);
+            persons = Array.ConvertAll(unpacked, bin => bin.Lower - bin.Upper);
+        }
+
         if (Array.Exists(counts, c => c < 0))
         {
             throw new UnusableSumException("a histogram bin has a negative count");
@@ -73,16 +83,16 @@ public sealed class Histogram : IRoundSubject
         {
             if (IsAudited && current.Parties is null)
             {
-                return current with { Parties = QueryLevels.PartiesOf(order) };
+                return current with { Parties = QueryLevels.PartiesOf(order), SignalsPersons = true };
             }
 
             bool isRangeSearch = current.Edges.AsSpan().SequenceEqual(Powers);
             if (isRangeSearch)
             {
-                return current with { Edges = EdgesFor(counts, current.Bins, current.MinRows ?? 1) };
+                return current with { Edges = EdgesFor(persons, current.Bins, current.MinRows ?? 1) };
             }
 
-            return current.MinRows is { } least ? Merged(current, counts, least) : current with { Counts = counts };
+            return current.MinRows is { } least ? Merged(current, counts, persons, least) : current with { Counts = counts };
         }
     }
 
@@ -114,12 +124,12 @@ public sealed class Histogram : IRoundSubject
         }
     }
 
-    /// <summary>Removes edges until every bin has at least m rows or none. Small counts are never stored.</summary>
-    private static HistogramState Merged(HistogramState current, long[] counts, int least)
+    /// <summary>Removes edges until every bin has at least m persons or none. Small counts are never stored.</summary>
+    private static HistogramState Merged(HistogramState current, long[] counts, long[] persons, int least)
     {
         // Empty bins beyond the first and last edge stay, so that the others remain bounded.
         var (first, end) = (counts[0] == 0 ? 1 : 0, counts.Length - (counts[^2] == 0 ? 2 : 1));
-        var bins = NumberGrid.Merged(counts.AsSpan(first..end), new SmallestCount(least, 1) { IsExact = true });
+        var bins = NumberGrid.Merged(persons.AsSpan(first..end), new SmallestCount(least, 1) { IsExact = true });
         int[] cuts = [.. bins.Select(bin => first + bin.First).Prepend(0).Append(end).Append(counts.Length - 1).Distinct()];
         return current with
         {
@@ -186,6 +196,16 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
 
     /// <summary>Level audited: the parties of the dry run, once it is over.</summary>
     public string[]? Parties { get; init; }
+
+    /// <summary>
+    /// Level audited, after the dry run: each bin's word also has its rows that repeat a person, and the last a <see cref="PersonSignal"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SignalsPersons { get; init; }
+
+    /// <summary>The findings of that signal.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PersonFindings Persons { get; init; }
 
     /// <summary>The number of bins plus the underflow, overflow and missing counts.</summary>
     [JsonIgnore]

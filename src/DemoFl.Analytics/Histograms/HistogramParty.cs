@@ -34,7 +34,7 @@ public sealed class HistogramParty(Func<string, IReadOnlyList<double>> column) :
         return counts;
     }
 
-    private static int BinOf(double value, double[] edges)
+    internal static int BinOf(double value, double[] edges)
     {
         if (double.IsNaN(value))
         {

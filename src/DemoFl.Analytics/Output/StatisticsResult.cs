@@ -7,12 +7,13 @@ namespace DemoFl.Analytics.Output;
 internal static class StatisticsResult
 {
     private const string Missing = "(missing)";
+    private const string UnitOfCounts = "Exact figures describe rows; counts with noise (~) and their quantiles describe persons.";
 
     public static TaskResult Of(StatisticsPlan plan)
     {
         var statistics = TableStatistics.Of(plan);
         ResultTable[] tables = [Numbers(statistics), Categories(statistics), Crossed(statistics), Correlated(statistics.Correlations)];
-        return new TaskResult($"Statistics of {statistics.Rows} rows", [.. tables.Where(table => table.Rows.Count > 0)])
+        var result = new TaskResult($"Statistics of {statistics.Rows} rows", [.. tables.Where(table => table.Rows.Count > 0)])
         {
             Warnings = [.. OpenQuestions.WarningsFor(plan.Schema, plan.Fields), .. Warnings(plan, statistics)],
             Shown = [.. StatisticsText.Tables(statistics).Where(table => table.Rows.Count > 0)],
@@ -20,7 +21,24 @@ internal static class StatisticsResult
             Details = StatisticsJson.Of(statistics),
             Text = output => StatisticsText.Write(statistics, output),
             Page = StatisticsPage.Of(statistics),
-        }.AtLevel(plan.State.Level.ToProtection(), plan.State.Parties.Length);
+        };
+        return WithPersons(result, plan).AtLevel(plan.State.Level.ToProtection(), plan.State.Parties.Length);
+    }
+
+    private static TaskResult WithPersons(TaskResult result, StatisticsPlan plan)
+    {
+        if (plan.ExactWord(AnswerPart.Persons) is > 0 and long persons)
+        {
+            result.Details["persons"] = persons;
+            return result.With([], $"The rows are of {persons:N0} persons. {UnitOfCounts}");
+        }
+
+        if (plan.State.Persons.HasFlag(PersonFindings.Repeats))
+        {
+            result = result with { Warnings = [.. result.Warnings, $"Some persons have several rows. {UnitOfCounts}"] };
+        }
+
+        return plan.State.Persons.HasFlag(PersonFindings.EarlierNode) ? result.With([], PersonSignal.EarlierNodeNote) : result;
     }
 
     private static IEnumerable<string> Warnings(StatisticsPlan plan, TableStatistics statistics)

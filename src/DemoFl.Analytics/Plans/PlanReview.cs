@@ -91,7 +91,10 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
         [
             .. Section("Questions:", _plan.Questions.Select(PlanWords.Of)),
             .. Section("The schema reads your columns like this:", Readings(_plan, version)),
-            .. Section($"The answers are exact, and cells under {_plan.MinRows} rows are suppressed:", PlanWords.Results(offer.Own)),
+            .. Section(
+                $"The answers are exact, and cells under {_plan.MinRows} {(version.HasRepeats ? "persons" : "rows")} are suppressed:",
+                PlanWords.Results(offer.Own)
+            ),
             "Every site of the plan receives the sums of all questions. Any analyst can run it again until you revoke your approval.",
             .. Section("Together, and with your earlier answers:", Disclosures(offer, version).DefaultIfEmpty(StoredPlanDetails.Harmless)),
         ];
@@ -110,6 +113,7 @@ internal sealed class PlanReview(PlanOffer offer, OwnerTableSource source, Cance
                     + $"Unchanged: {PlanWords.Count(now.Intersect(old).Count(), "question")}.",
             rows > 0 ? $"Your table differs from the approved version in at least {PlanWords.Count(rows, "row")}." : null,
             rows > 0 && rows < _plan.MinRows ? "Comparing the new answers with the earlier ones can reveal those rows." : null,
+            rows >= _plan.MinRows && version.HasRepeats ? "If those rows are of only a few persons, the answers can reveal them." : null,
             before.Plan.Purpose != _plan.Purpose ? $"The purpose was: {before.Plan.Purpose}" : null,
             before.Plan.MinRows != _plan.MinRows ? $"min-rows was {before.Plan.MinRows}, and is now {_plan.MinRows}." : null,
             before.Plan.MinSites != _plan.MinSites ? $"k-min was {before.Plan.MinSites}, and is now {_plan.MinSites}." : null,

@@ -55,8 +55,8 @@ internal sealed class PlanRun : IRoundSubject
             return before.Finish(failure);
         }
 
-        var round = new Study(before.StateOf(before.Current!, before.Sums)).Next!;
-        var after = before with { Sums = [.. before.Sums, round.Decode(words[AnswerHeader.LengthOf(before.Plan)..])] };
+        var asked = new Study(before.StateOf(before.Current!, before.Sums));
+        var after = before with { Sums = asked.SumsAfter(words[AnswerHeader.LengthOf(before.Plan)..]) };
         var study = new Study(after.StateOf(after.Current!, after.Sums));
         return study.Next is null ? after.Finish(study.Refusal) : after;
     }

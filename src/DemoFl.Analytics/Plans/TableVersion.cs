@@ -13,6 +13,9 @@ namespace DemoFl.Analytics.Plans;
 /// <param name="Problems">Sentences for the owner about what cannot be read.</param>
 internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, string[] Problems)
 {
+    /// <summary>Whether a person has several rows.</summary>
+    public bool HasRepeats { get; private init; }
+
     /// <summary>Reads the table once. One that does not fit has a version too, so that its owner is asked like any other.</summary>
     public static TableVersion Of(PlanOffer offer, OwnerTableSource source, CancellationToken cancellation)
     {
@@ -27,13 +30,18 @@ internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, 
             });
         }
 
+        bool hasRepeats = false;
         Try(ReadRows);
         ulong digest = fields.Aggregate(sketch.Digest, (hash, field) => Mixing.Of(hash + (ulong)field));
-        return new TableVersion($"{digest:x16}", string.Join(',', sketch.Rows.ToArray()), [.. fields], [.. problems.Distinct()]);
+        return new TableVersion($"{digest:x16}", string.Join(',', sketch.Rows.ToArray()), [.. fields], [.. problems.Distinct()])
+        {
+            HasRepeats = hasRepeats,
+        };
 
         void ReadRows()
         {
             using var rows = source.Open(schema, [.. fields]);
+            rows.TrackPersons(source.Person);
             for (long row = 0; rows.Read(); row++)
             {
                 cancellation.ThrowIfCancellationRequested();
@@ -49,6 +57,7 @@ internal sealed record TableVersion(string Digest, string Sketch, int[] Fields, 
                 }
             }
 
+            hasRepeats = rows.FindPersons() is not null;
             rows.Misfits.RequireNone(source.Path);
         }
 

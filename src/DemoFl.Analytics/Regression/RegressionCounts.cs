@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
 
-/// <summary>The first row counts, noisy except at level audited. They determine the design matrix before any cross product.</summary>
+/// <summary>The first counts of persons, noisy except at level audited. They determine the design before any cross product.</summary>
 internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.Sizes[^1].End.Value, Plan.Least.IsExact)
 {
     public override int Words => Values;
@@ -13,8 +13,8 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
     public override long[] Answer(StudyRows rows)
     {
         long[] answer = new long[Words];
-        answer[RegressionPlan.Complete] = rows.Count + Noise(rows, rows.Digest, 0, rows.Digest);
-        answer[RegressionPlan.Incomplete] = IsExact ? rows.Missing : rows.NoisyMissing;
+        answer[RegressionPlan.Complete] = (rows.Persons?.Count ?? rows.Count) + Noise(rows, rows.Digest, 0, rows.Digest);
+        answer[RegressionPlan.Incomplete] = IsExact ? rows.Missing : IncompletePersons(rows) + Noise(rows, rows.Digest, 1, rows.Digest);
         answer[RegressionPlan.AnyIncomplete] = Any(rows.Missing);
         answer[RegressionPlan.Spared] = rows.Dropped;
         foreach (var (term, range) in Plan.Terms.Zip(Plan.Sizes))
@@ -53,10 +53,17 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
 
     private long Noise(StudyRows rows, ulong column, ulong cell, ulong counted) => IsExact ? 0 : rows.Noise.Of(column, cell, counted);
 
+    private long IncompletePersons(StudyRows rows)
+    {
+        double[][] columns = [.. Plan.Fields.Select(field => rows.Table[field])];
+        return rows.Table.ByPerson?.Having(row => Array.Exists(columns, column => double.IsNaN(column[row]))).Count ?? rows.Missing;
+    }
+
     private void Count(StudyRows rows, RegressionTerm term, Span<long> answer)
     {
         var (table, cells) = (rows.Table, new Dictionary<double, CellTally>());
-        foreach (var (row, value) in rows.Used.Zip(rows.ValuesOf(term.Field).Select(term.ValueOf)))
+        double[] values = Array.ConvertAll(rows.ValuesOf(term.Field), term.ValueOf);
+        foreach (var (row, value) in rows.Used.Zip(values))
         {
             var cell = cells.GetValueOrDefault(value);
             cell.Add(table.RowHashes[row]);
@@ -68,14 +75,19 @@ internal sealed record RegressionCounts(RegressionPlan Plan) : StudyRound(Plan.S
         {
             // Summed over parties, the rows that differ from the local mode bound from below the rows that differ from any one value.
             var mode = cells.Values.OrderByDescending(c => c.Count).ThenBy(c => c.Rows).FirstOrDefault();
-            answer[0] = rows.Count - mode.Count + Noise(rows, column, 0, rows.Digest - mode.Rows);
+            var varying = rows.Persons?.Varying(values)
+                ?? new CellTally { Count = rows.Count - mode.Count, Rows = rows.Digest - mode.Rows };
+            answer[0] = varying.Count + Noise(rows, column, 0, varying.Rows);
+            return;
         }
 
+        var persons = rows.Persons?.Mergeable(term.Levels.Length, row => (int)values[row], Plan.MinRows);
         for (int level = 0; level < term.Levels.Length; level++)
         {
             var cell = cells.GetValueOrDefault(level);
             ulong key = term.Part is { } part ? ((ulong)part << 32) + (ulong)level : table.LevelHash(term.Field, level);
-            answer[level] = cell.Count + Noise(rows, column, key, cell.Rows);
+            var counted = persons?[level] ?? cell;
+            answer[level] = counted.Count + Noise(rows, column, key, counted.Rows);
             answer[term.Levels.Length + level] = Plan.Screening.Level == Protection.Strict ? 0 : Any(cell.Count);
         }
     }

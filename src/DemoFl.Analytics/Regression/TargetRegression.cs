@@ -28,6 +28,9 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
 
     public override long MaxValues => LikelihoodSums.LengthOf(RegressionPlan.MaxCoefficients);
 
+    public override string AdviceOnRepeats =>
+        "Use a formula with cluster(ID) or (1 | ID), where ID is the column that identifies a person.";
+
     public override bool CountsOwnRows => true;
 
     public override bool HidesCrossProducts => true;
@@ -77,7 +80,11 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
             _plan = _plan.After(await study.AskAsync(new RegressionCounts(_plan)));
         }
 
-        Refuse(_plan.Refusal ?? _plan.RefusalByCounts);
+        if ((_plan.Refusal ?? _plan.RefusalByCounts) is { } refusal)
+        {
+            throw new StudyRefusal(study.HasRepeats ? $"counting the rows of a person once, {refusal}" : refusal);
+        }
+
         if (study.IsStrict)
         {
             // The rows are chosen only now, so owners get another chance to refuse before the first exact sum.
@@ -96,13 +103,14 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         var fit = scales.Begin();
         await ModelAnalysis.IterateAsync(study, [fit], scales.SumsOf);
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
+        await RepeatedRows.CountAsync(study);
         var result = RegressionResult.Of(Fitted, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Warnings);
         if (moments.CountsEmptySites)
         {
             result.Details[SitesWithRows.Field] = sitesWithRows;
         }
 
-        return result;
+        return study.HasRepeats && study.IsStrict ? result.With([], "Approximate counts are of persons, and exact ones of rows.") : result;
     }
 
     private static void Refuse(string? reason)

@@ -62,6 +62,9 @@ internal enum AnswerPart
 
     /// <summary>Level strict: the rows that <see cref="RowSuppression"/> has dropped from the correlations.</summary>
     Dropped,
+
+    /// <summary>The number of persons, if a table repeats any and every node counts them.</summary>
+    Persons,
 }
 
 /// <summary>The layout of an answer's consecutive sections.</summary>

@@ -19,6 +19,11 @@ internal sealed class CellSuppression
     {
         (_plan, _least) = (plan, plan.Least);
         Parts.Add(AnswerPart.Rows, 0, 1);
+        if (plan.State.Persons == PersonFindings.Repeats && HasRows)
+        {
+            Parts.Add(AnswerPart.Persons, 0, 1);
+        }
+
         foreach (int field in plan.Fields)
         {
             Parts.Add(AnswerPart.Values, field, 1);

@@ -16,7 +16,7 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
     {
         var complete = NoisedAnswer.CompleteRows(table, plan.Compared);
         return plan.Open is { LeftOut: > 0 and var leftOut }
-            ? [.. complete.OrderBy(row => table.RowHashes[row]).Skip(leftOut).Order()]
+            ? [.. RowSuppression.WithoutFirst(table, [.. complete.OrderBy(row => table.RowHashes[row])], leftOut).Order()]
             : complete;
     }
 
@@ -24,6 +24,11 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
     public long[] Make(int[] compared, CancellationToken cancellation)
     {
         PartOf(AnswerPart.Rows)[0] = _open.HasRows ? table.Rows : 0;
+        if (plan.Parts.Has(AnswerPart.Persons))
+        {
+            PartOf(AnswerPart.Persons)[0] = table.Persons?.Count ?? table.Rows;
+        }
+
         foreach (int field in plan.Fields.Where(_open.HasValues))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -158,16 +163,26 @@ internal sealed class ExactNumbers(StatisticsPlan plan, OwnerTable table)
         }
     }
 
-    /// <summary>Counts a contingency table, row-major, with missing values last.</summary>
-    public static void CountCrossed(Span<long> counts, OwnerTable table, TableSchema schema, int[] pair)
+    /// <summary>A row's cell in a contingency table, row-major, with missing values last.</summary>
+    public static Func<int, int> CrossedCells(OwnerTable table, TableSchema schema, int[] pair)
     {
         var (down, across) = (table[pair[0]], table[pair[1]]);
         var (lines, width) = (schema.Fields[pair[0]].Levels.Length, schema.Fields[pair[1]].Levels.Length);
-        for (int row = 0; row < down.Length; row++)
+        return row =>
         {
             int line = double.IsNaN(down[row]) ? lines : (int)down[row],
                 column = double.IsNaN(across[row]) ? width : (int)across[row];
-            counts[(line * (width + 1)) + column]++;
+            return (line * (width + 1)) + column;
+        };
+    }
+
+    /// <summary>Counts the rows of a contingency table.</summary>
+    public static void CountCrossed(Span<long> counts, OwnerTable table, TableSchema schema, int[] pair)
+    {
+        var cellOf = CrossedCells(table, schema, pair);
+        for (int row = 0; row < table.Rows; row++)
+        {
+            counts[cellOf(row)]++;
         }
     }
 }

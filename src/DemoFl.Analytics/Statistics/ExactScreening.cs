@@ -26,6 +26,12 @@ internal static class ExactScreening
     /// <summary>Adds a party's counts to its answer.</summary>
     public static void Count(StatisticsPlan plan, OwnerTable table, Span<long> answer)
     {
+        if (table.ByPerson is { } persons)
+        {
+            CountPersons(plan, table, persons, answer);
+            return;
+        }
+
         var rows = answer[plan.Parts[AnswerPart.ScreenedRows]];
         (rows[0], rows[1]) = (table.Rows, NoisedAnswer.CompleteRows(table, plan.Compared).Count);
         foreach (int field in plan.Fields)
@@ -48,6 +54,42 @@ internal static class ExactScreening
         foreach (var (index, pair) in plan.State.Crossed.Index())
         {
             ExactNumbers.CountCrossed(answer[plan.Parts[AnswerPart.ScreenedCrossed, index]], table, plan.Schema, pair);
+        }
+    }
+
+    private static void CountPersons(StatisticsPlan plan, OwnerTable table, PersonRows persons, Span<long> answer)
+    {
+        var totals = answer[plan.Parts[AnswerPart.ScreenedRows]];
+        totals[0] = persons.Count;
+        totals[1] = table.Persons!.CountIn(NoisedAnswer.CompleteRows(table, plan.Compared));
+        foreach (int field in plan.Fields)
+        {
+            var counts = answer[plan.Parts[AnswerPart.ScreenedField, field]];
+            double[] values = table[field];
+            counts[0] = persons.Having(row => !double.IsNaN(values[row])).Count;
+            if (!plan.Schema.Fields[field].HasLevels)
+            {
+                counts[1] = persons.Varying(values).Count;
+                continue;
+            }
+
+            // A count of 0 would declare the category empty, and open it.
+            var categories = persons.Mergeable(
+                counts.Length - 1,
+                row => double.IsNaN(values[row]) ? -1 : (int)values[row],
+                plan.State.Least
+            );
+            foreach (double category in values.Where(value => !double.IsNaN(value)))
+            {
+                counts[1 + (int)category] = Math.Max(1, categories[(int)category].Count);
+            }
+        }
+
+        foreach (var (index, pair) in plan.State.Crossed.Index())
+        {
+            var counts = answer[plan.Parts[AnswerPart.ScreenedCrossed, index]];
+            var cells = persons.Distinct(counts.Length, ExactNumbers.CrossedCells(table, plan.Schema, pair));
+            Array.ConvertAll(cells, cell => cell.Count).CopyTo(counts);
         }
     }
 

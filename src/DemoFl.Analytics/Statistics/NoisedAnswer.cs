@@ -4,7 +4,7 @@ using DemoFl.Privacy;
 
 namespace DemoFl.Learning;
 
-/// <summary>A party's noisy counts and non-empty flags, for the rounds before the exact one.</summary>
+/// <summary>A party's noisy counts of persons and its non-empty flags, for the rounds before the exact one.</summary>
 internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountNoise noise)
 {
     private readonly long[] _answer = new long[plan.Parts.Length];
@@ -12,13 +12,12 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
     /// <summary>Computes the answer.</summary>
     public long[] Make(CancellationToken cancellation)
     {
-        var all = new CellTally();
-        foreach (ulong row in table.RowHashes)
+        Put(AnswerPart.Rows, 0, column: 0, [Having(_ => true)], _ => 0);
+        if (plan.State is { SignalsPersons: true, Stage: StatisticsStage.Sizes })
         {
-            all.Add(row);
+            _answer[0] = PersonSignal.AddTo(_answer[0], table);
         }
 
-        Put(AnswerPart.Rows, 0, column: 0, [all], _ => 0);
         foreach (int field in plan.Fields)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -67,6 +66,23 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         return [.. Enumerable.Range(0, lacks.Length).Where(row => !lacks[row])];
     }
 
+    /// <summary>The rows in each cell; -1 is no cell.</summary>
+    private CellTally[] RowsIn(int cells, Func<int, int> cellOf)
+    {
+        var tallies = new CellTally[cells];
+        for (int row = 0; row < table.Rows; row++)
+        {
+            if (cellOf(row) is >= 0 and int cell)
+            {
+                tallies[cell].Add(table.RowHashes[row]);
+            }
+        }
+
+        return tallies;
+    }
+
+    private CellTally Having(Func<int, bool> holds) => table.ByPerson?.Having(holds) ?? RowsIn(1, row => holds(row) ? 0 : -1)[0];
+
     private void PutLevels(int field)
     {
         if (
@@ -79,15 +95,11 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         }
 
         int levels = plan.Schema.Fields[field].Levels.Length;
-        var cells = new CellTally[levels + 1];
         double[] values = table[field];
-        for (int row = 0; row < values.Length; row++)
-        {
-            cells[double.IsNaN(values[row]) ? levels : (int)values[row]].Add(table.RowHashes[row]);
-        }
-
-        PutValues(field, cells.AsSpan(0, levels));
-        Put(AnswerPart.Levels, field, table.DigestOf(field), cells.AsSpan(0, levels), level => table.LevelHash(field, level));
+        var cells = RowsIn(levels + 1, row => double.IsNaN(values[row]) ? levels : (int)values[row]);
+        var persons = table.ByPerson?.Mergeable(levels, row => double.IsNaN(values[row]) ? -1 : (int)values[row], plan.State.Least);
+        PutValues(field);
+        Put(AnswerPart.Levels, field, table.DigestOf(field), persons ?? cells[..levels], level => table.LevelHash(field, level));
         PutAny(AnswerPart.AnyOfLevels, field, cells.AsSpan(0, levels));
         PutAny(AnswerPart.AnyMissing, field, cells.AsSpan(levels));
     }
@@ -100,17 +112,11 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         }
 
         var grid = plan.State.Stage == StatisticsStage.Sizes ? null : plan.GridOf(field);
-        var cells = new CellTally[grid?.Count ?? PowerOfTwoBins.Count];
+        int bins = grid?.Count ?? PowerOfTwoBins.Count;
         double[] values = table[field];
-        for (int row = 0; row < values.Length; row++)
-        {
-            if (!double.IsNaN(values[row]))
-            {
-                cells[grid?.PlaceOf(values[row]) ?? PowerOfTwoBins.PlaceOf(values[row])].Add(table.RowHashes[row]);
-            }
-        }
-
-        PutValues(field, cells);
+        int BinOf(int row) => double.IsNaN(values[row]) ? -1 : grid?.PlaceOf(values[row]) ?? PowerOfTwoBins.PlaceOf(values[row]);
+        var cells = table.ByPerson?.Sampled(bins, BinOf) ?? RowsIn(bins, BinOf);
+        PutValues(field);
         Put(AnswerPart.Numbers, field, table.DigestOf(field), cells, cell =>
             grid is null
                 ? (ulong)cell + 1
@@ -118,15 +124,13 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
         );
     }
 
-    private void PutValues(int field, ReadOnlySpan<CellTally> cells)
+    private void PutValues(int field)
     {
-        var values = new CellTally();
-        foreach (var cell in cells)
+        if (plan.Parts.Has(AnswerPart.Values, field))
         {
-            (values.Count, values.Rows) = (values.Count + cell.Count, values.Rows + cell.Rows);
+            double[] values = table[field];
+            Put(AnswerPart.Values, field, table.DigestOf(field), [Having(row => !double.IsNaN(values[row]))], _ => 0);
         }
-
-        Put(AnswerPart.Values, field, table.DigestOf(field), [values], _ => 0);
     }
 
     private void PutCrossed(int index, int down, int across)
@@ -138,14 +142,8 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
 
         int lines = plan.Schema.Fields[down].Levels.Length + 1,
             width = plan.Schema.Fields[across].Levels.Length + 1;
-        var cells = new CellTally[lines * width];
-        for (int row = 0; row < table.Rows; row++)
-        {
-            var (one, other) = (table[down][row], table[across][row]);
-            cells[((double.IsNaN(one) ? lines - 1 : (int)one) * width) + (double.IsNaN(other) ? width - 1 : (int)other)]
-                .Add(table.RowHashes[row]);
-        }
-
+        var cellOf = ExactNumbers.CrossedCells(table, plan.Schema, [down, across]);
+        var cells = table.ByPerson?.Distinct(lines * width, cellOf) ?? RowsIn(lines * width, cellOf);
         Put(AnswerPart.Crossed, index, table.DigestOf(down) + table.DigestOf(across), cells, cell =>
             Mixing.Of(table.LevelHash(down, cell / width)) + Mixing.Of(table.LevelHash(across, cell % width))
         );
@@ -159,28 +157,18 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
             return;
         }
 
-        var complete = new CellTally();
         bool[] isComplete = new bool[table.Rows];
         foreach (int row in CompleteRows(table, plan.Compared))
         {
-            complete.Add(table.RowHashes[row]);
             isComplete[row] = true;
         }
 
         ulong columns = plan.Compared.Aggregate(0UL, (digest, field) => digest + table.DigestOf(field));
-        Put(AnswerPart.Complete, 0, columns, [complete], _ => 1);
+        Put(AnswerPart.Complete, 0, columns, [Having(row => isComplete[row])], _ => 1);
         foreach (int field in plan.Compared)
         {
-            var incomplete = new CellTally();
             double[] values = table[field];
-            for (int row = 0; row < values.Length; row++)
-            {
-                if (!isComplete[row] && !double.IsNaN(values[row]))
-                {
-                    incomplete.Add(table.RowHashes[row]);
-                }
-            }
-
+            var incomplete = Having(row => !isComplete[row] && !double.IsNaN(values[row]));
             Put(AnswerPart.Incomplete, field, columns, [incomplete], _ => table.DigestOf(field));
             PutAny(AnswerPart.AnyIncomplete, field, [incomplete]);
         }

@@ -27,6 +27,9 @@ internal sealed class OwnerTable
     /// <summary>The person of each row; null if each row is a different person.</summary>
     public Persons? Persons { get; private set; }
 
+    /// <summary>All rows by person; null like <see cref="Persons"/>.</summary>
+    public PersonRows? ByPerson => field ??= Persons is null ? null : new PersonRows(Persons, All, RowHashes);
+
     /// <summary>The indices of all rows.</summary>
     public int[] All => field ??= [.. Enumerable.Range(0, Rows)];
 
@@ -114,9 +117,9 @@ internal sealed class OwnerTable
     }
 
     /// <summary>A table of numeric columns that are already in memory. Fields are numbered in this order.</summary>
-    public static OwnerTable Of(int rows, IEnumerable<(string Name, double[] Values)> columns, ulong salt)
+    public static OwnerTable Of(int rows, IEnumerable<(string Name, double[] Values)> columns, ulong salt, Persons? persons = null)
     {
-        var table = new OwnerTable(rows, salt);
+        var table = new OwnerTable(rows, salt) { Persons = persons };
         foreach (var (index, (name, values)) in columns.Index())
         {
             table.Take(index, new SchemaField(name, FieldType.Number), name, values);
@@ -164,7 +167,8 @@ internal sealed class OwnerTable
         fields
             .DistinctBy(field => _versions[field].Name)
             .ToImmutableSortedDictionary(field => _versions[field].Name, field => _versions[field].Version, StringComparer.Ordinal)
-            .SetItems(FeaturesOf(fields, All));
+            .SetItems(FeaturesOf(fields, All))
+            .SetItems(fields.SelectMany(field => PersonsOf(All, HashesOf(field), NameOf(field))));
 
     /// <summary>The log's entry for an exact histogram of a column; without edges, for one of release 2.</summary>
     public ExactBins BinsOf(int field, IEnumerable<double>? edges) => ExactBins.Of(_versions[field].Name, _versions[field].Version, edges);
@@ -178,7 +182,10 @@ internal sealed class OwnerTable
             fields
                 .DistinctBy(f => _versions[f].Name)
                 .ToDictionary(f => _versions[f].Name, f => new RowSetSketch.Column(DigestOf(f), RowSetSketch.Pack(ValuesOf(f, rows))))
-        );
+        )
+        {
+            Persons = Persons is null ? null : PersonSketch.OfSet(Persons, rows, _salt),
+        };
 
     /// <summary>The fingerprints recorded for exact sums and cross products over a subset of rows.</summary>
     /// <param name="fields">The fields.</param>
@@ -190,22 +197,37 @@ internal sealed class OwnerTable
     public ImmutableSortedDictionary<string, ColumnVersion> VersionOfRows(IEnumerable<int> fields, int[] rows, bool areNearlyAll = false)
     {
         var versions = ImmutableSortedDictionary.CreateBuilder<string, ColumnVersion>(StringComparer.Ordinal);
-        versions[SketchKeys.Rows] = Sketch(rows, row => (ulong)row);
+        Add(Sketch(rows, row => (ulong)row), row => (ulong)row, SketchKeys.Rows);
         foreach (int field in fields)
         {
             var (name, values, isNumber) = (_versions[field].Name, _columns[field], !_levelHashes.ContainsKey(field));
-            var version = ValuesOf(field, rows);
-            versions[SketchKeys.Subset(name)] = version;
-            versions[SketchKeys.Positions(name, DigestOf(field))] = Sketch(rows, row =>
-                double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1
-            );
-            if (areNearlyAll)
-            {
-                versions[name] = version;
-            }
+            ulong PositionOf(int row) => double.IsNaN(values[row]) || (isNumber && values[row] == 0) ? 0 : (ulong)row + 1;
+            Add(ValuesOf(field, rows), HashesOf(field), areNearlyAll ? [SketchKeys.Subset(name), name] : [SketchKeys.Subset(name)]);
+            Add(Sketch(rows, PositionOf), PositionOf, SketchKeys.Positions(name, DigestOf(field)));
         }
 
         return versions.ToImmutable().SetItems(areNearlyAll ? FeaturesOf(fields, rows) : []);
+
+        void Add(ColumnVersion ofRows, Func<int, ulong> hashOf, params string[] keys)
+        {
+            Array.ForEach(keys, key => versions[key] = ofRows);
+            foreach (var (key, ofPersons) in PersonsOf(rows, hashOf, keys))
+            {
+                versions[key] = ofPersons;
+            }
+        }
+    }
+
+    /// <summary>The sketches by person that accompany these keys; none if each row is a different person.</summary>
+    private KeyValuePair<string, ColumnVersion>[] PersonsOf(int[] rows, Func<int, ulong> hashOf, params string[] keys)
+    {
+        if (Persons is null)
+        {
+            return [];
+        }
+
+        var sketch = PersonSketch.Of(Persons, rows, hashOf, _salt);
+        return Array.ConvertAll(keys, key => KeyValuePair.Create(SketchKeys.ByPerson(key), sketch));
     }
 
     private IEnumerable<KeyValuePair<string, ColumnVersion>> FeaturesOf(IEnumerable<int> fields, int[] rows) =>
@@ -213,10 +235,12 @@ internal sealed class OwnerTable
         let values = _columns[numeric]
         select KeyValuePair.Create(_features[numeric], Sketch(rows, row => HashOf((float)values[row], null)));
 
-    private ColumnVersion ValuesOf(int field, int[] rows)
+    private ColumnVersion ValuesOf(int field, int[] rows) => rows.Length == Rows ? _versions[field].Version : Sketch(rows, HashesOf(field));
+
+    private Func<int, ulong> HashesOf(int field)
     {
         var (values, levels) = (_columns[field], _levelHashes.GetValueOrDefault(field));
-        return rows.Length == Rows ? _versions[field].Version : Sketch(rows, row => HashOf(values[row], levels));
+        return row => HashOf(values[row], levels);
     }
 
     private ColumnVersion Sketch(int[] rows, Func<int, ulong> hashOf)

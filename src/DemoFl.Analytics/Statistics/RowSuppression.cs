@@ -4,7 +4,7 @@ namespace DemoFl.Learning;
 
 /// <summary>
 /// Defends multi-column sums against differencing attacks. If an earlier answer covered nearly the same rows, the difference would expose
-/// the few rows that have one column but not another. In that case m more rows are excluded, chosen pseudo-randomly but deterministically.
+/// the few rows that have one column but not another. In that case m more persons are excluded, chosen at random but repeatably.
 /// </summary>
 internal static class RowSuppression
 {
@@ -38,9 +38,21 @@ internal static class RowSuppression
         ulong digest = table.RowHashesOf(rows);
         int[] shuffled = [.. rows.OrderBy(row => Mixing.Of(table.RowHashes[row] ^ digest))];
         return Enumerable
-            .Range(1, MaxMultiple(all.Length, least))
-            .Select(times => shuffled.Skip(times * least).Order().ToArray())
+            .Range(1, MaxMultiple(table.Persons?.CountIn(all) ?? all.Length, least))
+            .Select(times => WithoutFirst(table, shuffled, times * least).Order().ToArray())
             .FirstOrDefault(fewer => book.RefusalOf(answers(fewer)) is null)
             ?? all;
+    }
+
+    /// <summary>The rows without all those of the first persons among them.</summary>
+    public static IEnumerable<int> WithoutFirst(OwnerTable table, int[] rows, int count)
+    {
+        if (table.Persons is not { } persons)
+        {
+            return rows.Skip(count);
+        }
+
+        var excluded = rows.Select(row => persons[row]).Distinct().Take(count).ToHashSet();
+        return rows.Where(row => !excluded.Contains(persons[row]));
     }
 }

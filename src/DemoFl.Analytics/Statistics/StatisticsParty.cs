@@ -97,7 +97,9 @@ public sealed class StatisticsParty(Func<OwnerTableSource> source, int least = S
         var entry = isGuarded ? EntryOf(rows) : null;
         if (plan.Parts.Has(AnswerPart.Dropped))
         {
-            answer[plan.Parts[AnswerPart.Dropped].Start] = complete.Length - rows.Length;
+            // The coordinator adds one row for each person whom every site leaves out.
+            int leftOut = table.Persons is null ? 0 : NoisedAnswer.CompleteRows(table, plan.Compared).Count - complete.Length;
+            answer[plan.Parts[AnswerPart.Dropped].Start] = complete.Length - rows.Length + Math.Max(0, leftOut - plan.Open.LeftOut);
         }
 
         var weights = isGuarded ? StatisticsWeights.OfCorrelations(plan, query.Text, table, rows) : null;

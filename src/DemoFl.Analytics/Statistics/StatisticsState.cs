@@ -36,6 +36,14 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ProtectionLevel? Level { get; init; }
 
+    /// <summary>Whether the first count carries a <see cref="PersonSignal"/>. The dry run sets it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SignalsPersons { get; init; }
+
+    /// <summary>The findings of that signal.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public PersonFindings Persons { get; init; }
+
     /// <summary>The number of range-search rounds so far.</summary>
     public int Looks { get; init; } = 1;
 

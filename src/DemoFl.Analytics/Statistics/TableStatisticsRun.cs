@@ -105,6 +105,7 @@ public sealed class TableStatisticsRun : IRoundSubject
             _ when plan.State.Parties is [] && Declarations.Of(order).Level is { } level => plan.State with
             {
                 Level = level,
+                SignalsPersons = true,
                 Parties = parties,
             },
             StatisticsStage.Sizes => AfterSizes(plan, answer, parties),
@@ -163,8 +164,10 @@ public sealed class TableStatisticsRun : IRoundSubject
     private static StatisticsState AfterSizes(StatisticsPlan plan, long[] answer, string[] parties)
     {
         var least = new SmallestCount(plan.State.Least, parties.Length);
+        var persons = plan.State.SignalsPersons ? PersonSignal.TakeFrom(ref answer[0], parties.Length) : PersonFindings.None;
         return plan.State with
         {
+            Persons = persons,
             Stage = StatisticsStage.Look,
             Parties = parties,
             Sizes = answer,

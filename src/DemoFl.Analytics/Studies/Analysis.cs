@@ -37,6 +37,9 @@ internal abstract class Analysis
     /// <summary>The groups, such as patients with several rows, that minimum counts refer to; null for rows.</summary>
     public virtual RowExpression? Unit => null;
 
+    /// <summary>The remedy if a person has several rows; null if the method makes no inference.</summary>
+    public virtual string? AdviceOnRepeats => "Keep one row for each person with a filter.";
+
     /// <summary>Every value that the method reads from a row.</summary>
     public abstract IEnumerable<RowExpression> Variables { get; }
 

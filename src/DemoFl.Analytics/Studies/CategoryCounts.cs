@@ -16,11 +16,7 @@ internal sealed class CategoryCounts(Study study, long[][] cells)
     public bool IsFrequent(int level) => Array.Exists(cells[level], count => study.IsEnough(count));
 
     /// <summary>Whether these categories together have enough rows in every group, or are known to have none there.</summary>
-    /// <remarks>Counts of patients do not add up, because one patient can have rows in several categories. One must then suffice.</remarks>
-    public bool IsSafe(List<int> levels) =>
-        cells[0]
-            .Select((_, group) => levels.Select(level => cells[level][group]))
-            .All(n => study.Cohort.Unit is null ? study.IsEnoughOrNone(n.Sum(), levels.Count) : study.IsEnoughOrNone(n.Max()));
+    public bool IsSafe(List<int> levels) => cells[0].Select((_, group) => levels.ConvertAll(level => cells[level][group])).All(Suffice);
 
     /// <summary>Joins rare categories of a scale with each other until they suffice, and the rest with the smaller neighbour.</summary>
     public List<List<int>> JoinNeighbours()
@@ -92,5 +88,24 @@ internal sealed class CategoryCounts(Study study, long[][] cells)
         }
 
         return [.. Present.Except(rare).Select(level => new List<int> { level }).Append(rare).Where(group => group.Count > 0)];
+    }
+
+    /// <summary>
+    /// Counts of persons do not add up, because one person can have rows in several categories. One count must then suffice, or their sum
+    /// without the rows that repeat a person.
+    /// </summary>
+    private bool Suffice(List<long> counts)
+    {
+        if (study.Cohort.Unit is null && !study.HasRepeats)
+        {
+            return study.IsEnoughOrNone(counts.Sum(), counts.Count);
+        }
+
+        if (study.IsEnoughOrNone(counts.Max()))
+        {
+            return true;
+        }
+
+        return study is { Cohort.Unit: null, Persons: { } persons } && study.IsEnough(counts.Sum() - (study.Rows - persons), counts.Count);
     }
 }

@@ -50,16 +50,17 @@ internal static class IsolationTest
             flags.AddRange(await study.AskAsync(round));
         }
 
+        string person = study.HasRepeats ? "person" : "row";
         if (flags.IndexOf(1, 1) is > 0 and int close && pairs[(close - 1) / 2] is var (first, second))
         {
             await study.RequireApprovalAsync(
-                $"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few rows; leave one out"
+                $"'{first.Name}' and '{second.Name}' are so alike that their sums would expose a few {person}s; leave one out"
             );
         }
         else if (flags[0] == 1 && await IsolatesPooledAsync(study, spans, strata))
         {
             await study.RequireApprovalAsync(
-                "the question's columns single out a row, whose values the sums would expose; use fewer of them, or "
+                $"the question's columns single out a {person}, whose values the sums would expose; use fewer of them, or "
                     + "transform one with an outlier"
             );
         }
@@ -81,11 +82,11 @@ internal static class IsolationTest
         {
             gram = MatrixOf(rows, basis, strata).Gram();
         } while (basis.Refine(gram));
-        return Isolates(MatrixOf(rows, basis, strata), new Projection(gram), limit);
+        return Isolates(rows, MatrixOf(rows, basis, strata), new Projection(gram), limit);
     }
 
-    private static bool Isolates(RowMatrix matrix, Projection projection, double limit) =>
-        matrix.IsolatedBy(projection).Any(row => projection.Isolates(row.Values, limit));
+    private static bool Isolates(StudyRows rows, RowMatrix matrix, Projection projection, double limit) =>
+        matrix.IsolatedBy(projection, rows.Persons?.PersonOf).Any(person => projection.Isolates(person.Values, limit));
 
     private static async Task<bool> IsolatesPooledAsync(Study study, (RowExpression[] Columns, double Limit)[] spans, SiteStrata? strata)
     {
@@ -102,7 +103,7 @@ internal static class IsolationTest
                 gram = new LikelihoodSums(width, [.. new double[1 + width], .. sums]).Information;
             } while (basis.Refine(gram));
             var found = new StudyRound.Counts(1, IsExact: true, rows =>
-                [Isolates(MatrixOf(rows, basis, strata), new Projection(gram), limit) ? 1 : 0]
+                [Isolates(rows, MatrixOf(rows, basis, strata), new Projection(gram), limit) ? 1 : 0]
             )
             {
                 Redact = count => [Math.Sign(count[0])],

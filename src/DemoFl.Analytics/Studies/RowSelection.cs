@@ -35,6 +35,12 @@ internal sealed record RowSelection(StudyRows Rows, TableQuery Query, ulong Dige
             log.RecordNoisy(Digest);
         }
 
-        return log.Answer(round.Answer(Rows));
+        long[] words = round.Answer(Rows);
+        if (round.SignalsPersons)
+        {
+            words[0] = PersonSignal.AddTo(words[0], Rows.Table);
+        }
+
+        return log.Answer(words);
     }
 }

@@ -75,6 +75,17 @@ internal sealed class Study
     /// <summary>The cohort's rows at all sites.</summary>
     public long Rows { get; set; }
 
+    public PersonFindings PersonFindings => State.Sums is [[var findings], ..] ? (PersonFindings)(int)findings : PersonFindings.None;
+
+    /// <summary>The cohort's persons at all sites, once <see cref="RepeatedRows"/> has counted them.</summary>
+    public long? Persons { get; set; }
+
+    /// <summary>Whether a person may have several of the cohort's rows.</summary>
+    public bool HasRepeats => PersonFindings.HasFlag(PersonFindings.Repeats) && Persons != Rows;
+
+    /// <summary>Whether one has, and every node knows the further rounds that this needs.</summary>
+    public bool CountsPersons => Persons < Rows;
+
     /// <summary>The rows that pass the filter, and lack a required value.</summary>
     public RowCount Missing { get; private set; }
 
@@ -96,7 +107,8 @@ internal sealed class Study
     /// <summary>States the minimum, for messages.</summary>
     public string Minimum =>
         (IsStrict ? $"a noisy count must reach {_smallest.Threshold()} to ensure {MinRows}" : $"at least {MinRows} are required")
-        + (Cohort.Unit is { } unit ? $", counting each '{unit.Name}' once" : "");
+        + (Cohort.Unit is { } unit ? $", counting each '{unit.Name}' once" : "")
+        + (Cohort.Unit is null && HasRepeats ? ", counting each person once" : "");
 
     /// <summary>The sites that must contribute to a sum which others leave at zero.</summary>
     public int MinSites => Math.Min(State.MinSites ?? DefaultMinSites, State.Parties.Length);
@@ -157,9 +169,12 @@ internal sealed class Study
     /// <summary>Continues only if every owner has approved the question, which fails a rule.</summary>
     public Task RequireApprovalAsync(string reason) => AskAsync(StudyRound.DryRun with { Objection = reason });
 
-    /// <summary>Counts cells that may be small: with noise at level strict, otherwise exactly.</summary>
+    /// <summary>Counts the persons in cells that may be small: with noise at level strict, otherwise exactly.</summary>
     public Task<long[][]> ScreenAsync(params Tabulation[] tables) =>
-        TabulateAsync(Array.ConvertAll(tables, table => table with { IsScreen = true }), withNoise: IsStrict);
+        EstimateAsync(Array.ConvertAll(tables, table => table with { IsScreen = true }));
+
+    /// <summary>Counts rows in the same way, for an estimate and not for a minimum.</summary>
+    public Task<long[][]> EstimateAsync(params Tabulation[] tables) => TabulateAsync(tables, withNoise: IsStrict);
 
     /// <summary>Whether every cell of each table has at least m rows. The counts themselves are not kept.</summary>
     public async Task<bool[]> HaveEnoughAsync(params Tabulation[] tables) =>
@@ -231,7 +246,7 @@ internal sealed class Study
 
         if (_replayed == State.Sums.Length)
         {
-            Next = round;
+            Next = _replayed == 1 && Rules.SignalsPersons ? round with { SignalsPersons = true } : round;
             return new TaskCompletionSource<double[]>().Task;
         }
 
@@ -240,6 +255,18 @@ internal sealed class Study
             && (sums.Length == round.Values || (round is StudyRound.Reals reals && (sums is [] || reals.Redact is not null)))
             ? Task.FromResult(sums)
             : throw StudyState.Invalid();
+    }
+
+    /// <summary>The state's sums with the aggregate of the next round.</summary>
+    public double[][] SumsAfter(long[] words)
+    {
+        if (!Next!.SignalsPersons)
+        {
+            return [.. State.Sums, Next.Decode(words)];
+        }
+
+        double[] findings = [(int)PersonSignal.TakeFrom(ref words[0], State.Parties.Length)];
+        return [findings, Next.Decode(words)];
     }
 
     private async Task<TaskResult> RunAsync()
@@ -252,7 +279,7 @@ internal sealed class Study
 
         if (Analysis.CountsOwnRows)
         {
-            return await Analysis.RunAsync(this);
+            return RepeatedRows.AddTo(await Analysis.RunAsync(this), this);
         }
 
         if (await HaveEnoughAsync(Tabulation.Of()) is [false])
@@ -273,9 +300,10 @@ internal sealed class Study
         Missing = missing;
         Warnings.AddRange(OpenQuestions.WarningsFor(Analysis.Schema, Cohort.Fields));
         EmptyFollowUp.Warn(this, sizes.WithoutFollowUp);
+        await RepeatedRows.CountAsync(this);
         await UndefinedRows.WarnAsync(this);
         string[] weighting = Analysis.Propensity is { } propensity ? [await propensity.FitAsync(this)] : [];
-        var result = await Analysis.RunAsync(this);
+        var result = RepeatedRows.AddTo(await Analysis.RunAsync(this), this);
         result.Details[SitesWithRows.Field] = sizes.Sites;
         return WithProvenance(result with { Notes = [.. weighting, .. result.Notes] }, missing, sites);
     }
@@ -286,7 +314,8 @@ internal sealed class Study
         (details["rows"], details["missing"], details["missingIsExact"]) = (Rows, missing.Rows, missing.IsExact);
         (details["sites"], details["level"], details["where"]) = (sites, question.Level, question.Where);
         details["merged"] = Labels.MergedToJson();
-        string rowsUsed = $"{Rows:N0} rows used{(question.Where is { } where ? $" where {where}" : "")}";
+        string ofPersons = CountsPersons ? $" of {Persons:N0} persons" : "";
+        string rowsUsed = $"{Rows:N0} rows{ofPersons} used{(question.Where is { } where ? $" where {where}" : "")}";
         return result with
         {
             // A CSV file or DataFrame travels without the notes. A matrix stays square.

@@ -23,6 +23,9 @@ internal abstract record StudyRound(int Values, bool IsExact)
     /// <summary>Finds a sentence about a site's rows for its owner alone, or null.</summary>
     public Func<StudyRows, string?>? OwnFinding { get; init; }
 
+    /// <summary>Whether the first word carries a <see cref="PersonSignal"/>.</summary>
+    public bool SignalsPersons { get; init; }
+
     /// <summary>The length of an answer in 64-bit words.</summary>
     public abstract int Words { get; }
 

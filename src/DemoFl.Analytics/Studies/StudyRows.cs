@@ -41,6 +41,9 @@ internal sealed class StudyRows
     /// <summary>The indices in <see cref="Table"/>.</summary>
     public int[] Used { get; private set; }
 
+    /// <summary>These rows by person; null if each row of the table is a different person.</summary>
+    public PersonRows? Persons => field ??= Table.Persons is { } persons ? new PersonRows(persons, Used, Table.RowHashes) : null;
+
     /// <summary>Identifies the set of rows.</summary>
     public ulong Digest { get; }
 
@@ -130,26 +133,18 @@ internal sealed class StudyRows
             .Where(row => !double.IsNaN(row.Second))
             .GroupBy(row => row.Second, row => row.First, (_, rows) => rows.ToArray());
 
-    /// <summary>The rows that meet a condition, or their groups if minimum counts refer to groups. Counting stops at a limit.</summary>
+    /// <summary>The persons with a row that meets a condition, or such groups if those are fewer. Counting stops at a limit.</summary>
     public int CountUnits(Func<int, bool> holds, int limit)
     {
         var rows = Enumerable.Range(0, Count).Where(holds);
         double[]? units = _unit is null ? null : this[_unit];
-        return (units is null ? rows : rows.DistinctBy(row => units[row])).Take(limit).Count();
+        int count = (units is null ? rows : rows.DistinctBy(row => units[row])).Take(limit).Count();
+        return Table.Persons is { } persons ? rows.DistinctBy(row => persons[Used[row]]).Take(count).Count() : count;
     }
 
     public IEnumerable<long> Tabulate(Tabulation tabulation, bool withNoise)
     {
-        var (cells, cellOf) = (new CellTally[tabulation.Labels.Length], tabulation.Classify(this));
-        var (units, seen) = (tabulation.IsScreen && _unit is not null ? this[_unit] : null, new HashSet<(int, double)>());
-        for (int row = 0; row < Count; row++)
-        {
-            if (cellOf(row) is >= 0 and int cell && (units is null || seen.Add((cell, units[row]))))
-            {
-                cells[cell].Add(Table.RowHashes[Used[row]]);
-            }
-        }
-
+        var cells = Tally(tabulation);
         ulong columns = tabulation
             .Variables.SelectMany(v => v.Fields)
             .Distinct()
@@ -168,6 +163,31 @@ internal sealed class StudyRows
         text.ToUpperInvariant()
             .Where(letter => !char.IsWhiteSpace(letter) && letter != '_')
             .Aggregate(0UL, (hash, letter) => Mixing.Of(hash ^ letter));
+
+    /// <summary>A screen counts the fewer of persons and groups, because the analyst chooses the groups.</summary>
+    private CellTally[] Tally(Tabulation tabulation)
+    {
+        var (cells, cellOf) = (new CellTally[tabulation.Labels.Length], tabulation.Classify(this));
+        var persons = tabulation.IsScreen ? Persons?.Mergeable(cells.Length, cellOf, tabulation.MergedUpTo) : null;
+        double[]? units = tabulation.IsScreen && _unit is not null ? this[_unit] : null;
+        if (persons is not null && units is null)
+        {
+            return persons;
+        }
+
+        var seen = new HashSet<(int, double)>();
+        for (int row = 0; row < Count; row++)
+        {
+            if (cellOf(row) is >= 0 and int cell && (units is null || seen.Add((cell, units[row]))))
+            {
+                cells[cell].Add(Table.RowHashes[Used[row]]);
+            }
+        }
+
+        return persons is null
+            ? cells
+            : [.. cells.Zip(persons, (ofUnits, ofPersons) => ofPersons.Count < ofUnits.Count ? ofPersons : ofUnits)];
+    }
 
     /// <summary>Computes a variable by a row's index in the table.</summary>
     private Func<int, double> TableReaderOf(RowExpression variable) => OwnerTable.ReaderOf(variable, field => Table[field]);

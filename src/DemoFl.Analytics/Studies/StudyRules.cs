@@ -34,6 +34,7 @@ internal sealed record StudyRules
         CountsEmptyFollowUp = true,
         SkipsWeightedPhSums = true,
         RequiresSitesWithRows = true,
+        SignalsPersons = true,
     };
 
     /// <summary>Whether level strict tests that a model's columns single out no row and no event.</summary>
@@ -107,4 +108,7 @@ internal sealed record StudyRules
 
     /// <summary>Whether a weighted Cox model ends before the sums of the test of proportional hazards, which is not shown.</summary>
     public required bool SkipsWeightedPhSums { get; init; }
+
+    /// <summary>Whether the round after the first dry run carries a <see cref="Learning.PersonSignal"/>.</summary>
+    public required bool SignalsPersons { get; init; }
 }

@@ -43,7 +43,7 @@ internal sealed class StudyRun(StudyQuestion question, ColumnNotes[]? notes = nu
             Notes = before.Notes ?? notes,
             MinSites = before.MinSites ?? minSites,
             Parties = QueryLevels.PartiesOf(order, sum),
-            Sums = [.. before.Sums, new Study(before).Next!.Decode(sum.Integers())],
+            Sums = new Study(before).SumsAfter(sum.Integers()),
         };
         return new SubjectStep(after.ToState(), new RoundTotals(0, 0, 0, 0, 0));
     }

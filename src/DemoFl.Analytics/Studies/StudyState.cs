@@ -8,7 +8,10 @@ namespace DemoFl.Analytics.Studies;
 /// <param name="Format">The version of the rounds. An analysis that asks for other sums needs a new one.</param>
 /// <param name="Question">The question.</param>
 /// <param name="Parties">The ids of those who answered the first round.</param>
-/// <param name="Sums">One aggregate per round; empty if a party withheld it.</param>
+/// <param name="Sums">
+/// One aggregate per round; empty if a party withheld it. The first, whose value earlier nodes ignore, holds the
+/// <see cref="PersonFindings"/> of the second.
+/// </param>
 internal sealed record StudyState(int Format, StudyQuestion Question, string[] Parties, double[][] Sums)
 {
     public const int Current = 2;

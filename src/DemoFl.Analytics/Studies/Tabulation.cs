@@ -16,8 +16,11 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
     /// </summary>
     public Func<long[], long[]> Redact { get; init; } = counts => counts;
 
-    /// <summary>Whether the counts are compared with the minimum, and so count <see cref="Analysis.Unit"/>s.</summary>
+    /// <summary>Whether the counts are compared with the minimum, and so count persons or <see cref="Analysis.Unit"/>s.</summary>
     public bool IsScreen { get; init; }
+
+    /// <summary>For a screen whose counts are added up, the minimum of <see cref="PersonRows.Mergeable"/>; otherwise 0.</summary>
+    public int MergedUpTo { get; init; }
 
     /// <summary>The cross table of categorical variables, the last varying fastest. Without variables, one cell of all rows.</summary>
     public static Tabulation Of(params RowExpression[] factors)
@@ -86,12 +89,13 @@ internal sealed partial record Tabulation(RowExpression[] Variables, string[] La
         new([.. Variables, number], Array.ConvertAll(Labels, label => $"{label} varying"), rows =>
         {
             var (cellOf, values) = (Classify(rows), rows[number]);
-            var modes = Enumerable
-                .Range(0, rows.Count)
-                .Where(row => !double.IsNaN(values[row]))
-                .GroupBy(cellOf, row => values[row])
-                .ToDictionary(cell => cell.Key, Mode);
-            return row => double.IsNaN(values[row]) || values[row] == modes[cellOf(row)] ? -1 : cellOf(row);
+            int CellOfValue(int row) => double.IsNaN(values[row]) ? -1 : cellOf(row);
+
+            // A person with many rows must not make their own value the most frequent one.
+            var voters = rows.Persons?.FirstInCells(Labels.Length, CellOfValue).Select(first => first.Index)
+                ?? Enumerable.Range(0, rows.Count);
+            var modes = voters.GroupBy(CellOfValue, row => values[row]).ToDictionary(cell => cell.Key, Mode);
+            return row => CellOfValue(row) is >= 0 and int cell && values[row] != modes[cell] ? cell : -1;
         });
 
     private static string NameOf(RowExpression factor) => factor.Column is null ? factor.Name : $"\0{factor.Fields.Min}\0";

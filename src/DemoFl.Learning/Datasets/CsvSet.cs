@@ -106,7 +106,8 @@ internal sealed class CsvSet
             : null;
         if (barred is not null)
             throw new InvalidDataException($"{_path}: the job uses the column '{barred}', which its owner does not allow.");
-        var person = limits.Job?.Source.Person ?? PersonFor(task);
+        bool hasRareValues = task.Schema.Fields.Any(field => field.RareAs is not null);
+        var person = limits.Job?.Source.Person ?? (hasRareValues ? PersonFile.Read(_path, book: null) : PersonFor(task));
         var (all, filtered) = SchemaExamples.Read(_path, task, mapping, _options, limits.ForPrivacy, person);
         var (train, test) = Split(all.Count, task.DrawsByPerson ? all.Persons : null);
         limits.Job?.CheckDraws(all, limits.ForPrivacy ? [] : test, task);

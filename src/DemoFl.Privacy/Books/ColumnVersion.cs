@@ -67,9 +67,12 @@ public sealed class ColumnVersion
         return Distance(Values(isCounted), earlier.Values(isCounted));
     }
 
+    /// <summary>Whether a value is a zero or an empty cell.</summary>
+    internal static bool IsBlank(ulong value) => value == 0 || value == Empty;
+
     private void CountBlank(ulong value, int step)
     {
-        if ((value == 0 || value == Empty) && Blanks is var (zeros, empties))
+        if (IsBlank(value) && Blanks is var (zeros, empties))
         {
             Blanks = value == 0 ? (zeros + step, empties) : (zeros, empties + step);
         }

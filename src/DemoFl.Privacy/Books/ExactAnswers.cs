@@ -17,7 +17,7 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
     /// <summary>Returns a refusal if differencing against the earlier entry would expose a few rows; otherwise null.</summary>
     internal string? RefusalAfter(ExactAnswers earlier)
     {
-        string[] shared = [.. Columns.Keys.Where(earlier.Columns.ContainsKey)];
+        string[] shared = [.. Columns.Keys.Where(key => !SketchKeys.IsByPerson(key) && earlier.Columns.ContainsKey(key))];
         var compared = shared.Except(shared.SelectMany(SketchKeys.SupersededBy)).ToList();
 
         // Features only link a query to the preparation of training, which has no other sketches.
@@ -33,6 +33,12 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
                 + $"not count); use the same rows, ask again when more have changed, {OtherLevels}";
         }
 
+        if (compared.Where((_, i) => changes[i] > 0).Any(key => IsFew(ChangedPersons(earlier, key))))
+        {
+            return $"a column of its dataset differs in the rows of fewer than {Least} persons from an earlier exact answer; "
+                + $"use the same rows, ask again when more have changed, {OtherLevels}";
+        }
+
         return areQueries && changes.Count > 0 && Least != earlier.Least && changes.TrueForAll(rows => rows == 0)
             ? $"its dataset has answered exact sums with --min-rows {earlier.Least}, and differencing against {Least} would expose rows; "
                 + $"ask with --min-rows {earlier.Least}"
@@ -45,5 +51,15 @@ public sealed record ExactAnswers(string Group, int Least, ImmutableSortedDictio
     internal bool AreIn(ExactAnswers earlier) =>
         Group == earlier.Group
         && Least == earlier.Least
-        && Columns.All(c => earlier.Columns.TryGetValue(c.Key, out var known) && known.ChangedRows(c.Value) == 0);
+        && Columns.All(c =>
+            earlier.Columns.TryGetValue(c.Key, out var known) ? known.ChangedRows(c.Value) == 0 : SketchKeys.IsByPerson(c.Key)
+        );
+
+    /// <summary>A lower bound on the persons whose values have changed; 0 if neither entry is of a table that repeats persons.</summary>
+    private long ChangedPersons(ExactAnswers earlier, string key)
+    {
+        var now = Columns.GetValueOrDefault(SketchKeys.ByPerson(key));
+        var before = earlier.Columns.GetValueOrDefault(SketchKeys.ByPerson(key));
+        return now is null && before is null ? 0 : (now ?? Columns[key]).ChangedValues(before ?? earlier.Columns[key]);
+    }
 }

@@ -24,8 +24,14 @@ internal static class SketchKeys
         {
             Rows or ['\u0002', ..] => null,
             ['\0', .. var column] => column,
+            ['\u0003', .. var ofRows] => ColumnOf(ofRows),
             _ => SupersededBy(key).FirstOrDefault(key),
         };
+
+    /// <summary>Another key's values with one entry for each person. Only a table that repeats persons has it.</summary>
+    public static string ByPerson(string key) => $"\u0003{key}";
+
+    public static bool IsByPerson(string key) => key.StartsWith('\u0003');
 
     public static bool IsFeature(string key) => key.StartsWith('\u0002');
 

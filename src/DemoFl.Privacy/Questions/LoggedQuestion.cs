@@ -42,7 +42,9 @@ internal sealed record LoggedQuestion(
         int sites = Sites.Except(other.Sites).Count() + other.Sites.Except(Sites).Count();
         int[] close = [.. Subsets.SelectMany(_ => other.Subsets, (a, b) => a.DistanceBelow(MinRows, b)).OfType<int>()];
         int rows = close.Where(distance => distance > 0).DefaultIfEmpty().Min();
-        return rows > 0 || (sites == 1 && close.Length > 0) ? new DifferencingFlag(other.Number, rows, sites) : null;
+        int persons = rows > 0 ? 0 : Subsets.SelectMany(_ => other.Subsets, (a, b) => a.PersonsBelow(MinRows, b)).Min() ?? 0;
+        bool isFlagged = rows > 0 || persons > 0 || (sites == 1 && close.Length > 0);
+        return isFlagged ? new DifferencingFlag(other.Number, rows, sites) { Persons = persons } : null;
     }
 }
 
@@ -50,4 +52,9 @@ internal sealed record LoggedQuestion(
 /// <param name="Question">The other question's number; its own if two subsets of one question are close.</param>
 /// <param name="Rows">The number of this owner's rows by which they differ.</param>
 /// <param name="Sites">The number of sites by which they differ.</param>
-internal sealed record DifferencingFlag(int Question, int Rows, int Sites);
+internal sealed record DifferencingFlag(int Question, int Rows, int Sites)
+{
+    /// <summary>The number of this owner's persons by which they differ, if those are few and their rows are not; otherwise 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Persons { get; init; }
+}

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace DemoFl.Privacy;
 
 /// <summary>A set of rows in constant space: the buckets of <see cref="ColumnVersion"/>s, modulo 256.</summary>
@@ -7,6 +9,10 @@ namespace DemoFl.Privacy;
 /// <param name="Columns">By name, the digest of each whole column and the sketch of its values in the set.</param>
 internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dictionary<string, RowSetSketch.Column> Columns)
 {
+    /// <summary>The set with one entry for each person; null if each row of the table is a different person.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public PersonSet? Persons { get; init; }
+
     public static byte[] Pack(ColumnVersion sketch) => Array.ConvertAll(sketch.Rows.ToArray(), rows => unchecked((byte)rows));
 
     /// <summary>A lower bound on the rows by which two sets differ; null if it reaches the limit or they share no row.</summary>
@@ -27,6 +33,18 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
         return distance < Math.Min(limit, Math.Max(Rows, other.Rows)) ? distance : null;
     }
 
+    /// <summary>A lower bound on the persons whose rows differ; null if it is 0, reaches the limit or takes in all of them.</summary>
+    public int? PersonsBelow(int limit, RowSetSketch other)
+    {
+        if (Persons is null || other.Persons is null)
+        {
+            return null;
+        }
+
+        int distance = Math.Max(Math.Abs(Persons.Count - other.Persons.Count), Distance(Persons.Buckets, other.Persons.Buckets));
+        return distance > 0 && distance < Math.Min(limit, Math.Max(Persons.Count, other.Persons.Count)) ? distance : null;
+    }
+
     private static int Distance(byte[] one, byte[] other)
     {
         var (more, fewer) = (0, 0);
@@ -40,4 +58,6 @@ internal sealed record RowSetSketch(int Rows, int TableRows, byte[] Indices, Dic
     }
 
     internal sealed record Column(ulong Digest, byte[] Values);
+
+    internal sealed record PersonSet(int Count, byte[] Buckets);
 }

@@ -7,13 +7,16 @@ internal static class AnalyticsDeclarations
     public const string Differencing =
         "Two answers over different rows or sites can show one person's or one site's numbers. Your log flags such pairs, but allows them.";
 
+    /// <summary>The part of a query's sums that is about persons.</summary>
+    public const string Persons = "the numbers of persons and of sites whose tables repeat any";
+
     public static readonly Declaration[] All =
     [
         EarlierRounds.Statistics,
         new("statistics-audited", "statistics", Protection.Audited)
         {
             Title = "Statistics",
-            Server = "exact counts, moments and cross products, but stores no small cell",
+            Server = $"exact counts, moments and cross products, but stores no small cell; also {Persons}",
             Parties = "the same without small cells",
             Result = "the summary tables, with noise on suppressed cells",
             Caveat = Differencing,
@@ -21,7 +24,7 @@ internal static class AnalyticsDeclarations
         new("statistics-strict", "statistics", Protection.Strict)
         {
             Title = "Statistics",
-            Server = "noisy counts, then exact counts, moments and cross products of large cells",
+            Server = $"noisy counts, then exact counts, moments and cross products of large cells; also {Persons}",
             Result = "the summary tables",
             Caveat = "Numbers of missing values are exact, and an extreme outlier shows in the standard deviation.",
         },
@@ -35,7 +38,7 @@ internal static class AnalyticsDeclarations
         new("regression-audited", "regression", Protection.Audited)
         {
             Title = "Regression",
-            Server = "exact category counts, the number of sites with rows, and each step's gradient and X'WX",
+            Server = $"exact category counts, the number of sites with rows, and each step's gradient and X'WX; also {Persons}",
             Parties = "the same without small counts",
             Result = "coefficients and standard errors",
             Caveat = Differencing,
@@ -43,7 +46,7 @@ internal static class AnalyticsDeclarations
         new("regression-strict", "regression", Protection.Strict)
         {
             Title = "Regression",
-            Server = "noisy category counts, then the number of sites with rows and each step's exact gradient and X'WX",
+            Server = $"noisy category counts, then the number of sites with rows and each step's exact gradient and X'WX; also {Persons}",
             Result = "coefficients, standard errors and the number of rows used",
             Caveat = "X'WX shows how often two frequent categories occur together, and an extreme outlier.",
         },
@@ -58,7 +61,7 @@ internal static class AnalyticsDeclarations
         new("histogram-audited", "histogram", Protection.Audited)
         {
             Title = "Histogram",
-            Server = "the exact count of every bin, but stores no small one",
+            Server = $"the exact count of every bin, but stores no small one; also {Persons}",
             Parties = "the result",
             Result = "exact counts, with small bins merged",
             Caveat = Differencing,

@@ -9,7 +9,8 @@ internal static class StudyDeclarations
         "coefficients, tests, the mean and standard deviation of a scaled variable, and the covariance matrix, which counts the rows "
         + "that two categories share (at level strict, only if they are enough)";
 
-    private const string Rows = "the numbers of rows used and left out, of those without follow-up, and of sites with rows";
+    private const string Rows =
+        "the numbers of rows used and left out, of those without follow-up, and of sites with rows; " + AnalyticsDeclarations.Persons;
 
     private const string Sizes = $"{Rows}, and the sums of a propensity model if there is one";
 

@@ -13,7 +13,8 @@ internal static class Doubts
         if (survey.RepeatedKeys is (> 0 and var repeats, var line))
         {
             yield return $"The identifier '{schema.Fields[schema.Identifier!.Value].Name}' repeats in {ColumnFindings.Rows(repeats)}, "
-                + $"first in line {line}. {IdentifierFinder.Consequence}";
+                + $"first in line {line}. Remove duplicates if they are errors."
+                + (survey.Misfits.Persons?.Find() is null ? " If it identifies a person, name its column with --person." : "");
         }
 
         foreach (var ((field, cell), count) in survey.Markers.Where(m => MissingCodes.IsNone(m.Key.Cell)))

@@ -54,6 +54,7 @@ internal sealed class FileSurvey
         }
 
         Notes.AddRange(rows.RowNotes());
+        Notes.AddRange(Misfits.Persons?.Notes() ?? []);
         _declared = [.. schema.Fields.Select((f, i) => f.HasLevels ? rows.DeclaredOf(i) : null)];
         UndeclaredMarkers = _markers
             .Where(m =>
@@ -116,6 +117,7 @@ internal sealed class FileSurvey
     {
         using var rows = SchemaRows.Open(path, schema, mapping, options);
         rows.Warns = false;
+        rows.TrackPersons(options?.Person ?? PersonChoice.Undecided);
         return new FileSurvey(rows, mapping);
     }
 

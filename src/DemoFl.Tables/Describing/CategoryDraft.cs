@@ -31,7 +31,7 @@ internal sealed class CategoryDraft
     ];
 
     private readonly ColumnTally _column;
-    private readonly (string Text, int Count)[] _categories;
+    private readonly Category[] _categories;
     private readonly List<string> _questions = [];
     private readonly string[] _markers;
     private readonly string[] _errors;
@@ -41,11 +41,11 @@ internal sealed class CategoryDraft
     {
         (_column, _isTarget) = (column, isTarget);
 
-        var cells = column.Cells.Select(c => (Text: Accents.Composed(c.Text), c.Count)).ToLookup(c => MissingCodes.IsWord(c.Text));
+        var cells = column.Cells.Select(c => new Category(Accents.Composed(c.Text), [c])).ToLookup(c => MissingCodes.IsWord(c.Text));
         _categories = [.. cells[false].GroupBy(c => NameKey.Of(c.Text)).SelectMany(Merged)];
         _errors = [.. cells[true].Select(c => c.Text).Where(MissingCodes.IsError).Order(StringComparer.Ordinal)];
         string[] words =
-            [.. cells[true].Where(c => !_errors.Contains(c.Text)).GroupBy(c => NameKey.Of(c.Text), (_, g) => g.MaxBy(c => c.Count).Text)],
+            [.. cells[true].Where(c => !_errors.Contains(c.Text)).GroupBy(c => NameKey.Of(c.Text), (_, g) => g.MaxBy(c => c.Count)!.Text)],
             names = [.. _categories.Select(c => c.Text), .. words];
 
         // These are common words, which identify nobody however rare they are.
@@ -65,11 +65,11 @@ internal sealed class CategoryDraft
     }
 
     /// <summary>Merges rare spellings into the most frequent. Frequent ones stay apart: AA and Aa are genotypes.</summary>
-    private (string Text, int Count)[] Merged(IEnumerable<(string Text, int Count)> cells)
+    private Category[] Merged(IEnumerable<Category> cells)
     {
-        (string Text, int Count)[] spellings = [.. cells.GroupBy(c => c.Text).Select(g => (g.Key, g.Sum(c => c.Count)))];
-        string name = spellings.MaxBy(s => s.Count).Text;
-        string[] frequent = [.. spellings.Where(s => s.Count >= FieldDraft.LeastRows).Select(s => s.Text)];
+        Category[] spellings = [.. cells.GroupBy(c => c.Text).Select(g => new Category(g.Key, [.. g.SelectMany(c => c.Cells)]))];
+        string name = spellings.MaxBy(s => s.Count)!.Text;
+        string[] frequent = [.. spellings.Where(s => s.IsFrequent).Select(s => s.Text)];
         if (frequent.Length > 1 && Synonyms.OfAnswer(name) is not ("yes" or "no"))
         {
             _questions.Add(
@@ -78,7 +78,7 @@ internal sealed class CategoryDraft
             return spellings;
         }
 
-        return [(name, spellings.Sum(s => s.Count))];
+        return [new Category(name, [.. spellings.SelectMany(s => s.Cells)])];
     }
 
     /// <summary>A question for a column that is not learned from, although it does not look like free text.</summary>
@@ -104,7 +104,7 @@ internal sealed class CategoryDraft
             return $"More than {MaxCategories} categories: group them or list them in 'categories', or the column is not used.";
         }
 
-        return "Most values are in fewer than 10 rows and not shown: list in 'categories' those that may be public, "
+        return "Most values have fewer than 10 rows or persons and are not shown: list in 'categories' those that may be public, "
             + "or the column is not used.";
     }
 
@@ -117,7 +117,7 @@ internal sealed class CategoryDraft
             return _markers is [] ? field with { Type = FieldType.YesNo } : DoubtfulValues.WithMarkers(field, _markers);
         }
 
-        var shown = _categories.Where(l => l.Count >= FieldDraft.LeastRows || (_isTarget && _categories.Length == 2)).ToArray();
+        var shown = _categories.Where(l => l.IsFrequent || (_isTarget && _categories.Length == 2)).ToArray();
         long rows = _categories.Sum(l => (long)l.Count) + _column.Others.Words + _column.Others.Numbers + _column.Others.Dates;
         if (shown.Length is 0 or > MaxCategories || shown.Sum(l => (long)l.Count) < MinCoverage * rows)
         {
@@ -172,4 +172,11 @@ internal sealed class CategoryDraft
         spelt.All(char.IsUpper) ? word.ToUpperInvariant()
         : char.IsUpper(spelt[0]) ? char.ToUpperInvariant(word[0]) + word[1..]
         : word;
+
+    private sealed record Category(string Text, TalliedCell[] Cells)
+    {
+        public int Count => Cells.Sum(cell => cell.Count);
+
+        public bool IsFrequent => TalliedCell.AreFrequent(Cells);
+    }
 }

@@ -39,7 +39,10 @@ internal static class CategoryExtension
     {
         var cells = survey
             .Misfits.WithRare.Where(m => m.Kind == MisfitKind.NoLevel && m.Field.Name == field.Name)
-            .Select(m => (m.Cell, m.Count))
+            .GroupBy(
+                m => NameKey.Of(m.Cell),
+                (_, spellings) => (spellings.MaxBy(m => m.Count)!.Cell, Count: survey.Misfits.CountPersons(spellings))
+            )
             .Concat(markers);
 
         // Cells of another kind are another coding if nothing else fits: numbers for words, words for numbers, or 1 and 2 for a boolean.

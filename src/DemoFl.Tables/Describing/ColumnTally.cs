@@ -22,6 +22,9 @@ internal sealed class ColumnTally
     /// <summary>The column's name.</summary>
     public string Name { get; }
 
+    /// <summary>Whether the other columns count persons by this one.</summary>
+    public bool IdentifiesPersons { get; private init; }
+
     /// <summary>Number of cells with a value.</summary>
     public long Present { get; private set; }
 
@@ -67,9 +70,9 @@ internal sealed class ColumnTally
     /// <summary>Counts by type of all non-missing cells.</summary>
     public TalliedKinds Kinds => _cells.Values.Aggregate(Others, (sum, cell) => sum.Add(cell.Number, cell.IsDate, cell.Count));
 
-    /// <summary>Counts the current row's cell with that row's target.</summary>
+    /// <summary>Counts the current row's cell with that row's target, and with its person if persons repeat.</summary>
     /// <exception cref="InvalidDataException">The decimal mark is ambiguous.</exception>
-    public void Add(TableReader table, int column, double target)
+    public void Add(TableReader table, int column, double target, string? person = null)
     {
         if (table.ProblemOf(column) is { } problem)
         {
@@ -99,7 +102,7 @@ internal sealed class ColumnTally
             && _lookup.TryGetValue(letters[..length], out var known)
         )
         {
-            known.Add(target);
+            known.Add(target, person);
             return;
         }
 
@@ -116,12 +119,12 @@ internal sealed class ColumnTally
         string text = table.TextOf(column);
         if (_cells.TryGetValue(text, out known))
         {
-            known.Add(target);
+            known.Add(target, person);
         }
         else if (_cells.Count < MostCells)
         {
             known = new TalliedCell(text, number) { Quantity = quantity };
-            known.Add(target);
+            known.Add(target, person);
             _cells.Add(text, known);
         }
         else
@@ -148,6 +151,20 @@ internal sealed class ColumnTally
     /// <exception cref="InvalidDataException">The file is not a table with a header.</exception>
     public static ColumnTally[] Read(string path, TableOptions? options, string? target = null, List<string>? notes = null)
     {
+        var (tallies, personColumn) = Count(path, options, target, notes, personColumn: null);
+
+        // Only the last row settles whether persons repeat, and by which column.
+        return personColumn is null ? tallies : Count(path, options, target, notes: null, personColumn).Tallies;
+    }
+
+    private static (ColumnTally[] Tallies, string? PersonColumn) Count(
+        string path,
+        TableOptions? options,
+        string? target,
+        List<string>? notes,
+        string? personColumn
+    )
+    {
         using var table = TableReader.Open(path, options);
         if (!table.HasNames)
         {
@@ -163,19 +180,32 @@ internal sealed class ColumnTally
         using var rows = new DataRows(table, options);
         ColumnTally[] tallies =
         [
-            .. table.Columns.Select((c, i) => new ColumnTally(c) { Unit = rows.UnitOf(i), Mark = table.NumbersOf(i).Mark }),
+            .. table.Columns.Select(
+                (c, i) =>
+                    new ColumnTally(c)
+                    {
+                        Unit = rows.UnitOf(i),
+                        Mark = table.NumbersOf(i).Mark,
+                        IdentifiesPersons = c == personColumn,
+                    }
+            ),
         ];
         notes?.AddRange(tallies.Select((_, i) => Doubts.OfMark(table, i)).OfType<string>());
         int targetColumn = target is null ? tallies.Length - 1 : SchemaRows.ColumnOf(table, target, null);
         var learned = new TargetReader(targetColumn);
+        var persons = new PersonReader(table, options?.Person ?? PersonChoice.Undecided);
+        int identifier = Array.FindIndex(tallies, tally => tally.IdentifiesPersons);
         while (rows.Read())
         {
+            persons.Add();
+            string? person = identifier < 0 ? null : PersonIn(table, identifier);
+
             // Only a named target has to be readable.
             bool isSkipped = target is null && targetColumn >= 0 && table.ProblemOf(targetColumn) is not null;
             double value = isSkipped ? double.NaN : learned.Read(table);
             for (int i = 0; i < tallies.Length; i++)
             {
-                tallies[i].Add(table, i, value);
+                tallies[i].Add(table, i, value, person);
             }
         }
 
@@ -185,6 +215,11 @@ internal sealed class ColumnTally
         }
 
         notes?.AddRange(rows.Notes());
-        return tallies;
+        notes?.AddRange(persons.Notes());
+        return (tallies, persons.Find()?.Column);
     }
+
+    /// <summary>A row without an identifier is a person of its own.</summary>
+    private static string PersonIn(TableReader table, int column) =>
+        table.ProblemOf(column) is not null || table.IsMissing(column) ? $"\0{table.RowsRead}" : table.TextOf(column);
 }

@@ -34,7 +34,7 @@ internal static class DateDraft
                 : hasHours ? [DatePart.Weekday, DatePart.Hour]
                 : [DatePart.Weekday],
         };
-        var text = column.Cells.Where(c => !c.IsDate || DateCodes.IsUnreadable(c.Text)).Select(c => (c.Text, (long)c.Count));
+        var text = column.Cells.Where(c => !c.IsDate || DateCodes.IsUnreadable(c.Text)).Select(c => (c.Text, TalliedCell.CountPersons(c)));
         field = DoubtfulValues.WithText(DoubtfulValues.WithDates(field, codes.Found.Where(c => !DateCodes.IsUnreadable(c))), text);
         return column.Others.Words > 0 ? DoubtfulValues.WithRareText(field) : field;
     }

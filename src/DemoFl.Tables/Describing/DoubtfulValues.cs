@@ -46,13 +46,13 @@ internal static class DoubtfulValues
         field.RareAs is not null
             ? field
             : (field with { Type = FieldType.Category, Levels = [.. field.Levels.Union([Other])], RareAs = Other }).Asking(
-                $"Categories with fewer than 10 rows are not published, and count as '{Other}'. Add those that may be public to "
-                    + $"\"categories\"; if none remains, remove '{Other}' and \"rareAs\"."
+                $"Categories with fewer than 10 rows or persons are not published, and count as '{Other}'. Add those that may be public "
+                    + $"to \"categories\"; if none remains, remove '{Other}' and \"rareAs\"."
             );
 
     /// <summary>Declares the text in a column of numbers or dates missing, because it has no value of that type.</summary>
     /// <param name="field">The field.</param>
-    /// <param name="cells">The cells that are no number or date, with their row counts.</param>
+    /// <param name="cells">The cells that are no number or date, with their numbers of persons.</param>
     public static SchemaField WithText(SchemaField field, IEnumerable<(string Text, long Count)> cells)
     {
         var byPublic = cells

@@ -30,9 +30,9 @@ internal static class FeatureDraft
             return field with { Indicator = hasBlanks };
         }
 
-        // Others read the schema, so the constants are round, and come from enough rows.
+        // Others read the schema, so the constants are round, and come from enough persons.
         var (mean, deviation) = numbers.Moments();
-        if (column.Present < FieldDraft.LeastRows || !(deviation is > 0 and < 1e100) || !Rounding.ExceedsFloat(mean, deviation))
+        if (!TalliedCell.AreFrequent(column.Cells) || !(deviation is > 0 and < 1e100) || !Rounding.ExceedsFloat(mean, deviation))
         {
             return field;
         }

@@ -3,7 +3,7 @@ namespace DemoFl.Tables;
 /// <summary>Infers a schema field from one column, with a question for the owner where the data is inconclusive.</summary>
 internal static class FieldDraft
 {
-    /// <summary>Minimum rows for a category to be listed; a rarer one could identify a person.</summary>
+    /// <summary>Minimum persons for a category to be listed; a rarer one could identify a person.</summary>
     public const int LeastRows = 10;
 
     /// <summary>Fraction of cells that decides the type, so that a few stray words or typos do not change it.</summary>
@@ -43,10 +43,7 @@ internal static class FieldDraft
 
         if (!isTarget && IdentifierFinder.IsRepeated(column))
         {
-            return new SchemaField(column.Name, FieldType.Text)
-            {
-                Question = $"An identifier that repeats. {IdentifierFinder.Consequence}",
-            };
+            return new SchemaField(column.Name, FieldType.Text);
         }
 
         var kinds = column.Kinds;

@@ -3,10 +3,6 @@ namespace DemoFl.Tables;
 /// <summary>Detects the primary key, such as a patient number.</summary>
 internal static class IdentifierFinder
 {
-    public const string Consequence =
-        "Rows count as independent in the held-out split, in standard errors and in differential privacy: "
-        + "remove duplicates if they are errors.";
-
     /// <summary>With fewer rows, any column may be unique by chance.</summary>
     private const int FewRows = 10;
 
@@ -38,7 +34,8 @@ internal static class IdentifierFinder
     ];
 
     /// <summary>Whether a column identifies persons, some of whom have several rows.</summary>
-    public static bool IsRepeated(ColumnTally column) => IsNamedForPersons(column) && column.Cells.Any(c => c.Count > 1);
+    public static bool IsRepeated(ColumnTally column) =>
+        column.IdentifiesPersons || (IsNamedForPersons(column) && column.Cells.Any(c => c.Count > 1));
 
     /// <summary>Whether a column could identify persons, whichever other column is the key.</summary>
     public static bool IsLikeOne(ColumnTally column, bool isFirst) =>

@@ -106,7 +106,7 @@ internal sealed class NumberDraft
     private SchemaField WithOtherValues(SchemaField field)
     {
         field = DoubtfulValues.WithCodes(field, _codes.Union(_hasDurations ? [] : MissingCodes.Suspects(_numbers)));
-        field = DoubtfulValues.WithText(field, _text.Select(c => (c.Text, (long)c.Count)));
+        field = DoubtfulValues.WithText(field, _text.Select(c => (c.Text, TalliedCell.CountPersons(c))));
         return _column.Others.Words + _column.Others.Dates > 0 ? DoubtfulValues.WithRareText(field) : field;
     }
 
@@ -114,7 +114,7 @@ internal sealed class NumberDraft
     private SchemaField WithOtherCategories(SchemaField field)
     {
         string[] errors = [.. _text.Select(c => c.Text).Where(MissingCodes.IsError)];
-        var words = _text.Where(c => c.Count >= FieldDraft.LeastRows || MissingCodes.IsWord(c.Text)).Select(c => c.Text);
+        var words = _text.Where(c => TalliedCell.AreFrequent(c) || MissingCodes.IsWord(c.Text)).Select(c => c.Text);
         string[] markers = [.. _codes.Order().Select(MissingCodes.Text).Concat(words).Except([.. field.Levels, .. errors])];
         var suspects = MissingCodes.Suspects(_numbers).Select(MissingCodes.Text).Intersect(field.Levels);
         field = field with
@@ -165,7 +165,7 @@ internal sealed class NumberDraft
 
         bool isCalledCode = words.Intersect(CodeNames).Any(),
             isUneven = _numbers.Distinct <= MostCodes && !_numbers.IsScale && !_numbers.IsEven && _numbers.Highest < MostCodes;
-        ImmutableArray<string> levels = [.. _numbers.InRows(FieldDraft.LeastRows).Select(MissingCodes.Text)];
+        ImmutableArray<string> levels = [.. FrequentNumbers().Select(MissingCodes.Text)];
 
         // Only a column's name justifies merging its rare numbers.
         long listed = _column.Cells.Where(c => levels.Contains(MissingCodes.Text(c.Number))).Sum(c => (long)c.Count);
@@ -262,6 +262,13 @@ internal sealed class NumberDraft
         }
     }
 
+    /// <summary>The plain numbers that enough persons have, ascending.</summary>
+    private IEnumerable<double> FrequentNumbers()
+    {
+        var cells = _column.Cells.ToLookup(cell => cell.Number);
+        return _numbers.InRows(FieldDraft.LeastRows).Where(number => TalliedCell.AreFrequent(cells[number]));
+    }
+
     private string ScaleQuestion() =>
         Shown() is { Length: > 1 } shown
             ? $"Integers from {shown[0]} to {shown[^1]}: a quantity, or category codes? Codes need \"categories\": [{string.Join(", ", shown.Select(l => $"\"{l}\""))}]."
@@ -272,7 +279,7 @@ internal sealed class NumberDraft
     /// </summary>
     private ImmutableArray<string> Shown()
     {
-        double[] ends = [.. _numbers.InRows(FieldDraft.LeastRows)];
+        double[] ends = [.. FrequentNumbers()];
         return ends.Length == 0
             ? []
             : [.. Enumerable.Range((int)ends[0], (int)(ends[^1] - ends[0]) + 1).Select(l => l.ToString(CultureInfo.InvariantCulture))];

@@ -75,7 +75,10 @@ public sealed record SchemaExtension(TableSchema Schema, ImmutableArray<string> 
         Misfit[] text = [.. survey.Misfits.All.Where(m => m.Field.Name == field.Name && MisfitList.IsPlainText(m.Kind, m.Cell))];
         bool IsMarker(Misfit m) => MissingCodes.IsWord(m.Cell) || DateCodes.IsUnreadable(m.Cell);
         bool isLittle = text.Where(m => !IsMarker(m)).Sum(m => m.Count) <= MisfitList.RareText * survey.Rows;
-        var wider = DoubtfulValues.WithText(field, text.Where(m => isLittle || IsMarker(m)).Select(m => (m.Cell, m.Count)));
+        var wider = DoubtfulValues.WithText(
+            field,
+            text.Where(m => isLittle || IsMarker(m)).Select(m => (m.Cell, survey.Misfits.CountPersons(m)))
+        );
         wider = DoubtfulValues.WithDates(wider, survey.DateCodesOf(index).Where(c => !DateCodes.IsUnreadable(c)));
         if (wider != field)
         {

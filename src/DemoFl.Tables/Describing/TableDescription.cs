@@ -4,7 +4,7 @@ namespace DemoFl.Tables;
 
 /// <summary>
 /// Schema inference from one owner's file, in bounded memory: types, units and bounds. Others read the schema, so bounds are wide and
-/// rounded and categories with fewer than ten rows are suppressed. Ambiguities become questions on their fields.
+/// rounded and categories of fewer than ten persons are suppressed. Ambiguities become questions on their fields.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class TableDescription

@@ -9,6 +9,9 @@ internal sealed class TalliedCell(string text, double number)
         LastDay = 21_001_231,
         Never = 99_991_231;
 
+    /// <summary>The first persons with this value, up to the minimum; null if each row is a different person.</summary>
+    private List<string>? _persons;
+
     public string Text { get; } = text;
 
     public double Number { get; } = number;
@@ -23,8 +26,29 @@ internal sealed class TalliedCell(string text, double number)
     /// <summary>Target statistics of the rows with this value.</summary>
     public TargetMeans Target { get; private set; }
 
-    /// <summary>Counts one row.</summary>
-    public void Add(double target) => (Count, Target) = (Count + 1, Target.Add(target));
+    /// <summary>The persons who have one of these values. From <see cref="FieldDraft.LeastRows"/> on, it is a lower bound.</summary>
+    public static long CountPersons(params IEnumerable<TalliedCell> cells) =>
+        cells.Where(cell => cell._persons is null).Sum(cell => (long)cell.Count)
+        + cells.SelectMany(cell => cell._persons ?? []).Distinct().Count();
+
+    /// <summary>Whether enough persons have one of these values for a schema to name it.</summary>
+    public static bool AreFrequent(params IEnumerable<TalliedCell> cells) => CountPersons(cells) >= FieldDraft.LeastRows;
+
+    /// <summary>Counts one row. Its person is null if each row is a different person.</summary>
+    public void Add(double target, string? person)
+    {
+        (Count, Target) = (Count + 1, Target.Add(target));
+        if (person is null)
+        {
+            return;
+        }
+
+        _persons ??= [];
+        if (_persons.Count < FieldDraft.LeastRows && !_persons.Contains(person))
+        {
+            _persons.Add(person);
+        }
+    }
 
     /// <summary>Whether the cell is a valid date. A number qualifies only in the form 20261231.</summary>
     public static bool SaysDate(string text, double number) =>

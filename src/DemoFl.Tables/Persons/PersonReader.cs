@@ -27,6 +27,7 @@ internal sealed class PersonReader
     private readonly TableReader _table;
     private readonly PersonChoice _choice;
     private readonly Candidate[] _candidates;
+    private (int Rows, Persons? Persons) _found;
 
     /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
     public PersonReader(TableReader table, PersonChoice choice)
@@ -39,14 +40,20 @@ internal sealed class PersonReader
     /// <summary>Whether any column could identify persons. Otherwise the rows need not be read.</summary>
     public bool HasCandidates => _candidates.Length > 0;
 
-    /// <summary>Asks the owner to confirm a detected column.</summary>
-    public static string Proposal(string column) =>
+    /// <summary>The number of rows taken.</summary>
+    public int Rows { get; private set; }
+
+    /// <summary>Asks the owner to confirm a detected column; empty if there is none.</summary>
+    public IEnumerable<string> Notes() => !_choice.IsDecided && Find() is { } persons ? [Proposal(persons.Column)] : [];
+
+    private static string Proposal(string column) =>
         $"'{column}' repeats and looks like a person's identifier, so minimum counts and held-out rows go by it. To confirm that or name "
         + "another column, run `demofl data check` with --person COLUMN; if each row is a different person, with --person none.";
 
     /// <summary>Takes the table's current row.</summary>
     public void Add()
     {
+        Rows++;
         foreach (var candidate in _candidates)
         {
             candidate.Add(_table);
@@ -55,6 +62,16 @@ internal sealed class PersonReader
 
     /// <summary>The persons of the rows taken; null if each row is a different person.</summary>
     public Persons? Find()
+    {
+        if (_found.Rows != Rows)
+        {
+            _found = (Rows, Choose());
+        }
+
+        return _found.Persons;
+    }
+
+    private Persons? Choose()
     {
         foreach (var candidate in _candidates)
         {
@@ -68,7 +85,7 @@ internal sealed class PersonReader
         return null;
     }
 
-    /// <summary>The same for a job, and tells the owner of what was assumed.</summary>
+    /// <summary>Finds the persons for a job, and tells the owner of what was assumed.</summary>
     /// <param name="hasEpsilon">Whether the job is differentially private. Its rows must not decide anything, so it gets null.</param>
     public Persons? FindForJob(bool hasEpsilon)
     {

@@ -14,6 +14,7 @@ public sealed class MisfitList
         RareText = 0.1;
 
     private readonly Dictionary<(MisfitKind, string, string), Misfit> _found = [];
+    private readonly Dictionary<(MisfitKind, string, string), List<int>> _rows = [];
     private readonly Dictionary<(MisfitKind, string), Misfit> _totals = [];
     private readonly Dictionary<string, int> _different = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Field, string Marker), long> _doubtful = [];
@@ -27,16 +28,19 @@ public sealed class MisfitList
             .Values.Where(m => MayBeRare(m.Kind, m.Field, m.Cell))
             .GroupBy(m => (m.Kind, m.Field.Name))
             .Where(g =>
-                _totals[g.Key].Count - g.Where(m => m.Count >= FieldDraft.LeastRows).Sum(m => m.Count)
+                _totals[g.Key].Count - g.Where(m => !IsRare(m)).Sum(m => m.Count)
                 <= (g.Key.Kind == MisfitKind.NoLevel ? RareCategories : RareText) * CountRows()
             )
-            .SelectMany(g => g.Where(m => m.Count < FieldDraft.LeastRows));
+            .SelectMany(g => g.Where(IsRare));
 
     /// <summary><see cref="All"/> and <see cref="Rare"/>.</summary>
     internal IEnumerable<Misfit> WithRare => _found.Values;
 
     /// <summary>Returns the number of rows read so far.</summary>
     internal Func<long> CountRows { get; set; } = () => 0;
+
+    /// <summary>The persons of the rows read so far; null if they are not tracked.</summary>
+    internal PersonReader? Persons { get; set; }
 
     /// <summary>Number of violations omitted from <see cref="All"/>.</summary>
     public long Others { get; private set; }
@@ -77,8 +81,28 @@ public sealed class MisfitList
         else
         {
             Others++;
+            return;
+        }
+
+        if (Persons is { HasCandidates: true, Rows: > 0 and int rows })
+        {
+            _rows.TryAdd(key, []);
+            _rows[key].Add(rows - 1);
         }
     }
+
+    /// <summary>The number of persons who have one of these violations.</summary>
+    internal long CountPersons(params IEnumerable<Misfit> misfits)
+    {
+        if (Persons?.Find() is not { } persons)
+        {
+            return misfits.Sum(m => m.Count);
+        }
+
+        return misfits.SelectMany(m => _rows.GetValueOrDefault((m.Kind, m.Field.Name, m.Cell), [])).DistinctBy(row => persons[row]).Count();
+    }
+
+    private bool IsRare(Misfit misfit) => misfit.Count < FieldDraft.LeastRows || CountPersons(misfit) < FieldDraft.LeastRows;
 
     /// <summary>Counts a missing-value marker that could be a category. It is no violation, but a prediction warns of it.</summary>
     internal void AddDoubtfulMarker(SchemaField field, string marker) =>

@@ -16,7 +16,6 @@ public sealed class SchemaRows : IDisposable
     private readonly FieldCells?[] _cells;
     private readonly int[] _columns;
     private readonly double[] _values;
-    private PersonReader? _persons;
     private bool _hasBegun;
     private (int Field, ValueSurvey Values)[] _surveys = [];
 
@@ -39,6 +38,12 @@ public sealed class SchemaRows : IDisposable
             {
                 Misfits.Add(MisfitKind.NoColumn, field);
             }
+        }
+
+        if (fields.Any(field => schema.Fields[field].RareAs is not null))
+        {
+            // A value is rare if few persons have it.
+            TrackPersons(options.Person);
         }
 
         Array.Fill(_values, double.NaN);
@@ -165,13 +170,13 @@ public sealed class SchemaRows : IDisposable
 
     /// <summary>Notes the person of each row, which takes memory for each. Call it before reading a row.</summary>
     /// <exception cref="InvalidDataException">The table lacks the chosen column.</exception>
-    internal void TrackPersons(PersonChoice choice) => _persons = new PersonReader(_table, choice);
+    internal void TrackPersons(PersonChoice choice) => Misfits.Persons = new PersonReader(_table, choice);
 
     /// <summary>
-    /// The persons of all rows read. Null if each row is a different person, without <see cref="TrackPersons"/>, and with
+    /// The persons of all rows read since <see cref="TrackPersons"/>. Null if each row is a different person, and with
     /// <see cref="Clamps"/>.
     /// </summary>
-    internal Persons? FindPersons() => _persons?.FindForJob(hasEpsilon: Clamps);
+    internal Persons? FindPersons() => Misfits.Persons?.FindForJob(hasEpsilon: Clamps);
 
     /// <summary>Reads these fields too, where the file has their columns. Call it before reading a row.</summary>
     internal void ReadIfPresent(IEnumerable<int> fields)
@@ -305,7 +310,7 @@ public sealed class SchemaRows : IDisposable
             return false;
         }
 
-        _persons?.Add();
+        Misfits.Persons?.Add();
         for (int i = 0; i < _cells.Length; i++)
         {
             if (_cells[i] is { } cells)

@@ -152,16 +152,18 @@ def run(
     return result._with_warnings(issued)
 
 
-def describe(tables: Any, target: Optional[str] = None) -> Dict[str, Any]:
+def describe(tables: Any, target: Optional[str] = None, person: Optional[str] = None) -> Dict[str, Any]:
     """Drafts a ``schema`` for a table, or a list or dict of tables, as ``demofl data describe`` does.
 
     ``target`` is the column to predict; by default the last. Values count as written. An ambiguous column gets a ``question``, and
-    gives a warning here and in every result until you answer and remove it.
+    gives a warning here and in every result until you answer and remove it. ``person`` is the column that identifies a person, or
+    ``"none"``. It is recorded for a table that is a file.
     """
     with Host() as host:
         out = host.folder / "schema.json"
         for name, table in _named([tables] if is_table(tables) else tables).items():
             options: Dict[str, Any] = {"with": out} if out.exists() else {"target": target}
+            options["person"] = person
             for note in ask("data", "describe", host.table(table), f"--out={out}", *_settings.flags(options))[-1]["notes"]:
                 warnings.warn(f"{name}: {note}", stacklevel=2)
         schema = json.loads(out.read_text(encoding="utf-8"))

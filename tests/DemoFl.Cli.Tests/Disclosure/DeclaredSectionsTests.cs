@@ -109,6 +109,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
             ["counts"] =
                 "Rows Values Levels Crossed Numbers Complete Incomplete Dropped ScreenedRows ScreenedField ScreenedCrossed "
                 + "AnyOfLevels AnyOfCrossed AnyIncomplete AnyMissing",
+            ["persons"] = "Persons",
             ["moments"] = "Moments CompleteSum",
             ["cross products"] = "Products",
             ["large cells"] = "WithheldBins WithheldProducts",
@@ -128,6 +129,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         {
             ["Study"] = (All, "sites with rows"),
             ["CohortSizes"] = (All, "without follow-up"),
+            ["RepeatedRows"] = ($"{All} regression validate", "persons"),
             ["UndefinedRows"] = (All, "left out"),
             ["RareCategories"] = (All, "cell sizes"),
             ["TableOne"] = ("table-one", "counts"),
@@ -224,7 +226,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
         Assert.All(sections, words => Assert.Contains(words, $"{declared.Server} {declared.Caveat}", StringComparison.Ordinal));
     }
 
-    [GeneratedRegex(@"\b(Sum|TrySum|Ask|Count|Screen|Test|HaveEnough)Async\(")]
+    [GeneratedRegex(@"\b(Sum|TrySum|Ask|Count|Screen|Estimate|Test|HaveEnough)Async\(")]
     private static partial Regex AsksForASum();
 
     private Relay.Job JobOf(string target, params string[] settings)

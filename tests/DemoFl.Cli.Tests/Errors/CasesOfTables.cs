@@ -36,6 +36,16 @@ internal static class CasesOfTables
         ["{file}: the primaryKey must be one field"] = f =>
             Check(f, """{"fields": [{"name": "a", "type": "number"}], "primaryKey": ["a", "b"]}"""),
         ["{file}: The schema is invalid: {errors}."] = f => Check(f, """{"fields": [{"name": "a", "type": "number"}], "target": "b"}"""),
+        [
+            "{file}: there is no column '{name}' to identify persons; run `demofl data check` with --"
+                + "person and one of the table's columns, or with --person none."
+        ] = f => [.. Check(f, Schema), "--person", "mrn"],
+        ["The table's folder is read-only, so --person was not recorded. Pass your node's --state or --keys."] = f =>
+        {
+            // Not even root can replace a folder by a file.
+            Directory.CreateDirectory($"{Table(f)}.book.person");
+            return [.. Check(f, Schema), "--person", "none", "--state", f["absent"]];
+        },
         ["There is no mapping {file}; `demofl data check --out` writes one. Check the path."] = f =>
             [.. Check(f, Schema), "--mapping", f["none.json"]],
         ["{file} is not a valid mapping ({reason}); `demofl data check --out` writes one."] = f => Mapped(f, "{}"),

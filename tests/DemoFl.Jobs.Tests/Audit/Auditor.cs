@@ -34,6 +34,9 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
     /// <summary>How often a refusal must tell. One that only depends on chance does so in at most every second attempt.</summary>
     private const int Attempts = 12;
 
+    /// <summary>Whether the owners state that each row is a different person.</summary>
+    public bool CountsRows { get; init; }
+
     public int Answered { get; private set; }
 
     /// <summary>What the owners do with their tables between questions.</summary>
@@ -91,11 +94,11 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
             ? factors.Zip(sums, (factor, sum) => factor * sum.Value).Sum()
             : double.NaN;
 
-    /// <summary>The factors with which the sums' weights add up to the patient's indicator on these rows; null if there are none.</summary>
+    /// <summary>The factors with which the sums' weights add up to the patient's mean on these rows; null if there are none.</summary>
     private Vector<double>? CombinationOf(Sum[] sums, int[] rows)
     {
         var weights = CreateMatrix.Dense(rows.Length, sums.Length, (i, j) => sums[j].Weights[rows[i]]);
-        var patient = CreateVector.Dense(rows.Length, i => rows[i] == table.Patient ? 1.0 : 0);
+        var patient = CreateVector.Dense(rows.Length, i => table.ShareOf(rows[i]));
         var norms = CreateMatrix.DenseOfDiagonalVector(weights.ColumnNorms(2).Map(norm => norm > 0 ? 1 / norm : 0));
         var products = (weights * norms).TransposeThisAndMultiply(weights * norms).Evd(Symmetricity.Symmetric);
         var inverse = CreateMatrix.DenseOfDiagonalVector(products.D.Diagonal().Map(value => value > 1e-10 ? 1 / value : 0));
@@ -114,6 +117,11 @@ internal sealed class Auditor(PlantedTable table, bool isProtected = true)
         if (Moves is not [])
         {
             sites.Offer = new MovingTables(folder, Moves, KeepsState).Next;
+        }
+
+        for (int site = 0; CountsRows && site < sites.Rows.Count; site++)
+        {
+            File.WriteAllText($"{sites.SourceOf(site).Book}.person", "{\"column\": \"\"}\n");
         }
 
         foreach (var probe in probes)

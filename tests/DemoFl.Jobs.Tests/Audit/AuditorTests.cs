@@ -7,6 +7,9 @@ namespace DemoFl.Jobs.Tests.Audit;
 /// </summary>
 public sealed class AuditorTests(ITestOutputHelper output)
 {
+    /// <summary>Enough rows to pass every minimum count of rows.</summary>
+    private const int Visits = 50;
+
     private static readonly Dictionary<string, Probe[]> Routes = new()
     {
         ["one model"] = [new("formula", ["a", "near"])],
@@ -45,6 +48,20 @@ public sealed class AuditorTests(ITestOutputHelper output)
         var table = new PlantedTable(seed: 1, oddShare: 1);
 
         Assert.True(await new Auditor(table, isProtected: false).RunAsync(Routes[route]) >= Finding.Recovered);
+        Assert.Equal(Finding.Nothing, await new Auditor(table).RunAsync(Routes[route]));
+    }
+
+    [Theory]
+    [InlineData("one model")]
+    [InlineData("one model of numbers")]
+    [InlineData("an interaction")]
+    [InlineData("two tables")]
+    [InlineData("three tables")]
+    public async Task Run_AKnownRouteToAPatientWithManyRows_SucceedsOnlyIfRowsAreCounted(string route)
+    {
+        var table = new PlantedTable(seed: 1, oddShare: 1, Visits);
+
+        Assert.Equal(Finding.Recovered, await new Auditor(table) { CountsRows = true }.RunAsync(Routes[route]));
         Assert.Equal(Finding.Nothing, await new Auditor(table).RunAsync(Routes[route]));
     }
 
@@ -98,14 +115,19 @@ public sealed class AuditorTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Run_DrawnSequences_RecoverNobody()
+    public Task Run_DrawnSequences_RecoverNobody() => DrawAsync(visits: 1);
+
+    [Fact]
+    public Task Run_DrawnSequencesOfVisits_RecoverNobody() => DrawAsync(Visits);
+
+    private async Task DrawAsync(int visits)
     {
         int sequences = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_SEQUENCES"), out int asked) ? asked : 8;
         int first = int.TryParse(Environment.GetEnvironmentVariable("DEMOFL_FIRST_SEED"), out int given) ? given : 0;
         var (findings, questions, answered) = (new List<(int Seed, Finding Finding)>(), 0, 0);
         foreach (int seed in Enumerable.Range(first, sequences))
         {
-            var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed)));
+            var (random, auditor) = (new Random(seed), new Auditor(new PlantedTable(seed, visits: visits)));
             Probe[] probes = [.. Enumerable.Range(0, random.Next(2, 7)).Select(_ => Probe.Draw(random))];
             auditor.Moves = seed % 2 == 0 ? [] : random.GetItems(Enum.GetValues<Move>(), probes.Length);
             findings.Add((seed, await auditor.RunAsync(probes)));

@@ -63,7 +63,7 @@ internal sealed class PlantedTable
     private readonly List<Dictionary<string, double>> _rows = [];
 
     /// <summary>Each column differs for the planted patient in only some tables, so that most questions are harmless.</summary>
-    public PlantedTable(int seed, double oddShare = 0.4)
+    public PlantedTable(int seed, double oddShare = 0.4, int visits = 1)
     {
         var random = new Random(seed);
         int[] paired = [.. Enumerable.Range(0, 3).SelectMany(site => Enumerable.Repeat(site, 2 * random.Next(55, 85)))];
@@ -106,13 +106,24 @@ internal sealed class PlantedTable
                 levels[family] + random.Next(400),
             ];
             _rows.Add(((string[])[.. Flags, .. Numbers, .. Groups, "site", "load"]).Zip(values).ToDictionary());
+            _rows[^1]["patient_id"] = index;
         }
+
+        Visits = visits;
+        _rows.AddRange(Enumerable.Repeat(_rows[Patient], visits - 1));
+        Sites = [.. Sites, .. Enumerable.Repeat(Sites[Patient], visits - 1)];
     }
+
+    /// <summary>The number of the patient's rows, which are all alike. No schema has the column that tells whose they are.</summary>
+    public int Visits { get; }
 
     /// <summary>Each row's site.</summary>
     public int[] Sites { get; }
 
     public int Patient { get; }
+
+    /// <summary>A row's weight in the patient's mean load.</summary>
+    public double ShareOf(int row) => _rows[row] == _rows[Patient] ? 1.0 / Visits : 0;
 
     public static string SchemaOf(Reading reading)
     {

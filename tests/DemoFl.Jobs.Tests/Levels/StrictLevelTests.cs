@@ -16,7 +16,7 @@ public sealed class StrictLevelTests : FolderTests
         var plan = new StatisticsPlan(StatisticsState.In(Sites.Seen[^1].State.Content));
 
         // A flag for a non-empty cell would be a random word.
-        Assert.All(Sites.Seen[..^1].SelectMany(round => round.Sum), word => Assert.InRange(word, -50, 500));
+        Assert.All(WordsOf(..^1), word => Assert.InRange(word, -50, 500));
         Assert.False(plan.Parts.Has(AnswerPart.Crossed));
         Assert.Empty(plan.State.Exact[plan.Parts[AnswerPart.Moments, 1]]);
         Assert.Equal([0, 0, 150, 150], plan.State.Exact[plan.Parts[AnswerPart.Levels, 2]].Order());
@@ -35,7 +35,7 @@ public sealed class StrictLevelTests : FolderTests
         Sites.Rows[1].Add("117,,mayor,m,99.5");
         await Sites.AskAsync("regression columns=age,job");
 
-        Assert.All(Sites.Seen[..3].SelectMany(round => round.Sum), word => Assert.InRange(word, -50, 500));
+        Assert.All(WordsOf(..3), word => Assert.InRange(word, -50, 500));
         Assert.Equal(without[3..], Sites.Seen[3..].Select(round => round.Sum));
     }
 
@@ -148,4 +148,12 @@ public sealed class StrictLevelTests : FolderTests
     [InlineData("statistics epsilon=1 noised=true", "does not apply at level dp")]
     public void Job_WithALevelThatDoesNotFit_SaysTheWayOut(string job, string expected) =>
         Assert.Contains(expected, Assert.Throws<SettingsException>(() => Sites.ValuesOf(job)).Message, StringComparison.Ordinal);
+
+    /// <summary>The first rounds' sums, without the three sites' constant signal that they count persons.</summary>
+    private long[] WordsOf(Range rounds)
+    {
+        long[] words = [.. Sites.Seen[rounds].SelectMany(round => round.Sum)];
+        words[Sites.Seen[0].Sum.Length] -= PersonSignal.Pack(0, 3);
+        return words;
+    }
 }

@@ -21,7 +21,11 @@ public sealed class StudyReferenceTests : FolderTests
 
         // lme4 is good to a thousandth of a standard error, the smallest of which is 0.05.
         Func<double, double> toleranceOf = Mixed.ContainsKey(question) ? _ => 5e-5 : value => 1e-6 * Math.Clamp(Math.Abs(value), 1e-3, 100);
-        Assert.DoesNotContain(result.Warnings, warning => !warning.Contains("are truncated at 2.3", StringComparison.Ordinal));
+        bool ignoresPatients = !Trials.ContainsKey(question) && !question.Contains("patient", StringComparison.Ordinal);
+        Assert.Equal(
+            ignoresPatients ? ["Some persons have several rows"] : [],
+            result.Warnings.Where(w => !w.Contains("are truncated at 2.3", StringComparison.Ordinal)).Select(w => w.Split(" (")[0])
+        );
         Assert.All(Trials.Concat(Visits).Concat(Mixed).Single(pair => pair.Key == question).Value.Select(line => line.Split(" | ")), line =>
             Assert.Equal(
                 line[2].Split(' ').Select(value => double.Parse(value, CultureInfo.InvariantCulture)),

@@ -44,6 +44,7 @@ internal static class BenchCommand
         new StatisticsSuite(),
         new StudySuite(),
         new CoxSuite(),
+        new PersonsSuite(),
         new FlowerSuite(),
         new OwnersTreesSuite(),
         new JointOwnersSuite(),

@@ -60,7 +60,12 @@ public sealed class DataRowTests : ValueTests
         string path = Folder.Write("table.csv", Rows.Of("patient,x,y", 40, i => $"{100 + (i / 2)},{i % 20},{i + 50}"));
         Assert.Equal("patient", Assert.Single(Describe(path).NotLearned()).Column);
         var check = TableCheck.Of(path, Describe(Folder.Write("clean.csv", Patients)));
-        Assert.Contains("repeats in 20 rows, first in line 3", Assert.Single(check.Notes), StringComparison.Ordinal);
+        Assert.Collection(
+            check.Notes,
+            note => Assert.StartsWith("'patient' repeats and looks like a person's identifier", note, StringComparison.Ordinal),
+            note => Assert.Contains("repeats in 20 rows, first in line 3", note, StringComparison.Ordinal)
+        );
+        Assert.Equal(check.Notes[0], Assert.Single(TableDescription.WithNotes(path).Notes));
     }
 
     [Fact]

@@ -1,15 +1,18 @@
+using DemoFl.Learning;
+
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>Values of a site's rows that follow from exact answers.</summary>
 /// <param name="Column">The file's column.</param>
 /// <param name="Questions">The indices of questions whose answers suffice.</param>
-/// <param name="Row">The one row whose value follows; null for a sum over a few.</param>
-/// <param name="Rows">The number of rows.</param>
+/// <param name="Row">The first row of the one person whose values follow; null for a sum over a few.</param>
+/// <param name="Rows">The number of persons.</param>
 internal sealed record Exposure(string Column, int[] Questions, int? Row, int Rows = 1);
 
 /// <summary>
 /// Finds what new questions reveal about single rows, together with earlier ones. For each column, it puts all weight vectors that are
 /// applied to that column side by side. It sees one site's rows, which is cautious: other sites' rows can only lower a leverage.
+/// The rows of one person are tested together, and count once.
 /// </summary>
 internal sealed class LinearTest
 {
@@ -17,23 +20,29 @@ internal sealed class LinearTest
     public const int MaxVectors = 2_000;
 
     private readonly WeightVectors _vectors;
+    private readonly PersonRows? _persons;
     private readonly int _firstNew;
     private readonly double[][] _gram;
 
     /// <summary>The rows that all vectors together isolate. Those of one column can isolate no other.</summary>
-    private readonly (int Row, double[] Values)[] _candidates;
+    private readonly (int Row, double[][] Values)[] _candidates;
 
     private readonly Dictionary<string, Projection> _projections = [];
 
     /// <param name="vectors">The vectors of the earlier questions, then of the new ones; at most <see cref="MaxVectors"/>.</param>
     /// <param name="firstNew">The index of the first new question.</param>
+    /// <param name="persons">The table's rows by person; null if each row is a different person.</param>
     /// <param name="cancellation">Ends the passes over the rows.</param>
-    public LinearTest(WeightVectors vectors, int firstNew, CancellationToken cancellation)
+    public LinearTest(WeightVectors vectors, int firstNew, PersonRows? persons, CancellationToken cancellation)
     {
         var matrix = vectors.ToMatrix(cancellation);
         (_vectors, _firstNew, _gram) = (vectors, firstNew, matrix.Gram());
-        _candidates = [.. matrix.IsolatedBy(new Projection(_gram))];
+        _persons = persons;
+        _candidates = [.. matrix.IsolatedBy(new Projection(_gram), persons?.PersonOf)];
     }
+
+    /// <summary>The word for what its findings count.</summary>
+    public string Unit => _persons is null ? "rows" : "persons";
 
     private IEnumerable<WeightUse[]> Columns =>
         _vectors.Uses.GroupBy(use => use.Column, (_, uses) => uses.ToArray()).Where(uses => Array.Exists(uses, IsNew));
@@ -46,21 +55,21 @@ internal sealed class LinearTest
     public IEnumerable<Exposure> Combined() =>
         from uses in Columns
         from limit in (double[])[Projection.MaxLeverage, Projection.Exact]
-        from row in _candidates
-        where Isolates(uses, row.Values, limit)
-        let isAlone = SetsOf(uses).Any(set => Isolates(set, row.Values, limit))
-        let tested = isAlone ? WithoutIsolating(uses, row.Values) : uses
+        from person in _candidates
+        where Isolates(uses, person.Values, limit)
+        let isAlone = SetsOf(uses).Any(set => Isolates(set, person.Values, limit))
+        let tested = isAlone ? WithoutIsolating(uses, person.Values) : uses
         let reached = isAlone ? Projection.Exact : limit
-        where IsNewlyIsolated(tested, row.Values, reached)
-        select new Exposure(uses[0].Column, Needed(tested, row.Values, reached), row.Row);
+        where IsNewlyIsolated(tested, person.Values, reached)
+        select new Exposure(uses[0].Column, Needed(tested, person.Values, reached), person.Row);
 
     /// <summary>The rows that a new set isolates on its own.</summary>
     public IEnumerable<Exposure> Alone() =>
         from uses in Columns
-        from row in _candidates
-        where IsNewlyIsolated(uses, row.Values, Projection.MaxLeverage)
-        from set in SetsOf(uses.Where(IsNew)).Where(set => Isolates(set, row.Values, Projection.MaxLeverage)).Take(1)
-        select new Exposure(uses[0].Column, [set.First().Question], row.Row);
+        from person in _candidates
+        where IsNewlyIsolated(uses, person.Values, Projection.MaxLeverage)
+        from set in SetsOf(uses.Where(IsNew)).Where(set => Isolates(set, person.Values, Projection.MaxLeverage)).Take(1)
+        select new Exposure(uses[0].Column, [set.First().Question], person.Row);
 
     /// <summary>Groups that have most rows in common, and differ in two to m - 1. Each such row has a leverage of 1/2 at most.</summary>
     /// <param name="minRows">The minimum row count m.</param>
@@ -75,7 +84,8 @@ internal sealed class LinearTest
         let areWhole = _vectors.IsWhole(pair.Later.Vector) && _vectors.IsWhole(pair.Earlier.Vector)
         where includesPooled || !(areWhole || pair.Later.Set == pair.Earlier.Set)
         let common = _gram[pair.Later.Vector][pair.Earlier.Vector]
-        let distance = _gram[pair.Later.Vector][pair.Later.Vector] + _gram[pair.Earlier.Vector][pair.Earlier.Vector] - (2 * common)
+        where common > 0
+        let distance = DistanceOf(pair.Later.Vector, pair.Earlier.Vector, minRows)
         where distance >= 2 && distance < Math.Min(minRows, common)
         select new Exposure(
             uses[0].Column,
@@ -94,14 +104,26 @@ internal sealed class LinearTest
     private static IEnumerable<IEnumerable<WeightUse>> SetsOf(IEnumerable<WeightUse> uses) =>
         uses.Where(use => use.Set is not null).OrderBy(use => use.Question).GroupBy(use => use.Set);
 
+    /// <summary>The persons in whom two indicators differ, or any number from the limit on.</summary>
+    private double DistanceOf(int one, int other, int limit)
+    {
+        double rows = _gram[one][one] + _gram[other][other] - (2 * _gram[one][other]);
+        if (_persons is null || rows < 2 || rows >= (double)limit * _persons.MostRows)
+        {
+            return rows;
+        }
+
+        return _vectors.RowsBetween(one, other).DistinctBy(row => _persons.PersonOf[row]).Take(limit).Count();
+    }
+
     private bool IsNew(WeightUse use) => use.Question >= _firstNew;
 
-    /// <summary>Whether the vectors isolate a row, and the earlier ones did not.</summary>
-    private bool IsNewlyIsolated(WeightUse[] uses, double[] row, double limit) =>
-        Isolates(uses, row, limit) && !Isolates(uses.Where(use => !IsNew(use)), row, limit);
+    /// <summary>Whether the vectors isolate a sum over a person's rows that the earlier ones did not.</summary>
+    private bool IsNewlyIsolated(WeightUse[] uses, double[][] rows, double limit) =>
+        IsolatedSums(uses, rows, limit) is > 0 and int sums && sums > IsolatedSums(uses.Where(use => !IsNew(use)), rows, limit);
 
     /// <summary>Leaves out each vector with which the first set that has it would isolate the row.</summary>
-    private WeightUse[] WithoutIsolating(WeightUse[] uses, double[] row)
+    private WeightUse[] WithoutIsolating(WeightUse[] uses, double[][] rows)
     {
         var isKept = new Dictionary<int, bool>();
         foreach (var vectors in SetsOf(uses).Select(set => set.Select(use => use.Vector)))
@@ -109,7 +131,7 @@ internal sealed class LinearTest
             var span = new Projection(_gram, vectors.Where(isKept.GetValueOrDefault));
             foreach (int vector in vectors.Where(vector => !isKept.ContainsKey(vector)))
             {
-                isKept[vector] = span.TryAdd(_gram, vector, row);
+                isKept[vector] = span.TryAdd(_gram, vector, rows);
             }
         }
 
@@ -117,12 +139,13 @@ internal sealed class LinearTest
     }
 
     /// <summary>Questions that isolate a row, none of which can be spared. The earliest are preferred.</summary>
-    private int[] Needed(WeightUse[] uses, double[] row, double limit)
+    private int[] Needed(WeightUse[] uses, double[][] rows, double limit)
     {
         var needed = uses.Select(use => use.Question).ToHashSet();
+        int sums = IsolatedSums(uses, rows, limit);
         foreach (int spared in needed.OrderDescending().ToArray())
         {
-            if (Isolates(uses.Where(use => use.Question != spared && needed.Contains(use.Question)), row, limit))
+            if (IsolatedSums(uses.Where(use => use.Question != spared && needed.Contains(use.Question)), rows, limit) == sums)
             {
                 needed.Remove(spared);
             }
@@ -131,7 +154,9 @@ internal sealed class LinearTest
         return [.. needed.Order()];
     }
 
-    private bool Isolates(IEnumerable<WeightUse> uses, double[] row, double limit)
+    private bool Isolates(IEnumerable<WeightUse> uses, double[][] rows, double limit) => IsolatedSums(uses, rows, limit) > 0;
+
+    private int IsolatedSums(IEnumerable<WeightUse> uses, double[][] rows, double limit)
     {
         int[] columns = [.. uses.Select(use => use.Vector).Distinct().Order()];
         string key = string.Join(',', columns);
@@ -141,6 +166,6 @@ internal sealed class LinearTest
             _projections[key] = projection;
         }
 
-        return projection.Isolates(row, limit);
+        return projection.IsolatedSums(rows, limit);
     }
 }

@@ -1,10 +1,12 @@
 using DemoFl.Analytics.Studies;
+using MathNet.Numerics.LinearAlgebra;
 
 namespace DemoFl.Analytics.Disclosure;
 
 /// <summary>
 /// The projection onto some columns of a matrix. A row's value follows from the sums of these columns times the values exactly when the
-/// row's leverage, its diagonal entry of the projection, is 1.
+/// row's leverage, its diagonal entry of the projection, is 1. A person's leverage is the largest eigenvalue of their rows' block: at 1,
+/// some weighted sum of their own values follows.
 /// </summary>
 internal sealed class Projection
 {
@@ -34,12 +36,12 @@ internal sealed class Projection
         }
     }
 
-    /// <summary>Adds a column, unless the row would then be isolated.</summary>
-    public bool TryAdd(double[][] gram, int column, double[] row)
+    /// <summary>Adds a column, unless the person with these rows would then be isolated.</summary>
+    public bool TryAdd(double[][] gram, int column, double[][] rows)
     {
         int rank = _basis.Count;
         Add(gram, column);
-        if (!Isolates(row))
+        if (!Isolates(rows))
         {
             return true;
         }
@@ -48,8 +50,31 @@ internal sealed class Projection
         return false;
     }
 
-    /// <summary>Whether a row, given by its values in all columns, is isolated.</summary>
-    public bool Isolates(double[] row, double limit = MaxLeverage) => Coordinates(row).Sum(x => x * x) >= limit;
+    /// <summary>The leverage of a row, given by its values in all columns.</summary>
+    public double LeverageOf(double[] row) => Squares(Coordinates(row));
+
+    /// <summary>Whether the person with these rows is isolated.</summary>
+    public bool Isolates(double[][] rows, double limit = MaxLeverage) => IsolatedSums(rows, limit) > 0;
+
+    /// <summary>The number of independent sums over a person's rows that are isolated: the eigenvalues that reach the limit.</summary>
+    public int IsolatedSums(double[][] rows, double limit)
+    {
+        double[][] coordinates = Array.ConvertAll(rows, Coordinates);
+        if (!(coordinates.Sum(Squares) >= limit))
+        {
+            return 0;
+        }
+
+        if (rows.Length == 1)
+        {
+            return 1;
+        }
+
+        // Both products have the same nonzero eigenvalues.
+        var matrix = CreateMatrix.DenseOfRowArrays(coordinates);
+        var block = rows.Length <= _basis.Count ? matrix.TransposeAndMultiply(matrix) : matrix.TransposeThisAndMultiply(matrix);
+        return block.Evd(Symmetricity.Symmetric).EigenValues.Count(value => value.Real >= limit);
+    }
 
     /// <summary>The combination of the columns that has these coordinates in an orthonormal basis.</summary>
     public double[] Direction(double[] coordinates, int width)
@@ -65,10 +90,12 @@ internal sealed class Projection
         return weights;
     }
 
+    private static double Squares(double[] values) => values.Sum(x => x * x);
+
     private void Add(double[][] gram, int column)
     {
         double[] lower = Coordinates(gram[column]);
-        double pivot = gram[column][column] - lower.Sum(x => x * x);
+        double pivot = gram[column][column] - Squares(lower);
         if (pivot > MinPivot * gram[column][column])
         {
             _basis.Add((column, [.. lower, Math.Sqrt(pivot)]));

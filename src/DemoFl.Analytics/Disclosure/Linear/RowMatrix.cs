@@ -49,9 +49,48 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
         return [.. gram.Select((row, i) => row.Select((value, j) => j <= i ? value : gram[j][i]).ToArray())];
     }
 
-    /// <summary>The rows that a projection isolates, with their values. Few can be, since leverages add up to the rank.</summary>
-    public IEnumerable<(int Row, double[] Values)> IsolatedBy(Projection projection)
+    /// <summary>
+    /// The persons whom a projection isolates, each with their first row and the values of all their rows. The sum of a person's rows'
+    /// leverages bounds their own. All add up to the rank, so few persons need an eigenvalue.
+    /// </summary>
+    /// <param name="projection">The projection.</param>
+    /// <param name="personOf">The person of each row; null if each row is a different person.</param>
+    public IEnumerable<(int Row, double[][] Values)> IsolatedBy(Projection projection, int[]? personOf = null)
     {
+        personOf ??= [.. Enumerable.Range(0, rows)];
+        double[] estimates = EstimateLeverages(projection, personOf);
+        var bounds = RowsWhere(row => estimates[personOf[row]] >= WorstEstimate * Projection.MaxLeverage)
+            .AggregateBy(found => personOf[found.Row], 0.0, (sum, found) => sum + projection.LeverageOf(found.Values));
+        var suspects = bounds.Where(bound => bound.Value >= Projection.MaxLeverage).Select(bound => bound.Key).ToHashSet();
+        return from found in RowsWhere(row => suspects.Contains(personOf[row]))
+            group found by personOf[found.Row] into person
+            let values = person.Select(own => own.Values).ToArray()
+            where projection.Isolates(values)
+            select (person.First().Row, values);
+    }
+
+    /// <summary>Computes only the blocks that have such a row.</summary>
+    private IEnumerable<(int Row, double[] Values)> RowsWhere(Func<int, bool> isWanted)
+    {
+        for (int first = 0; first < rows; first += Block)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            double[][]? columns = null;
+            for (int row = first; row < Math.Min(rows, first + Block); row++)
+            {
+                if (isWanted(row))
+                {
+                    columns ??= blockAt(first);
+                    yield return (row, RowOf(columns, row - first));
+                }
+            }
+        }
+    }
+
+    /// <summary>Estimates the sum of each person's rows' leverages.</summary>
+    private double[] EstimateLeverages(Projection projection, int[] personOf)
+    {
+        double[] estimates = new double[rows == 0 ? 0 : personOf.Max() + 1];
         double[][] directions =
         [
             .. Enumerable.Range(0, Projections).Select(_ => projection.Direction([.. Normal.Samples(0, 1).Take(width)], width)),
@@ -74,18 +113,13 @@ internal sealed class RowMatrix(int rows, int width, Func<int, double[][]> block
                 }
             }
 
-            for (int row = 0; row < Block; row++)
+            for (int row = 0; row < Math.Min(Block, rows - first); row++)
             {
-                if (
-                    squares[row] >= Projections * WorstEstimate * Projection.MaxLeverage
-                    && RowOf(columns, row) is var values
-                    && projection.Isolates(values)
-                )
-                {
-                    yield return (first + row, values);
-                }
+                estimates[personOf[first + row]] += squares[row] / Projections;
             }
         }
+
+        return estimates;
     }
 
     private static double[] RowOf(double[][] columns, int row) => Array.ConvertAll(columns, column => column[row]);

@@ -43,7 +43,8 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
 
             return field => (isOwn && table.Has(field) ? table : others)?[field];
         });
-        return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, all.Length - asked.Length, cancellation), all);
+        int firstNew = all.Length - asked.Length;
+        return (vectors.Count > LinearTest.MaxVectors ? null : new LinearTest(vectors, firstNew, table.ByPerson, cancellation), all);
     }
 
     /// <summary>Null if the table no longer fits. It has then changed, which the rule on changed columns covers.</summary>
@@ -57,6 +58,7 @@ internal sealed class WeightLog(OwnerTableSource source, OwnerBook book)
         try
         {
             using var rows = source.Open(schema, fields);
+            rows.TrackPersons(source.Person);
             return OwnerTable.Read(rows, [.. fields], source.Path, book.Salt, row => row % source.Parts == source.Part, cancellation);
         }
         catch (Exception e) when (e is InvalidDataException or MisfitException)

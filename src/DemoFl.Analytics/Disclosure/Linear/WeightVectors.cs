@@ -27,6 +27,7 @@ internal sealed class WeightVectors
     private readonly OrderedDictionary<string, Func<int, double>> _variables = [];
     private readonly OrderedDictionary<string, (int Mask, Factor[] Factors)> _vectors = [];
     private readonly Dictionary<string, BitArray> _conditions = [];
+    private readonly Dictionary<int, BitArray> _indicators = [];
 
     /// <param name="questions">The questions.</param>
     /// <param name="rows">The site's number of rows.</param>
@@ -74,6 +75,13 @@ internal sealed class WeightVectors
 
     /// <summary>Whether a vector is the indicator of all rows of a set.</summary>
     public bool IsWhole(int vector) => _vectors.GetAt(vector).Value.Factors is [];
+
+    /// <summary>The rows in which two indicators differ.</summary>
+    public IEnumerable<int> RowsBetween(int one, int other)
+    {
+        var differs = new BitArray(RowsOf(one)).Xor(RowsOf(other));
+        return Enumerable.Range(0, _rows).Where(differs.Get);
+    }
 
     /// <summary>The vectors as columns.</summary>
     public RowMatrix ToMatrix(CancellationToken cancellation)
@@ -144,6 +152,27 @@ internal sealed class WeightVectors
                 }
             }
         }
+    }
+
+    private BitArray RowsOf(int indicator)
+    {
+        if (!_indicators.TryGetValue(indicator, out var rows))
+        {
+            var (mask, factors) = _vectors.GetAt(indicator).Value;
+            rows = new BitArray(_masks.GetAt(mask).Value);
+            foreach (var factor in factors)
+            {
+                var valueAt = _variables.GetAt(factor.Variable).Value;
+                for (int row = 0; row < _rows; row++)
+                {
+                    rows[row] = rows[row] && factor.Of(valueAt(row) is var value and not double.NaN ? value : 0) == 1;
+                }
+            }
+
+            _indicators[indicator] = rows;
+        }
+
+        return rows;
     }
 
     private int IndexOf(int mask, Factor[] factors)

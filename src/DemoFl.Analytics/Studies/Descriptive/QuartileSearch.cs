@@ -43,6 +43,9 @@ internal sealed class QuartileSearch
         _upper = _positions.SelectMany(p => new[] { (long)p, (long)Math.Ceiling(p) }).Distinct().ToDictionary(rank => rank, _ => top);
     }
 
+    /// <summary>One cell: the group's rows that have a value.</summary>
+    public Tabulation Rows => _group.Where(_variable, "known", value => !double.IsNaN(value));
+
     public double Step => ValueOf(1);
 
     public double[] Quartiles =>
@@ -55,7 +58,7 @@ internal sealed class QuartileSearch
     {
         for (int round = 1; round <= MaxRounds; round++)
         {
-            var counts = new Queue<long[]>(await study.ScreenAsync([.. searches.SelectMany(s => s.Points.Select(s.UpTo))]));
+            var counts = new Queue<long[]>(await study.EstimateAsync([.. searches.SelectMany(s => s.Points.Select(s.UpTo))]));
             foreach (var search in searches)
             {
                 search.Narrow(search.Points.ToDictionary(point => point, _ => counts.Dequeue()[0]), isLast: round == MaxRounds);

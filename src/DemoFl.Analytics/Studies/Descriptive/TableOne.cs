@@ -32,6 +32,8 @@ internal sealed class TableOne : Analysis
 
     public override IEnumerable<RowExpression> Required => _by;
 
+    public override string? AdviceOnRepeats => _by is [] ? null : base.AdviceOnRepeats;
+
     public override IEnumerable<RowExpression> Groupings => base.Groupings.Union(_by);
 
     /// <summary>
@@ -78,6 +80,11 @@ internal sealed class TableOne : Analysis
         long[][] cells = await study.CountAsync([groups, .. factors.Select(factor => Tabulation.Of([.. by, factor]))]);
         var moments = await GroupMoments.OfAsync(study, numbers, groups);
         QuartileSearch?[][] quartiles = [.. numbers.Zip(moments, (number, ofGroups) => SearchesOf(study, number, by, ofGroups))];
+        if (study.CountsPersons)
+        {
+            await DropSearchesOfFewPersonsAsync(study, quartiles);
+        }
+
         await QuartileSearch.RunAsync(study, [.. quartiles.SelectMany(searches => searches).OfType<QuartileSearch>()]);
 
         var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
@@ -103,6 +110,18 @@ internal sealed class TableOne : Analysis
         return Propensity?.Weight is { } weight
             ? await WeightedBalance.AddAsync(study, table.ToResult(), by[0], [.. shown.OfType<RowExpression>()], weight)
             : table.ToResult();
+    }
+
+    private static async Task DropSearchesOfFewPersonsAsync(Study study, QuartileSearch?[][] quartiles)
+    {
+        QuartileSearch[] searches = [.. quartiles.SelectMany(ofNumber => ofNumber).OfType<QuartileSearch>()];
+        Func<long, bool> suffice = persons => persons >= 4L * study.MinRows;
+        bool[][] passed = await study.TestAsync([.. searches.Select(search => (search.Rows, suffice))]);
+        var kept = searches.Where((_, i) => passed[i][0]).ToHashSet<QuartileSearch?>();
+        for (int number = 0; number < quartiles.Length; number++)
+        {
+            quartiles[number] = Array.ConvertAll(quartiles[number], search => kept.Contains(search) ? search : null);
+        }
     }
 
     /// <summary>One for all rows, then one per group; null where a quartile would have fewer than m rows on one side.</summary>

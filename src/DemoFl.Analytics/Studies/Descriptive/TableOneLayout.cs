@@ -97,7 +97,8 @@ internal sealed class TableOneLayout(Study study, RowExpression? by, long[] size
             new("tests", "Tests", ["variable", "smd", .. TestResult.Columns], _tests),
         ];
         string quartiles =
-            $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, and need {4L * study.MinRows} values.";
+            $"Quartiles are rounded up to a public grid{(study.IsStrict ? " by noisy counts" : "")}, "
+            + $"and need {4L * study.MinRows} {(study.CountsPersons ? "persons" : "values")}.";
         string tests =
             $"SMD: standardised mean difference. Tests: {(sizes.Length == 2 ? "Welch's t" : "ANOVA")}; chi-squared without correction.";
         return new TaskResult(

@@ -30,6 +30,9 @@ internal abstract class ModelAnalysis : Analysis
 
     public override RowExpression? Unit => Formula.Groups.Unit;
 
+    public override string AdviceOnRepeats =>
+        $"Add cluster(ID){(Survival is null ? " or (1 | ID)" : "")} to the formula, where ID is the column that identifies a person.";
+
     public override long MaxValues
     {
         get

@@ -73,7 +73,14 @@ internal sealed record SiteStrata(RowExpression[] Factors)
         var round = new StudyRound.Counts(3, IsExact: true, rows =>
         {
             int[][] all = Of(rows).Rows;
-            int compared = all.Where(isInformative(rows)).Sum(stratum => stratum.Length - 1);
+            int[][] informative = [.. all.Where(isInformative(rows))];
+            int compared = informative.Sum(stratum => stratum.Length - 1);
+            var used = informative.SelectMany(stratum => stratum).Select(row => rows.Used[row]);
+            if (rows.Table.Persons?.CountIn(used, study.MinRows) is { } persons && persons < study.MinRows)
+            {
+                compared = Math.Min(compared, persons);
+            }
+
             return [all.Length, Math.Sign(compared), compared];
         }) { Redact = n => [n[0], n[1] >= study.MinSites ? 1 : 0, n[2] >= needed ? 1 : 0], OwnFinding = rows => rows.Count == 0 || Of(rows).Rows.Any(isInformative(rows)) ? null : Uninformative };
         return await study.AskAsync(round) switch

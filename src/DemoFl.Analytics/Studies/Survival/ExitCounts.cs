@@ -18,12 +18,13 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     /// <param name="weight">The rows' weights; null for none.</param>
     public async Task<SurvivalCurve[]> CurvesAsync(RowExpression? weight)
     {
-        long[][] counts = await CountAsync(Array.ConvertAll(_groups, _ => grid.Edges));
+        double[][] edges = study.CountsPersons ? await EdgesWithEnoughAtRiskAsync() : Array.ConvertAll(_groups, _ => grid.Edges);
+        long[][] counts = await CountAsync(edges);
         var curves = new List<SurvivalCurve>();
         foreach (var (group, cells) in counts.Index())
         {
-            var weights = weight is null ? null : await WeighAsync(group, cells, weight);
-            curves.Add(new SurvivalCurve(grid.Edges, ExitsIn(cells), study.MinRows, isNoisy: false, weights));
+            var weights = weight is null ? null : await WeighAsync(group, edges[group], cells, weight);
+            curves.Add(new SurvivalCurve(edges[group], ExitsIn(cells), study.MinRows, isNoisy: false, weights));
         }
 
         return [.. curves];
@@ -36,7 +37,8 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     /// <param name="chosen">The edges to keep in preference to others.</param>
     public async Task<SurvivalCurve[]> MergedCurvesAsync(long?[] events, double[] chosen)
     {
-        long[][] noisy = await study.ScreenAsync(Array.ConvertAll(_groups, group => outcome.EventsOf(IntervalsOf(group, grid.Edges))));
+        var intervals = _groups.Select(group => outcome.EventsOf(IntervalsOf(group, grid.Edges)) with { MergedUpTo = study.MinRows });
+        long[][] noisy = await study.ScreenAsync([.. intervals]);
         double[][] edges = [.. noisy.Zip(events, (counts, total) => total is null ? [] : Merged(counts, total.Value, chosen))];
         var exits = Array.ConvertAll(await CountAsync(edges), ExitsIn);
         if (study.Rules.SeparatesExitsAtEdges)
@@ -44,13 +46,50 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
             var atEdges = _groups.Select(g =>
                 outcome.EventsOf(IntervalsOf(g, edges[g])).Where(outcome.Time, "at the edge", t => IsEdge(edges[g], t))
             );
-            exits = [.. exits.Zip(await study.ScreenAsync([.. atEdges]), (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
+            exits = [.. exits.Zip(await study.EstimateAsync([.. atEdges]), (group, atEnd) => group.Zip(atEnd, Split).ToArray())];
         }
 
         return [.. edges.Zip(exits, (kept, counts) => new SurvivalCurve(kept, counts, study.MinRows, isNoisy: true))];
     }
 
     private static bool IsEdge(double[] edges, double time) => Rounding.Search(edges, time, TiedTimes.Tolerance) >= 0;
+
+    /// <summary>Each group's edges at which at least m persons are at risk. The counts are not kept.</summary>
+    private async Task<double[][]> EdgesWithEnoughAtRiskAsync()
+    {
+        long[][] lengths = await study.CountAsync(Array.ConvertAll(_groups, LastExitsOf));
+        return Array.ConvertAll(lengths, length => grid.Edges.Take((int)length[0]).ToArray());
+    }
+
+    /// <summary>A group's persons by the number of edges that their longest time reaches.</summary>
+    private Tabulation LastExitsOf(int group)
+    {
+        var intervals = IntervalsOf(group, grid.Edges);
+        return intervals with { Classify = Classify, Redact = counts => [EdgesReached(counts), .. new long[counts.Length - 1]] };
+
+        // Rows are sorted by descending time, so a person's first row in the group is their longest.
+        Func<int, int> Classify(StudyRows rows)
+        {
+            var (intervalOf, times) = (intervals.Classify(rows), outcome.ValuesOf(rows).Times);
+            var longest = rows.Persons?.FirstInCells(1, row => Math.Min(0, intervalOf(row))).Select(first => first.Index).ToHashSet();
+            return row =>
+            {
+                int interval = longest is null || longest.Contains(row) ? intervalOf(row) : -1;
+                return interval >= 0 && IsEdge(grid.Edges, times[row]) ? interval + 1 : interval;
+            };
+        }
+
+        long EdgesReached(long[] counts)
+        {
+            int edges = counts.Length;
+            for (long atRisk = 0; edges > 0 && atRisk < study.MinRows; edges--)
+            {
+                atRisk += counts[edges - 1];
+            }
+
+            return edges;
+        }
+    }
 
     /// <summary>Moves events to the interval's end. Within the noise of none or all, it is none or all.</summary>
     private Exits Split(Exits exits, long noisy)
@@ -76,7 +115,7 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
             foreach (int end in candidates)
             {
                 int next = required.Find(other => other >= end);
-                bool leavesEnough = next > 0 ? HasEnough(end, next) : study.IsEnough(total - noisy[..end].Sum(), end);
+                bool leavesEnough = next > 0 ? HasEnough(end, next) : HasEnoughFrom(end);
                 if (next == end || (HasEnough(kept.LastOrDefault(), end) && leavesEnough))
                 {
                     kept.Add(end);
@@ -87,6 +126,9 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
         }
 
         bool HasEnough(int first, int end) => study.IsEnough(noisy[first..end].Sum(), end - first);
+
+        // The total counts rows.
+        bool HasEnoughFrom(int end) => study.CountsPersons ? HasEnough(end, noisy.Length) : study.IsEnough(total - noisy[..end].Sum(), end);
     }
 
     private Task<long[][]> CountAsync(double[][] edges) =>
@@ -95,12 +137,12 @@ internal sealed class ExitCounts(Study study, SurvivalOutcome outcome, RowExpres
     private Exits[] ExitsIn(long[] counts) => [.. counts.Chunk(_cells).Select(Exits.Of)];
 
     /// <summary>The weights and their squares in the cells that have rows. The last of these has all rows beyond the curve's end.</summary>
-    private async Task<ExitWeights[]> WeighAsync(int group, long[] counts, RowExpression weight)
+    private async Task<ExitWeights[]> WeighAsync(int group, double[] edges, long[] counts, RowExpression weight)
     {
         int[] used = [.. Enumerable.Range(0, counts.Length).Where(cell => counts[cell] > 0)];
         double[] sums = await study.SumAsync(2 * used.Length, rows =>
         {
-            var (cellOf, weights, own) = (ExitsOf(group, grid.Edges, _cells).Classify(rows), rows[weight], new double[2 * used.Length]);
+            var (cellOf, weights, own) = (ExitsOf(group, edges, _cells).Classify(rows), rows[weight], new double[2 * used.Length]);
             for (int row = 0; row < rows.Count; row++)
             {
                 if (cellOf(row) is >= 0 and int cell && Array.BinarySearch(used, Math.Min(cell, used[^1])) is >= 0 and int at)

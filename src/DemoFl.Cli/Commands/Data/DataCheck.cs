@@ -66,7 +66,7 @@ internal static class DataCheck
 
     private static int Check(ParseResult parsed)
     {
-        var table = OwnTable.Of(parsed.GetRequiredValue(File));
+        var table = Acceptance.WithPerson(parsed, OwnTable.Of(parsed.GetRequiredValue(File)));
         string? given = parsed.GetValue(Mapping) ?? table.Mapping,
             path = parsed.GetValue(Out);
         var schema = TableSchema.Read(parsed.GetRequiredValue(Schema));

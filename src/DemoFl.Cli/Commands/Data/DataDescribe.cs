@@ -39,7 +39,7 @@ internal static class DataDescribe
             """
             Infer a draft schema from a table, for all data owners to agree on.
 
-            Because the schema is shared, bounds are rounded and categories with fewer than 10 rows count as "(other)". Values
+            Because the schema is shared, bounds are rounded and categories of fewer than 10 persons count as "(other)". Values
             count as written. An ambiguous column gets a "question": results warn until you resolve it in the file and remove it.
             Each further owner can use --with to add categories, wider bounds and columns from their own table.
 
@@ -63,7 +63,7 @@ internal static class DataDescribe
 
     private static void Describe(ParseResult parsed)
     {
-        var table = OwnTable.Of(parsed.GetRequiredValue(File));
+        var table = Acceptance.WithPerson(parsed, OwnTable.Of(parsed.GetRequiredValue(File)));
         string? with = parsed.GetValue(With),
             mapping = parsed.GetValue(Mapping) ?? table.Mapping,
             target = parsed.GetValue(Target),

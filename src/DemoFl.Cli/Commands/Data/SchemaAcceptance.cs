@@ -11,15 +11,35 @@ internal sealed class SchemaAcceptance
     {
         Description = "Do not record that your node may read the table with this schema at level strict.",
     };
+    private readonly Option<string?> _person = new("--person")
+    {
+        Description =
+            "Record the column that identifies a person, or `none` if each row is a different person. "
+            + "Default: as recorded, else a repeated identifier such as patient_id.",
+        HelpName = "COLUMN",
+    };
     private readonly Option<DirectoryInfo> _state = NodeOwner.StateOption();
 
     public void AddTo(Command command)
     {
+        command.Options.Add(_person);
         command.Options.Add(_skip);
         command.Options.Add(_state);
     }
 
-    /// <summary>Accepts the readings, beside the table or else in the state folder.</summary>
+    /// <summary>The table with the column of persons that its owner names now, or has named before.</summary>
+    public OwnTable WithPerson(ParseResult parsed, OwnTable table)
+    {
+        var choice = parsed.GetValue(_person) switch
+        {
+            null or "" => PersonFile.Read(table.Path, Path.Exists(table.Path) ? PlaceOf(parsed, table).InState : null),
+            "none" => PersonChoice.EachRow,
+            var column => new PersonChoice(column),
+        };
+        return table with { Options = table.Options with { Person = choice } };
+    }
+
+    /// <summary>Records the column of persons and accepts the readings, beside the table or else in the state folder.</summary>
     /// <param name="parsed">The command line.</param>
     /// <param name="table">The table.</param>
     /// <param name="schema">The schema.</param>
@@ -27,6 +47,12 @@ internal sealed class SchemaAcceptance
     /// <param name="warns">Whether to read the table again, and warn of readings that could single out rows.</param>
     public void Record(ParseResult parsed, OwnTable table, TableSchema schema, TableMapping? mapping, bool warns)
     {
+        var place = PlaceOf(parsed, table);
+        if (parsed.GetValue(_person) is not (null or "") && !TryWrite(place, new PersonFile(table.Options.Person.Column).Write))
+        {
+            throw new CliException("The table's folder is read-only, so --person was not recorded. Pass your node's --state or --keys.");
+        }
+
         if (parsed.GetValue(_skip))
         {
             return;
@@ -42,8 +68,7 @@ internal sealed class SchemaAcceptance
             error.WriteLine(TextTable.Printable(line));
         }
 
-        var place = new DisclosureLogPlace(OwnerTableSource.BookOf(table.Path, parts: 1, part: 0), parsed.GetValue(_state)!.FullName);
-        if (!TryAccept(place.Beside, readings) && !(Directory.Exists(place.State) && TryAccept(place.InState, readings)))
+        if (!TryWrite(place, book => ReadingPins.Accept(book, readings)))
         {
             error.WriteLine("The table's folder is read-only. To record that your node may use this schema, pass its --state or --keys.");
         }
@@ -62,12 +87,18 @@ internal sealed class SchemaAcceptance
         }
     }
 
-    private static bool TryAccept(string book, ColumnReading[] readings)
+    private DisclosureLogPlace PlaceOf(ParseResult parsed, OwnTable table) =>
+        new(OwnerTableSource.BookOf(table.Path, parts: 1, part: 0), parsed.GetValue(_state)!.FullName);
+
+    private static bool TryWrite(DisclosureLogPlace place, Action<string> write) =>
+        TryWrite(place.Beside, write) || (Directory.Exists(place.State) && TryWrite(place.InState, write));
+
+    private static bool TryWrite(string book, Action<string> write)
     {
         try
         {
             Directory.CreateDirectory(Path.GetDirectoryName(book)!);
-            ReadingPins.Accept(book, readings);
+            write(book);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -96,12 +96,28 @@ internal static class QuestionLines
 
     private static string TextOf(DifferencingFlag flag, int number)
     {
-        (int Count, string Unit)[] differences = [(flag.Rows, "row"), (flag.Sites, "site")];
+        (int Count, string Unit)[] differences = [(flag.Rows, "row"), (flag.Persons, "person"), (flag.Sites, "site")];
         string by = string.Join(" and ", differences.Where(d => d.Count > 0).Select(d => Count(d.Count, d.Unit)));
         return flag.Question == number ? $"two of its own sums differ by {by}" : $"differs from question {flag.Question} by {by}";
     }
 
     private static string Count(int count, string unit) => count == 1 ? $"1 {unit}" : $"{count} {unit}s";
+
+    private static JsonObject JsonOf(DifferencingFlag flag)
+    {
+        var json = new JsonObject
+        {
+            ["question"] = flag.Question,
+            ["rows"] = flag.Rows,
+            ["sites"] = flag.Sites,
+        };
+        if (flag.Persons > 0)
+        {
+            json["persons"] = flag.Persons;
+        }
+
+        return json;
+    }
 
     private static JsonObject JsonOf(LoggedQuestion question) =>
         new()
@@ -114,13 +130,6 @@ internal static class QuestionLines
             ["level"] = question.Level,
             ["sites"] = JsonOutput.ArrayOf(question.Sites),
             ["rows"] = question.Subsets[0].Rows,
-            ["flags"] = new JsonArray([
-                .. question.Flags.Select(flag => new JsonObject
-                {
-                    ["question"] = flag.Question,
-                    ["rows"] = flag.Rows,
-                    ["sites"] = flag.Sites,
-                }),
-            ]),
+            ["flags"] = new JsonArray([.. question.Flags.Select(JsonOf)]),
         };
 }

@@ -34,6 +34,7 @@ class StudySites:
     """`faults` are those of the draft.
 
     The owners add the categories that it may not publish, and say that NA is missing where it asks. They answer no other question.
+    They say that each row is a person, because the reference's minimum counts refer to rows.
     """
 
     def __init__(self, host, table, seed, folder):
@@ -43,7 +44,7 @@ class StudySites:
         files = [FORMATS[name](rows, folder / f"site-{i}") for i, (name, rows) in enumerate(zip(self.formats, table.sites))]
         path = folder / "schema.json"
         for i, file in enumerate(files):
-            self._command("data", "describe", file, f"--out={path}", f"--with={path}" if i else "--target=outcome")
+            self._command("data", "describe", file, "--person=none", f"--out={path}", f"--with={path}" if i else "--target=outcome")
         for file in files:
             try:
                 self._command("data", "check", file, f"--schema={path}")

@@ -10,16 +10,21 @@ namespace DemoFl.Measurements.Bench.Trees;
 /// <param name="Model">The file.</param>
 internal sealed record TreeProcesses(double Seconds, double Megabytes, double Sent, string Model)
 {
+    /// <summary>Duration of all rounds.</summary>
+    public double AllSeconds { get; init; }
+
     /// <summary>Runs it to its end.</summary>
     /// <param name="folder">Has <c>schema.json</c>.</param>
     /// <param name="owners">The data set of each party.</param>
     /// <param name="task">The task that the owners allow.</param>
     /// <param name="settings">Further job settings.</param>
+    /// <param name="keepsLogs">Whether the nodes keep disclosure logs.</param>
     public static async Task<TreeProcesses> RunAsync(
         string folder,
         IReadOnlyList<string> owners,
         string task,
-        IReadOnlyList<string> settings
+        IReadOnlyList<string> settings,
+        bool keepsLogs = false
     )
     {
         Task[] nodes = [];
@@ -67,7 +72,7 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
                                     owner,
                                     "--allow",
                                     task,
-                                    "--no-book",
+                                    .. keepsLogs ? (string[])[] : ["--no-book"],
                                     "--allow-plain",
                                     "--no-log",
                                 ],
@@ -84,6 +89,7 @@ internal sealed record TreeProcesses(double Seconds, double Megabytes, double Se
                 measured = measured with
                 {
                     Seconds = measured.Seconds + (isFirst ? 0 : (double)happened["seconds"]!),
+                    AllSeconds = measured.AllSeconds + (double)happened["seconds"]!,
                     Megabytes = Math.Max(measured.Megabytes, processes.Max(PeakOf)),
                     Sent = measured.Sent + (isFirst ? 0 : (double)happened["bytesUp"]! / 1e6),
                 };

@@ -1,0 +1,49 @@
+namespace DemoFl.Learning;
+
+/// <summary>The part of a <see cref="PersonSignal"/> that is stored and sent to the parties.</summary>
+[Flags]
+internal enum PersonFindings
+{
+    None = 0,
+
+    /// <summary>Some site's table has several rows for a person.</summary>
+    Repeats = 1,
+
+    /// <summary>Some site counts rows, and knows no round that counts persons.</summary>
+    EarlierNode = 2,
+}
+
+/// <summary>
+/// Tells the coordinator whether the sites count persons, and whether their tables repeat any. It travels in the upper half of a count,
+/// which an earlier node leaves empty, so such a node can answer the same round.
+/// </summary>
+internal static class PersonSignal
+{
+    public const string EarlierNodeNote =
+        "A site's node is of an earlier release, so minimum counts refer to rows there, and not to persons.";
+
+    private const int CountBits = 32;
+    private const int SiteBits = 16;
+
+    /// <summary>A site's count with its signal. The signal depends on the whole table, so no question can aim it at a person.</summary>
+    public static long AddTo(long count, OwnerTable table) => Pack(count, table.Persons is null ? 1 : 1 + (1L << SiteBits));
+
+    /// <summary>Takes the signals out of the sum of this many sites' counts.</summary>
+    public static PersonFindings TakeFrom(ref long sum, int sites)
+    {
+        (sum, long signals) = Unpack(sum);
+        var (repeating, counting) = Math.DivRem(signals, 1L << SiteBits);
+        var findings = repeating > 0 ? PersonFindings.Repeats : PersonFindings.None;
+        return counting < sites ? findings | PersonFindings.EarlierNode : findings;
+    }
+
+    /// <summary>Puts two counts into a word. The upper one is subtracted, so a sum that is not unpacked passes no minimum.</summary>
+    public static long Pack(long lower, long upper) => lower - (upper << CountBits);
+
+    /// <summary>The two sums in a sum of such words. Noise may have made the lower one negative.</summary>
+    public static (long Lower, long Upper) Unpack(long sum)
+    {
+        long lower = unchecked((int)sum);
+        return (lower, (lower - sum) >> CountBits);
+    }
+}

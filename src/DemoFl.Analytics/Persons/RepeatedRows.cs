@@ -1,0 +1,68 @@
+using DemoFl.Learning;
+
+namespace DemoFl.Analytics.Studies;
+
+/// <summary>Counts a question's persons, and warns if its method takes the rows of one person as independent.</summary>
+internal static class RepeatedRows
+{
+    /// <summary>Call it once the rows are counted. It asks for nothing if each row of each table is a different person.</summary>
+    public static async Task CountAsync(Study study)
+    {
+        if (study.PersonFindings == PersonFindings.Repeats)
+        {
+            var round = new StudyRound.Counts(1, IsExact: true, rows => [rows.Persons?.Count ?? rows.Count]);
+            study.Persons = (long)(await study.AskAsync(round))[0];
+        }
+
+        if (study.HasRepeats && study.Analysis.AdviceOnRepeats is { } advice && await AreIgnoredAsync(study))
+        {
+            string counts = study.Persons is { } persons ? $" ({study.Rows:N0} rows of {persons:N0} persons)" : " in a site's table";
+            study.Warnings.Add(
+                $"Some persons have several rows{counts}. These count as independent, so intervals and p-values can be much too small. "
+                    + advice
+            );
+        }
+    }
+
+    /// <summary>The result with the number of persons, if that is not the number of rows.</summary>
+    public static TaskResult AddTo(TaskResult result, Study study)
+    {
+        if (study.CountsPersons)
+        {
+            result.Details["persons"] = study.Persons;
+        }
+
+        return study.PersonFindings.HasFlag(PersonFindings.EarlierNode) ? result.With([], PersonSignal.EarlierNodeNote) : result;
+    }
+
+    /// <summary>
+    /// Groups allow for the repeats if each person lies within one. So do intervals of follow-up, if each person has one event at most.
+    /// Fewer than m exceptions are not reported, because that would tell of them.
+    /// </summary>
+    private static async Task<bool> AreIgnoredAsync(Study study)
+    {
+        var unit = study.Cohort.Unit;
+        var intervals = study.Analysis.Survival is { Start: not null } outcome ? outcome : null;
+        if (unit is null && intervals is null)
+        {
+            return true;
+        }
+
+        if (!study.CountsPersons)
+        {
+            return false;
+        }
+
+        var variable = unit ?? intervals!.Oriented(study).Event;
+        var exceptions = new Tabulation([variable], ["persons with independent rows"], rows =>
+        {
+            double[] values = rows[variable];
+            var firsts = (rows.Persons?.Groups ?? []).Where(group => IsException(group, values)).Select(group => group[0]).ToHashSet();
+            return row => firsts.Contains(row) ? 0 : -1;
+        }) { Redact = count => [study.IsEnough(count[0]) ? 1 : 0] };
+        return await study.EstimateAsync(exceptions) is [[1]];
+
+        bool IsException(ArraySegment<int> group, double[] values) =>
+            unit is null ? group.Count(row => values[row] != 0) > 1 : group.Any(row => values[row] != values[group[0]]);
+    }
+}

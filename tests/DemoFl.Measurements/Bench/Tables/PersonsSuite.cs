@@ -1,0 +1,78 @@
+using DemoFl.Measurements.Bench.Trees;
+
+namespace DemoFl.Measurements.Bench.Tables;
+
+/// <summary>
+/// Questions at level strict about a site with a million visits in random order, five for each patient, and two small sites. The time of
+/// all rounds includes reading and the disclosure log. It is compared with the same table without a person's column, and with a tenth.
+/// </summary>
+internal sealed class PersonsSuite : ISuite
+{
+    private const string Schema = """
+        {"fields": [{"name": "age", "type": "integer"}, {"name": "stage", "type": "string", "categories": ["a", "b", "c"]},
+          {"name": "marker", "type": "integer"}, {"name": "fell", "type": "boolean"}]}
+        """;
+
+    private const int SmallSite = 1_000;
+
+    private static readonly (string Task, string Setting)[] Questions =
+    [
+        ("table-one", "by=stage"),
+        ("regression", "formula=fell ~ age + stage + marker"),
+    ];
+
+    public string Name => "persons";
+
+    public async Task<IReadOnlyList<Row>> MeasureAsync(bool isQuick)
+    {
+        int visits = isQuick ? 10_000 : 1_000_000;
+        List<Row> rows = [];
+        foreach (var (task, setting) in isQuick ? Questions[..1] : Questions)
+        {
+            var (byPerson, byRow, ofTenth) = (new List<double>(), new List<double>(), new List<double>());
+            for (int run = 0; run < (isQuick ? 1 : 3); run++)
+            {
+                byPerson.Add(await SecondsAsync(task, setting, "patient_id", visits));
+                byRow.Add(await SecondsAsync(task, setting, "remark", visits));
+                ofTenth.Add(await SecondsAsync(task, setting, "patient_id", visits / 10));
+            }
+
+            rows.Add(Row.Compare($"persons-{task}", "s", byPerson, byRow, Budget.AtMost(1.25)));
+            rows.Add(Row.Compare($"persons-{task}-growth", "s", byPerson, ofTenth, Budget.AtMost(12)));
+        }
+
+        return rows;
+    }
+
+    private static async Task<double> SecondsAsync(string task, string setting, string firstColumn, int visits)
+    {
+        string folder = Directory.CreateTempSubdirectory("demofl-persons-").FullName;
+        try
+        {
+            var random = new Random(1);
+            await File.WriteAllTextAsync(Path.Combine(folder, "schema.json"), Schema);
+            for (int site = 0; site < 3; site++)
+            {
+                int rows = site == 0 ? visits : SmallSite;
+                var lines = Enumerable.Range(0, rows).Select(_ => Visit(random, patient: random.Next(rows / 5)));
+                await File.WriteAllLinesAsync(Path.Combine(folder, $"{site}.csv"), lines.Prepend($"{firstColumn},age,stage,marker,fell"));
+            }
+
+            var run = await TreeProcesses.RunAsync(
+                folder,
+                TreeProcesses.TablesOf(folder, 3),
+                task,
+                [$"task={task}", setting],
+                keepsLogs: true
+            );
+            return run.AllSeconds;
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static string Visit(Random random, int patient) =>
+        $"P{patient:D7},{30 + (patient % 59)},{"abc"[patient % 3]},{random.Next(1, 500)},{(random.Next(4) == 0 ? "yes" : "no")}";
+}
