@@ -34,6 +34,15 @@ public class EvidenceTests
         }
     }
 
+    [Fact]
+    public void KeySetup_BesidePairwiseKeys_IsLinearAgainstQuadratic()
+    {
+        var points = Workshops.CheckedIn.Load<PairwisePoint[]>("pairwise")!;
+
+        Assert.InRange(PairwiseExperiment.Exponent(points, p => p.SetUpMs), 0.8, 1.2);
+        Assert.InRange(PairwiseExperiment.Exponent(points, p => p.PairwiseSetUpMs), 1.8, 2.2);
+    }
+
     /// <summary>Institutions miss a coordinator after one election timeout, and stand within the next; who votes and what is agreed on does not depend on the machine.</summary>
     [Fact]
     public void Elections_OfAnyNumber_TakeTwoTimeoutsAndTheMessagesThatTheirNumberSays()

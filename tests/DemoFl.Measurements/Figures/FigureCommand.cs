@@ -31,12 +31,14 @@ internal static class FigureCommand
             new CompressionExperiment(workshop),
             new KeySetupExperiment(workshop, KeySetupSweep.Leaders),
             new KeySetupExperiment(workshop, KeySetupSweep.Nodes),
+            new PairwiseExperiment(workshop),
             new RoundTimeExperiment(workshop),
             new ElectionExperiment(workshop),
             new InstitutionsExperiment(workshop),
             new GrowthExperiment(workshop),
             new OneRoundExperiment(workshop),
-            new DropoutExperiment(workshop),
+            new DropoutExperiment(workshop, DropoutStudy.ManyRounds),
+            new DropoutExperiment(workshop, DropoutStudy.Cnn),
             .. AccuracyStudy.All.Select(s => new AccuracyExperiment(workshop, s)),
         ];
 

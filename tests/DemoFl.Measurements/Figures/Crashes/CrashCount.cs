@@ -17,11 +17,14 @@ internal sealed record CrashCount(double Rate, int Nodes, int Leaders, ulong See
 {
     public const int Rounds = 20;
 
+    /// <summary>Whether the only candidates are nodes without data that do not crash.</summary>
+    public bool HasStableLeaders { get; init; }
+
     /// <summary>Messages for each committed round, whatever the rounds cost that came to nothing.</summary>
     public double PerRound => (double)Messages / Committed;
 
     /// <exception cref="MeasurementException">The run gave up.</exception>
-    public static CrashCount Run(double rate, int nodes, int leaders, ulong seed)
+    public static CrashCount Run(double rate, int nodes, int leaders, ulong seed, bool stableLeaders = false)
     {
         var trace = new CrashTrace(rate, seed);
         var scenario = MessageCount.ScenarioOf(Layout.Masked, nodes, leaders, Rounds, seed) with
@@ -29,6 +32,17 @@ internal sealed record CrashCount(double Rate, int Nodes, int Leaders, ulong See
             // Nobody demands progress as long as crashes go on, and they do to the end.
             Swarm = Swarm.None with { HealedAt = TimeSpan.FromHours(1) },
         };
+        if (stableLeaders)
+        {
+            var names = new ValueList<string>(Enumerable.Range(nodes, leaders).Select(Resident.NameOf));
+            scenario = scenario with
+            {
+                Leadership = new LeaderPlan(leaders),
+                Rules = scenario.Rules with { Candidates = names },
+                OlderNodes = [.. Enumerable.Range(0, nodes + leaders)],
+            };
+        }
+
         trace.Federation = new Federation(scenario, trace);
         var outcome = trace.Federation.Run();
         int committed = outcome.Reports.Count(r => r is CoordinatorEvent.Committed);
@@ -36,6 +50,9 @@ internal sealed record CrashCount(double Rate, int Nodes, int Leaders, ulong See
             ? new CrashCount(
                 rate, nodes, leaders, seed, trace.Crashes, committed, outcome.Reports.Count(r => r is CoordinatorEvent.Aborted),
                 outcome.Reports.Count(r => r is CoordinatorEvent.Replaced), trace.Messages.Counts.Where(c => c.Key != MessageKind.Heartbeat).Sum(c => c.Value))
+            {
+                HasStableLeaders = stableLeaders,
+            }
             : throw new MeasurementException($"A run of {nodes} nodes that crash at {rate:0 %} a round committed {committed} of {Rounds} rounds: {outcome.Reason}");
     }
 }

@@ -29,6 +29,11 @@ internal sealed class CrashExperiment(Workshop workshop)
             counts.Add(CrashCount.Run(rate, size.Nodes, size.Leaders, seed));
         }
 
+        foreach (double rate in Rates.Where(rate => rate is 0 or 0.1))
+        {
+            counts.AddRange(Seeds.Select(seed => CrashCount.Run(rate, Nodes[^1], FewestLeaders, seed, stableLeaders: true)));
+        }
+
         Keep([.. counts]);
         Tell($"{counts.Count} runs counted");
         return Task.CompletedTask;
@@ -36,18 +41,19 @@ internal sealed class CrashExperiment(Workshop workshop)
 
     protected override IEnumerable<(string Name, string Svg)> Draw(CrashCount[] measured)
     {
+        CrashCount[] elected = [.. measured.Where(c => !c.HasStableLeaders)];
         yield return (
             "crashes-clients",
             Of(
                 $"{FewestLeaders} leaders",
-                Nodes.Select((n, i) => LineOf($"{n} clients", i, measured.Where(c => c.Nodes == n && c.Leaders == FewestLeaders)))
+                Nodes.Select((n, i) => LineOf($"{n} clients", i, elected.Where(c => c.Nodes == n && c.Leaders == FewestLeaders)))
             )
         );
         yield return (
             "crashes-leaders",
             Of(
                 $"{NodesOverLeaders} clients",
-                Leaders.Select((l, i) => LineOf($"{l} leaders", i, measured.Where(c => c.Nodes == NodesOverLeaders && c.Leaders == l)))
+                Leaders.Select((l, i) => LineOf($"{l} leaders", i, elected.Where(c => c.Nodes == NodesOverLeaders && c.Leaders == l)))
             )
         );
 
@@ -82,14 +88,16 @@ internal sealed class CrashExperiment(Workshop workshop)
             "messages a committed round",
             "of no crashes"
         );
-        foreach (var runs in measured.Where(c => c.Rate is 0.02 or 0.1).GroupBy(c => (c.Nodes, c.Leaders, c.Rate)))
+        foreach (var runs in measured.Where(c => c.Rate is 0.02 or 0.1).GroupBy(c => (c.Nodes, c.Leaders, c.Rate, c.HasStableLeaders)))
         {
-            var (nodes, leaders, rate) = runs.Key;
+            var (nodes, leaders, rate, stable) = runs.Key;
             double perRound = runs.Average(c => c.PerRound);
-            double calm = measured.Where(c => (c.Nodes, c.Leaders, c.Rate) == (nodes, leaders, 0)).Average(c => c.PerRound);
+            double calm = measured
+                .Where(c => (c.Nodes, c.Leaders, c.Rate, c.HasStableLeaders) == (nodes, leaders, 0, stable))
+                .Average(c => c.PerRound);
             table.Add(
                 $"{nodes}",
-                $"{leaders}",
+                stable ? $"{leaders}, stable" : $"{leaders}",
                 $"{rate:0 %}",
                 $"{runs.Sum(c => c.Crashes)}",
                 $"{runs.Sum(c => c.Committed)}",

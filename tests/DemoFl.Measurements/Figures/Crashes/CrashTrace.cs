@@ -3,7 +3,7 @@ using DemoFl.Simulation;
 
 namespace DemoFl.Measurements.Figures.Crashes;
 
-/// <summary>Has every node crash in every round with the same chance, at a moment of its own, and counts the messages meanwhile.</summary>
+/// <summary>Has every party crash in every round with the same chance, at a moment of its own, and counts the messages meanwhile.</summary>
 internal sealed class CrashTrace(double rate, ulong seed) : IWitness
 {
     /// <summary>About as long as a round of the simulated parties takes without faults.</summary>
@@ -23,7 +23,7 @@ internal sealed class CrashTrace(double rate, ulong seed) : IWitness
         Messages.Note(at, who, what);
         if (what is CoordinatorEffect.Report { Event: CoordinatorEvent.RoundStarted })
         {
-            foreach (var resident in Federation.Population.Residents.Where(_ => _randomness.Below(100_000) < rate * 100_000))
+            foreach (var resident in Federation.Population.Residents.Where(r => r.HasData && _randomness.Below(100_000) < rate * 100_000))
             {
                 Federation.Events.After(_randomness.UpTo(Round), () =>
                 {

@@ -3,19 +3,25 @@ using DemoFl.Measurements.Figures.Charts;
 
 namespace DemoFl.Measurements.Figures.Dropouts;
 
+/// <summary>The training of a dropout experiment, and the number of last rounds whose accuracy is averaged.</summary>
+internal sealed record DropoutStudy(string Name, string Model, int Rounds, int Epochs, int RoundsCompared)
+{
+    public static readonly DropoutStudy Cnn = new("dropouts", "cnn", Rounds: 20, Epochs: 5, RoundsCompared: 5);
+
+    /// <summary>The paper finds that the gap closes after about 160 rounds.</summary>
+    public static readonly DropoutStudy ManyRounds = new("dropouts-long", "mlp:128", Rounds: 200, Epochs: 1, RoundsCompared: 40);
+}
+
 /// <summary>DemoFL, figure 10: accuracy when parties drop out of rounds.</summary>
-internal sealed class DropoutExperiment(Workshop workshop)
+internal sealed class DropoutExperiment(Workshop workshop, DropoutStudy study)
     : Experiment<DropoutRun[]>(
         workshop,
-        "dropouts",
-        $"accuracy when parties drop out of rounds: MNIST, two labels a party, {Rounds} rounds (DemoFL fig. 10)"
+        study.Name,
+        $"accuracy when parties drop out of rounds: MNIST, two labels a party, {study.Rounds} rounds (DemoFL fig. 10)"
     )
 {
     private const int Parties = 100;
     private const double Fraction = 0.1;
-    private const int Rounds = 20;
-    private const int Epochs = 5;
-    private const int RoundsCompared = 5;
     private static readonly double[] Rates = [0, 0.05, 0.1, 0.2];
 
     private IEnumerable<double> MissingRates => Rates.Except((Measured ?? []).Select(r => r.Rate));
@@ -26,7 +32,7 @@ internal sealed class DropoutExperiment(Workshop workshop)
     {
         var (train, test) = Datasets.Load($"mnist:{Workshop.DataSet("mnist")}");
         Dataset[] parts = [.. Partitioner.Split(train, "shards:2", Parties, 1).Select(p => train.Subset(p))];
-        var model = Models.Parse("cnn", train.Input, train.Classes);
+        var model = Models.Parse(study.Model, train.Input, train.Classes);
         foreach (double rate in MissingRates.ToArray())
         {
             var run = await DropoutRun.MeasureAsync(
@@ -35,11 +41,11 @@ internal sealed class DropoutExperiment(Workshop workshop)
                 model,
                 test!,
                 Fraction,
-                Rounds,
-                Epochs,
+                study.Rounds,
+                study.Epochs,
                 r =>
                     Tell(
-                        $"{rate:0 %} drop out, round {r.Round} of {Rounds}, {r.Intersection} of {r.Parties}, accuracy {r.Accuracy:0.00 %}"
+                        $"{rate:0 %} drop out, round {r.Round} of {study.Rounds}, {r.Intersection} of {r.Parties}, accuracy {r.Accuracy:0.00 %}"
                     ),
                 cancellation
             );
@@ -53,7 +59,7 @@ internal sealed class DropoutExperiment(Workshop workshop)
                 Name,
                 Chart.OfLines(
                     "Test accuracy when parties drop out",
-                    $"MNIST, two labels a party; CNN, {Parties} parties, 10 a round, {Epochs} epochs, batch 10, rate 0.05, 3 leaders",
+                    $"MNIST, two labels a party; {study.Model}, {Parties} parties, 10 a round, epochs: {study.Epochs}, batch 10, rate 0.05, 3 leaders",
                     Chart.Scale("round", 0),
                     Chart.Scale("test accuracy, %", 0, 100),
                     [
@@ -78,7 +84,7 @@ internal sealed class DropoutExperiment(Workshop workshop)
             "parties selected",
             "parties summed",
             "best accuracy",
-            $"mean of the last {RoundsCompared} rounds"
+            $"mean of the last {study.RoundsCompared} rounds"
         );
         foreach (var run in measured)
         {
@@ -87,7 +93,7 @@ internal sealed class DropoutExperiment(Workshop workshop)
                 $"{run.Parties.Sum()}",
                 $"{run.Summed.Sum()}",
                 $"{run.Accuracy.Max():0.00 %}",
-                $"{run.Accuracy.TakeLast(RoundsCompared).Average():0.00 %}"
+                $"{run.Accuracy.TakeLast(study.RoundsCompared).Average():0.00 %}"
             );
         }
 

@@ -69,5 +69,30 @@ internal sealed class KeySetupRun : IDisposable
         }
     }
 
+    /// <summary>The same handshake once for each pair of nodes: each offers a key, and all later nodes answer it.</summary>
+    /// <returns>Total processor time in milliseconds.</returns>
+    public double MeasurePairwise()
+    {
+        var total = TimeSpan.Zero;
+        for (int first = 0; first < _nodes.Length - 1; first++)
+        {
+            var offering = _nodes[first];
+            var alone = new LeaderSet(SetupNode.Run, SetupNode.Term, [offering.SeatIn(new Slot(0))]);
+            Array.ForEach(_nodes[first..], n => n.Begin(alone, _trust, hybrid: true));
+            var since = Environment.CpuUsage.TotalTime;
+            var offer = offering.Offer(alone);
+            foreach (var peer in _nodes.Skip(first + 1))
+            {
+                var (answer, confirmation) = peer.Answer(offer, hybrid: true);
+                peer.Confirm(offering.Id, offering.Accept(answer, confirmation, hybrid: true));
+            }
+
+            total += Environment.CpuUsage.TotalTime - since;
+        }
+
+        Array.ForEach(_nodes, n => n.Forget());
+        return total.TotalMilliseconds;
+    }
+
     public void Dispose() => Array.ForEach(_nodes, n => n.Dispose());
 }
