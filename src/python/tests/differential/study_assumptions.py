@@ -120,7 +120,21 @@ def absent_site(random, is_broken):
     return dataclasses.replace(case, excuse=f"lacks site-{SITES} (offline)")
 
 
-KINDS = (matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights, unmeasured_column, absent_site)
+def repeated_visits(random, is_broken):
+    """Each patient has several similar rows. The twin names them as clusters."""
+    patients, name = _cohort(random), str(random.choice(["patient_id", "subject_id", "mrn"]))
+    visits = random.integers(1, random.choice([3, 8]), len(patients))
+    rows = patients.loc[patients.index.repeat(visits)].rename_axis(name).reset_index()
+    rows["time"] += random.integers(0, 3, len(rows))
+    terms = "x" if is_broken else f"x + cluster({name})"
+    task, outcome, call = random.choice([
+        ("regression", "time", f"clustered(lm(time ~ x), {name})"),
+        ("cox", "Surv(time, event)", f"coxph(Surv(time, event) ~ x + strata(site), cluster = {name})")])
+    return Case(rows, {"task": task, "formula": f"{outcome} ~ {terms}"}, call, "Some persons have several rows")
+
+
+KINDS = (
+    matched_sets, spanning_groups, computed_times, entry_equals_exit, large_weights, unmeasured_column, absent_site, repeated_visits)
 
 
 def _field_of(name, values):
