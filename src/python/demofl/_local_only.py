@@ -19,9 +19,10 @@ _REASONS = {
     "parallel": "the trainers always run at the same time, on their owners' machines. Leave it out",
     "accept-failures": "a party that fails always just misses the round. To need every party, set k_min to their number",
     "options": "its operator and the owners choose the options of their own processes. Leave it out",
+    "spares": "their operators start the nodes without data, with `demofl node --no-data`. Leave it out",
     "resume": "it keeps a job under its number. Call service.job(NUMBER).resume()",
 }
-_AS_A_SERVICE_DOES = {"parallel": True, "accept-failures": True, "options": {}, "resume": False}
+_AS_A_SERVICE_DOES = {"parallel": True, "accept-failures": True, "options": {}, "resume": False, "spares": 0}
 _OF_WAITING = ("folder", "progress", "callbacks", "on-event", "verbose", "timeout")
 _WITHOUT_EFFECT = {"partition": "each owner has its own data", "processes": "each owner starts its own node"}
 

@@ -12,6 +12,7 @@ REFUSED = {
     "parties": ([TRAINER], "demofl.join"), "job": ({"north": TRAINER}, "demofl.join"), "trainer": (print, "demofl.join"),
     "folder": (".", "not empty"), "resume": (True, r"\.resume\(\)"), "callbacks": ([lambda round, metrics, model: 0], "result.model"),
     "parallel": (False, "same time"), "accept_failures": (False, "k_min"), "options": ({"http_port": 1}, "operator"),
+    "spares": (1, "--no-data"),
     "evaluate": (print, "result.best"), "strategy": (object(), "server's machine"), "executor": (object(), "owners' machines")}
 
 
