@@ -54,11 +54,13 @@ internal sealed record LogAccount(ulong Id, int Entries, ImmutableArray<PrivacyS
             return merged;
         }
 
+        // A log has one adopted set of sites. A retired one that stayed in it would be passed on, and adopted again.
+        var answers = earlier.Answers.Any(OwnerBook.IsAdoption) ? heir.Answers.RemoveAll(OwnerBook.IsAdoption) : heir.Answers;
         return merged with
         {
             Noised = [.. heir.Noised.Union(earlier.Noised)],
             Bins = [.. heir.Bins.Union(earlier.Bins)],
-            Answers = Union(heir.Answers, earlier.Answers),
+            Answers = Union(answers, earlier.Answers),
             Samples = Union(heir.Samples, earlier.Samples),
         };
     }

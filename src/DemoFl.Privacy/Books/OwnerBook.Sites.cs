@@ -29,7 +29,7 @@ public sealed partial class OwnerBook
         CheckedGroup = group;
     }
 
-    private static bool IsAdoption(ExactAnswers entry) => entry is { Least: 0, Columns.IsEmpty: true };
+    internal static bool IsAdoption(ExactAnswers entry) => entry is { Least: 0, Columns.IsEmpty: true };
 
     private bool RefusesGroup(ExactAnswers answers, ImmutableArray<ExactAnswers> entries)
     {

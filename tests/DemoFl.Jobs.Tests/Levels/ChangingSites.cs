@@ -11,7 +11,7 @@ internal sealed class ChangingSites(TemporaryFolder folder)
 {
     private RunId _run;
 
-    public Hospitals Hospitals { get; } = new(folder, sites: 4);
+    public Hospitals Hospitals { get; init; } = new(folder, sites: 4);
 
     /// <summary>Changes each state before the server broadcasts it.</summary>
     public Func<SiteChange, SiteChange> Tamper { get; set; } = change => change;

@@ -1,4 +1,5 @@
 using DemoFl.Analytics.Disclosure;
+using DemoFl.Learning;
 using DemoFl.Privacy;
 
 namespace DemoFl.Jobs.Tests.Levels;
@@ -139,6 +140,41 @@ public sealed class SiteChangeTests : FolderTests
         Sites.Hospitals.Rows[0][0] = "99" + Sites.Hospitals.Rows[0][0][2..];
 
         Assert.Equal("a", await Sites.AskAsync("abcd", ByAge));
+    }
+
+    [Theory]
+    [InlineData(5, "d")]
+    [InlineData(10, "")]
+    public async Task Newcomer_HasCooksWithFiveVisitsEach_CountsThePersons(int cooks, string refusing)
+    {
+        var sites = new ChangingSites(Folder) { Hospitals = new(Folder, Hospitals.Schema, [With(30), With(30), With(30), With(cooks)]) };
+        Assert.Empty(await sites.AskAsync("abc", ByJob));
+        Assert.Equal("abcd", await sites.AskAsync("abcd", ByJob));
+        sites.Approve("abcd");
+
+        Assert.Equal(refusing, await sites.AskAsync("abcd", ByJob));
+
+        static string[] With(int cooking) =>
+            [
+                "patient_id,age,load,job,sex,y",
+                .. Enumerable.Range(0, 450).Select(i => $"p{i / 5},50,,{JobOf(i / 5, cooking)},f,{i * 37 % 97}"),
+            ];
+
+        static string JobOf(int person, int cooking) => person < cooking ? "cook" : ((string[])["clerk", "nurse"])[person % 2];
+    }
+
+    [Fact]
+    public void Adoption_ExportsTakeTurns_KeepsTheEarlierSetRetired()
+    {
+        var (may, june) = (Folder["may.book"], Folder["june.book"]);
+        OwnerBook.Open(may).Adopt("earlier");
+        LogInheritance.Add(may, june);
+        OwnerBook.Open(june).Adopt("later");
+        LogInheritance.Add(june, may);
+        OwnerBook.Open(may).Spend(PrivacySpending.Pure(1), PrivacyBudget.Usual);
+
+        Assert.True(LogInheritance.Add(may, june));
+        Assert.Equal("later", OwnerBook.Open(june).AdoptedGroup);
     }
 
     private async Task AdoptNewcomerWithOneCookAsync(string earlier)

@@ -94,26 +94,32 @@ internal sealed class LinearTest
             (int)distance
         );
 
-    /// <summary>Whether a group, or the intersection of two, has 1 to m - 1 rows.</summary>
+    /// <summary>Whether a group, or the intersection of two, has 1 to m - 1 persons.</summary>
     public bool HasSmallCell(int minRows)
     {
         int[] groups = [.. Enumerable.Range(0, _vectors.Count).Where(_vectors.IsIndicator)];
-        return groups.SelectMany(_ => groups, (a, b) => _gram[a][b]).Any(rows => rows > 0 && rows < minRows);
+        return groups.SelectMany(_ => groups, (a, b) => OverlapOf(a, b, minRows)).Any(persons => persons > 0 && persons < minRows);
     }
 
     private static IEnumerable<IEnumerable<WeightUse>> SetsOf(IEnumerable<WeightUse> uses) =>
         uses.Where(use => use.Set is not null).OrderBy(use => use.Question).GroupBy(use => use.Set);
 
     /// <summary>The persons in whom two indicators differ, or any number from the limit on.</summary>
-    private double DistanceOf(int one, int other, int limit)
+    private double DistanceOf(int one, int other, int limit) =>
+        PersonsIn(_gram[one][one] + _gram[other][other] - (2 * _gram[one][other]), () => _vectors.RowsBetween(one, other), limit);
+
+    /// <summary>The persons with a row in both indicators, or any number from the limit on.</summary>
+    private double OverlapOf(int one, int other, int limit) => PersonsIn(_gram[one][other], () => _vectors.RowsInBoth(one, other), limit);
+
+    /// <summary>Lists the rows only if their number does not settle the matter.</summary>
+    private double PersonsIn(double rows, Func<IEnumerable<int>> list, int limit)
     {
-        double rows = _gram[one][one] + _gram[other][other] - (2 * _gram[one][other]);
         if (_persons is null || rows < 2 || rows >= (double)limit * _persons.MostRows)
         {
             return rows;
         }
 
-        return _vectors.RowsBetween(one, other).DistinctBy(row => _persons.PersonOf[row]).Take(limit).Count();
+        return list().DistinctBy(row => _persons.PersonOf[row]).Take(limit).Count();
     }
 
     private bool IsNew(WeightUse use) => use.Question >= _firstNew;

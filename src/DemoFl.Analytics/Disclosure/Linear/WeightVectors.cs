@@ -83,6 +83,13 @@ internal sealed class WeightVectors
         return Enumerable.Range(0, _rows).Where(differs.Get);
     }
 
+    /// <summary>The rows that two indicators share.</summary>
+    public IEnumerable<int> RowsInBoth(int one, int other)
+    {
+        var shared = new BitArray(RowsOf(one)).And(RowsOf(other));
+        return Enumerable.Range(0, _rows).Where(shared.Get);
+    }
+
     /// <summary>The vectors as columns.</summary>
     public RowMatrix ToMatrix(CancellationToken cancellation)
     {
