@@ -43,6 +43,18 @@ internal static class StatisticsResult
 
     private static IEnumerable<string> Warnings(StatisticsPlan plan, TableStatistics statistics)
     {
+        int asked = plan.State.Parties.Length;
+        foreach (var columns in plan.Fields.GroupBy(plan.SitesWith).Where(group => group.Key < asked))
+        {
+            string names = Prose.List(columns.Select(field => $"'{plan.Schema.Fields[field].Name}'"));
+            string finding = $"Only {columns.Key} of the {asked} sites {(columns.Key == 1 ? "has" : "have")} values of {names}.";
+            string lost = columns.Any(field => plan.Compared.Contains(field)) ? ", and no correlations" : "";
+            yield return columns.Any(plan.HasTooFewSites)
+                ? $"{finding} Level strict needs {plan.State.MinSites} (k-min) to hide a site's own numbers, so it gives only noisy "
+                    + $"counts of them{lost}. For exact figures, ask at level audited, or for Table 1 in a plan."
+                : finding;
+        }
+
         if (statistics.Correlations is { LeftOut: > 0 and var dropped })
         {
             yield return $"Up to {dropped} rows were dropped at random from the correlations, to prevent differencing. "

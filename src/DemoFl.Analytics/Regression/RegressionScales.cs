@@ -93,6 +93,9 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
     {
         public bool CountsEmptySites { get; init; }
 
+        /// <summary>With fewer sites that have rows, the question is refused, and only the counts are stored.</summary>
+        public int MinSites { get; init; }
+
         public override int Words => 2 + ((Plan.Numbers.Length + 1) * ColumnMoments.Words) + ExactSum.Words;
 
         public override long[] Answer(StudyRows rows)
@@ -112,6 +115,11 @@ internal sealed class RegressionScales(RegressionPlan plan, double[] moments)
 
         public override double[] Decode(long[] sum)
         {
+            if (Plan.Screening.Sites - (sum[1] / EmptySite) < MinSites)
+            {
+                return [sum[0], sum[1], .. new double[Values - 2]];
+            }
+
             var columns = sum[2..^ExactSum.Words].Chunk(ColumnMoments.Words).Select(words => ColumnMoments.Read(words));
             return [sum[0], sum[1], .. columns.SelectMany(c => new[] { c.Mean, c.Deviation }), RealOf(sum[^ExactSum.Words..])];
         }

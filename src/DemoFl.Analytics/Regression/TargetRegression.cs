@@ -95,7 +95,11 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         RowExpression[] design = [.. RegressionScales.Unscaled(_plan), .. target.HasLevels ? [target] : (RowExpression[])[]];
         await IsolationTest.RequireAsync(study, design, Variables.Where(variable => !variable.HasLevels));
         await study.DeclareWeightsAsync();
-        var moments = new RegressionScales.Moments(_plan) { CountsEmptySites = study.Rules.RequiresSitesWithRows };
+        var moments = new RegressionScales.Moments(_plan)
+        {
+            CountsEmptySites = study.Rules.RequiresSitesWithRows,
+            MinSites = SitesWithRows.NeededBy(study),
+        };
         var scales = new RegressionScales(_plan, await study.AskAsync(moments));
         Refuse(scales.Refusal);
         long sitesWithRows = _plan.Screening.Sites - scales.EmptySites;
@@ -105,7 +109,7 @@ internal sealed class TargetRegression(StudyQuestion question) : Analysis(questi
         (study.Rows, Fitted) = (scales.Rows, Regression.Of(scales, fit));
         await RepeatedRows.CountAsync(study);
         var result = RegressionResult.Of(Fitted, _plan, _plan.Screening.Level, _plan.Screening.Sites, study.Warnings);
-        if (moments.CountsEmptySites)
+        if (moments.CountsEmptySites && !study.PersonFindings.HasFlag(PersonFindings.EarlierNode))
         {
             result.Details[SitesWithRows.Field] = sitesWithRows;
         }

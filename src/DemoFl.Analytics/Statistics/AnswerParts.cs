@@ -60,6 +60,9 @@ internal enum AnswerPart
     /// <summary>Level strict: likewise for the sums of the correlations.</summary>
     WithheldProducts,
 
+    /// <summary>The number of sites without any value in a column that has enough of them elsewhere.</summary>
+    EmptySites,
+
     /// <summary>Level strict: the rows that <see cref="RowSuppression"/> has dropped from the correlations.</summary>
     Dropped,
 

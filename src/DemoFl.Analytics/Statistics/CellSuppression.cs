@@ -46,7 +46,7 @@ internal sealed class CellSuppression
 
         foreach (var (index, pair) in plan.State.Crossed.Index())
         {
-            if (HasRows && AreAllOpen(index, pair))
+            if (HasRows && !pair.Any(plan.HasTooFewSites) && AreAllOpen(index, pair))
             {
                 _crossed.Add(index);
                 Parts.Add(AnswerPart.Crossed, index, StatisticsPlan.CellsOf(plan.Schema, pair));
@@ -81,6 +81,7 @@ internal sealed class CellSuppression
     /// </summary>
     public bool HasValues(int field) =>
         HasRows
+        && !_plan.HasTooFewSites(field)
         && (
             IsAudited
                 ? _plan.FineOf(AnswerPart.ScreenedField, field)[0] != 0
@@ -173,7 +174,7 @@ internal sealed class CellSuppression
         bool areEnough = IsAudited
             ? _plan.FineOf(AnswerPart.ScreenedRows)[1] != 0
             : _least.IsReachedBy(_plan.FineOf(AnswerPart.Complete)[0] - ((long)(LeftOut + _plan.State.Least) * _least.Parties));
-        if (compared.Length < 2 || !areEnough)
+        if (compared.Length < 2 || !areEnough || _plan.Compared.Any(_plan.HasTooFewSites))
         {
             return;
         }

@@ -36,6 +36,11 @@ internal sealed class NoisedAnswer(StatisticsPlan plan, OwnerTable table, CountN
             PutCrossed(index, pair[0], pair[1]);
         }
 
+        foreach (int field in plan.Fields.Where(f => plan.Parts.Has(AnswerPart.EmptySites, f)))
+        {
+            _answer[plan.Parts[AnswerPart.EmptySites, field].Start] = Array.TrueForAll(table[field], double.IsNaN) ? 1 : 0;
+        }
+
         PutComplete();
         if (plan.Parts.Has(AnswerPart.ScreenedRows))
         {

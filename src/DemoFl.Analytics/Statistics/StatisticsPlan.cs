@@ -108,6 +108,13 @@ internal sealed class StatisticsPlan
     /// <summary>A single word of the exact round's aggregate; 0 if the level lacks that section.</summary>
     public long ExactWord(AnswerPart part, int index = 0) => Parts.Has(part, index) ? State.Exact[Parts[part, index].Start] : 0;
 
+    /// <summary>The number of sites with values in a column; all of them if they were not counted.</summary>
+    public long SitesWith(int field) =>
+        State.Parties.Length - (Fine.Has(AnswerPart.EmptySites, field) ? FineOf(AnswerPart.EmptySites, field)[0] : 0);
+
+    /// <summary>Whether a column's exact figures would show a site's own numbers, which level strict forbids.</summary>
+    public bool HasTooFewSites(int field) => State.Level == ProtectionLevel.Strict && SitesWith(field) < State.MinSites;
+
     private bool IsCompared(int field) =>
         Schema.Fields[field].IsNumeric && SizesOf(AnswerPart.Values, field)[0] >= ComparedShare * SizesOf(AnswerPart.Rows)[0];
 
@@ -146,6 +153,15 @@ internal sealed class StatisticsPlan
         if (State.IsNoised)
         {
             return parts;
+        }
+
+        if (State.MinSites > 0 && !State.Persons.HasFlag(PersonFindings.EarlierNode))
+        {
+            // For a nearly empty column, the count would show that a single person has a value.
+            foreach (int field in Fields.Where(f => Least.IsReachedBy(SizesOf(AnswerPart.Values, f)[0])))
+            {
+                parts.Add(AnswerPart.EmptySites, field, 1);
+            }
         }
 
         if (State.Level == ProtectionLevel.Audited)

@@ -44,6 +44,10 @@ internal sealed record StatisticsState(string Schema, int Least, int[][] Crossed
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PersonFindings Persons { get; init; }
 
+    /// <summary>The sites that a column's exact figures need at level strict. The dry run sets it; 0 under earlier servers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int MinSites { get; init; }
+
     /// <summary>The number of range-search rounds so far.</summary>
     public int Looks { get; init; } = 1;
 

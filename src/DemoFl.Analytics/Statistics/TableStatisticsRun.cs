@@ -1,3 +1,4 @@
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 using DemoFl.Storage;
@@ -29,6 +30,9 @@ public sealed class TableStatisticsRun : IRoundSubject
 
     /// <summary>The level that the job names, as in its first state; null for strict with a fallback to release 2.</summary>
     internal ProtectionLevel? Level { get; init; }
+
+    /// <summary>The job's k-min, if it names one.</summary>
+    internal int? MinSites { get; init; }
 
     /// <summary>Creates the initial state.</summary>
     /// <param name="schema">The columns.</param>
@@ -106,6 +110,7 @@ public sealed class TableStatisticsRun : IRoundSubject
             {
                 Level = level,
                 SignalsPersons = true,
+                MinSites = Math.Min(MinSites ?? Study.DefaultMinSites, parties.Length),
                 Parties = parties,
             },
             StatisticsStage.Sizes => AfterSizes(plan, answer, parties),
@@ -138,6 +143,9 @@ public sealed class TableStatisticsRun : IRoundSubject
             ),
         };
     }
+
+    IRoundSubject IRoundSubject.WithGivenKeys(IReadOnlyList<string> keys) =>
+        keys.Contains(StudyRun.MinSitesKey) ? this : new TableStatisticsRun { Level = Level };
 
     private static StatisticsState AfterLook(StatisticsPlan plan, long[] answer)
     {

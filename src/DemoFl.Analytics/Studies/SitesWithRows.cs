@@ -6,13 +6,16 @@ internal static class SitesWithRows
     /// <summary>The number's field in a result.</summary>
     public const string Field = "sitesWithRows";
 
+    /// <summary>The number below which a question is refused.</summary>
+    public static int NeededBy(Study study) => study.IsStrict && study.Rules.RequiresSitesWithRows ? study.MinSites : 0;
+
     /// <summary>Warns of sites without rows. Of two sites with rows, each could subtract its own sums from the answer.</summary>
     /// <exception cref="StudyRefusal">Too few sites have rows for level strict.</exception>
     public static void Check(Study study, long count)
     {
         int asked = study.State.Parties.Length;
         string finding = $"{count} of the {asked} sites {(count == 1 ? "has" : "have")} usable rows";
-        if (study.IsStrict && study.Rules.RequiresSitesWithRows && count < study.MinSites)
+        if (count < NeededBy(study))
         {
             throw new StudyRefusal(
                 $"only {finding}, and level strict needs {study.MinSites} (k-min) to hide a site's own numbers; "

@@ -15,7 +15,7 @@ internal sealed class Study
     /// <summary>The most numbers that a round may ask for.</summary>
     public const int MaxValues = 200_000;
 
-    private const int DefaultMinSites = 3;
+    public const int DefaultMinSites = 3;
 
     private static readonly string TooLarge = $"a round may need over {MaxValues:N0} sums; use fewer columns or categories";
 

@@ -16,7 +16,7 @@ internal static class AnalyticsDeclarations
         new("statistics-audited", "statistics", Protection.Audited)
         {
             Title = "Statistics",
-            Server = $"exact counts, moments and cross products, but stores no small cell; also {Persons}",
+            Server = $"exact counts, moments, cross products and numbers of sites with values, but stores no small cell; also {Persons}",
             Parties = "the same without small cells",
             Result = "the summary tables, with noise on suppressed cells",
             Caveat = Differencing,
@@ -24,7 +24,9 @@ internal static class AnalyticsDeclarations
         new("statistics-strict", "statistics", Protection.Strict)
         {
             Title = "Statistics",
-            Server = $"noisy counts, then exact counts, moments and cross products of large cells; also {Persons}",
+            Server =
+                "noisy counts and numbers of sites with values, then exact counts, moments and cross products of large cells; "
+                + $"also {Persons}",
             Result = "the summary tables",
             Caveat = "Numbers of missing values are exact, and an extreme outlier shows in the standard deviation.",
         },

@@ -110,6 +110,7 @@ public sealed partial class DeclaredSectionsTests : FolderTests
                 "Rows Values Levels Crossed Numbers Complete Incomplete Dropped ScreenedRows ScreenedField ScreenedCrossed "
                 + "AnyOfLevels AnyOfCrossed AnyIncomplete AnyMissing",
             ["persons"] = "Persons",
+            ["sites with values"] = "EmptySites",
             ["moments"] = "Moments CompleteSum",
             ["cross products"] = "Products",
             ["large cells"] = "WithheldBins WithheldProducts",

@@ -32,6 +32,43 @@ public sealed class SitesWithRowsTests : FolderTests
     public async Task Ask_TooFewSitesWithRowsAtStrict_IsRefused(int sites, string job) =>
         Assert.Contains($"level strict needs {sites}", await WithoutAgesAtOne(sites).RefusalAsync(job), StringComparison.Ordinal);
 
+    [Fact]
+    public async Task Regression_IsRefusedForItsSites_StoresNoMoments()
+    {
+        var sites = WithoutAgesAtOne(3);
+
+        await sites.RefusalAsync("regression columns=age");
+
+        Assert.All(StudyState.In(sites.Seen[^1].State.Content).Sums[^1][2..], moment => Assert.Equal(0, moment));
+    }
+
+    [Fact]
+    public async Task Regression_AnEarlierNodeCannotSayThatItIsEmpty_GivesNoCount()
+    {
+        const string Job = "regression columns=age level=audited";
+        var sites = new Hospitals(Folder);
+        await sites.AskAsync(Job);
+        var state = StudyState.In(sites.Seen[1].State.Content);
+        state.Sums[0][0] = (int)PersonFindings.EarlierNode;
+
+        Assert.Null((await sites.AskAsync(Job, stored: state.ToState())).Details[SitesWithRows.Field]);
+    }
+
+    [Theory]
+    [InlineData(3, "statistics", false)]
+    [InlineData(3, "statistics level=audited", true)]
+    [InlineData(4, "statistics", true)]
+    [InlineData(4, "statistics parties=4 k-min=4", false)]
+    public async Task Statistics_OneSiteLacksAColumn_WarnsAndGivesItsMeanOnlyWithEnoughSites(int sites, string job, bool hasMean)
+    {
+        var result = await WithoutAgesAtOne(sites).AskAsync(job);
+
+        string warning = Assert.Single(result.Warnings);
+        Assert.StartsWith($"Only {sites - 1} of the {sites} sites have values of 'age'.", warning, StringComparison.Ordinal);
+        Assert.Equal(hasMean, result.Details["columns"]![0]!["mean"] is not null);
+        Assert.NotNull(result.Details["columns"]![4]!["mean"]);
+    }
+
     [Theory]
     [InlineData("k-min", 4)]
     [InlineData("parties", null)]

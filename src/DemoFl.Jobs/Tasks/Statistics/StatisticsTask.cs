@@ -44,7 +44,8 @@ internal sealed class StatisticsTask : QueryTask
         var pairs = values.TextOf(Cross) is { } list ? ColumnList.Pairs(schema, list) : [];
         var begin = TableStatisticsRun.Begin(schema, values.Get(TreeKeys.MinRows), pairs, values.Get(Noised));
         var state = StatisticsState.In(begin.Content) with { Level = values.NamedLevel() };
-        var (run, longest) = (new TableStatisticsRun { Level = state.Level }, TableStatisticsRun.LongestAnswer(begin));
+        var run = new TableStatisticsRun { Level = state.Level, MinSites = StudyTask.NamedKMin(values) };
+        int longest = TableStatisticsRun.LongestAnswer(begin);
         return values.IsPrivate
             ? PrivateQueryJob.Create(values, new PrivateQuery(state.Schema, state.Crossed, Bins: 0), Title)
             : JobOf(values, run, state.ToState(), longest, 1 + TableStatisticsRun.Rounds, Title);
