@@ -15,19 +15,20 @@ import tempfile
 import threading
 
 PROGRAM = ["dotnet", os.path.abspath(os.environ["DEMOFL"])]
-AGE, LOAD = 97, 777
+AGE, LOAD, VISITS = 97, 777, 50
 FIELDS = [{"name": name, "type": "string", "categories": ["no", "yes"]} for name in ("infected", "treated")]
 FIELDS += [{"name": "load", "type": "number"}]
 
 
-def write_table(site):
+def write_table(site, visits):
     """The patient is the only one who is aged 97, or infected and untreated. Each route by a schema has a column of its own."""
     draw = random.Random(site)
     rows = [(draw.randint(30, 89), *[draw.choice(["no", "yes"])] * 2, draw.randint(100, 900), "no") for _ in range(200)]
-    rows += [(AGE, "yes", "no", LOAD, "yes")] if site == "b" else []
+    patients = list(enumerate(rows))
+    patients += [(len(rows), (AGE, "yes", "no", LOAD, "yes"))] * visits if site == "b" else []
     with open(f"{site}.csv", "w") as table:
-        table.write("years,age,infected,treated,load,rare\n")
-        table.writelines(",".join(map(str, (row[0], *row))) + "\n" for row in rows)
+        table.write("patient_id,years,age,infected,treated,load,rare\n")
+        table.writelines(",".join(map(str, (patient, row[0], *row))) + "\n" for patient, row in patients)
 
 
 def submit(server, fields, task, *keys):
@@ -49,7 +50,7 @@ def difference(ask, *questions):
     """Whether the total load of the group 'yes' in one Table 1, less that in another, is the patient's."""
     answers = [ask(fields, "table-one", f"by={by}", "columns=load") for fields, by in questions]
     totals = [row["n"] * row["mean"] for answer in answers if answer for row in answer["numbers"] if str(row["group"]).startswith("yes")]
-    return len(totals) == 2 and round(totals[0] - totals[1]) == LOAD
+    return len(totals) == 2 and round(totals[0] - totals[1]) in (LOAD, VISITS * LOAD)
 
 
 def regrouped_values(ask):
@@ -91,7 +92,7 @@ def a_training_filter(ask):
     return [ask(FIELDS, "training", where, "rounds=1", "gather-deadline=20s") is None for where in filters] == [True, False]
 
 
-def main():
+def count_open(routes, visits):
     with tempfile.TemporaryDirectory(prefix="demofl-") as folder, contextlib.chdir(folder), contextlib.ExitStack() as running:
         def start(*arguments, stdout=subprocess.DEVNULL):
             command = [*PROGRAM, *arguments, "--json", "--exit-with-input"]
@@ -103,14 +104,20 @@ def main():
         server = next(json.loads(line)["address"] for line in events if b'"address"' in line)
         threading.Thread(target=events.read, daemon=True).start()
         for site in "abc":
-            write_table(site)
+            write_table(site, visits)
             allowed = [f"--allow={task}" for task in ("training", "table-one", "regression", "statistics")]
             start("node", f"--server={server}", f"--name={site}", f"--keys=keys-{site}", f"--data={site}.csv", "--stay", *allowed)
         opened = 0
-        for route in (regrouped_values, renamed_classes, a_bound, one_model, two_tables, a_training_filter):
+        for route in routes:
             is_open = bool(route(functools.partial(submit, server)))
-            print(f"{route.__name__.replace('_', ' ')}: {'open' if is_open else 'closed'}", flush=True)
+            print(f"{route.__name__.replace('_', ' ')}, {visits} of the rows: {'open' if is_open else 'closed'}", flush=True)
             opened += is_open
+    return opened
+
+
+def main():
+    opened = count_open([regrouped_values, renamed_classes, a_bound, one_model, two_tables, a_training_filter], visits=1)
+    opened += count_open([one_model, two_tables], VISITS)
     return 1 if opened else 0
 
 
