@@ -70,7 +70,7 @@ public sealed class KitTests : ConfiguredTests
         var planned = await RunAsync("kit", "issue", Federation, "--dry-run", "--no-publish");
 
         Assert.Equal(["new key", "new key", "changed", "removed"], planned["members"]!.AsArray().Select(m => m!.AsObject().Text("change")));
-        var (_, told, _) = await ConsoleRun.InvokeAsync(["kit", "issue", Federation, "--dry-run"]);
+        var (_, told, _) = await ConsoleRun.InvokeAsync(["kit", "issue", Federation, "--dry-run", "--no-publish"]);
         Assert.Contains("every owner has approved the new set", told, StringComparison.Ordinal);
         Assert.Equal(1, Roster.Version);
         Assert.Equal(2, (await IssueAsync()).Number("version"));
