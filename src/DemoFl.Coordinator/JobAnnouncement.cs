@@ -6,6 +6,9 @@ namespace DemoFl.Coordinator;
 /// <summary>Describes a job to a node that joins, and to its owner.</summary>
 internal static class JobAnnouncement
 {
+    /// <summary>An approval is bound to the whole announcement, so the default of a key that release 4 lacks must not change it.</summary>
+    private const string UnusedCandidates = "candidates=none";
+
     /// <summary>These name files and processes of the server.</summary>
     private static readonly string[] ServerKeys = ["data", "schema", "start", "strategy"];
 
@@ -70,7 +73,8 @@ internal static class JobAnnouncement
         string[] ofPlans = job.Description.Plan.Length > 0 ? RecoveryKeys : [];
         var settings = job
             .Settings.Where(s => withSettings ? !ServerKeys.Contains(s.Key) : ofPlans.Contains(s.Key))
-            .Select(s => $"{s.Key}={s.Value}");
+            .Select(s => $"{s.Key}={s.Value}")
+            .Where(setting => setting != UnusedCandidates);
         return new V1.JobBrief
         {
             Number = job.Submission.Number,
