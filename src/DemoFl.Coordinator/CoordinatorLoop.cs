@@ -282,6 +282,7 @@ public sealed class CoordinatorLoop(
         {
             IsAuthenticated = job.Rules.AuthenticatesNodes,
             Reseals = job.Rules.Care.OnLoss == LossPolicy.Reseal,
+            PartiesMayVary = job.Rules.Groups == 0 && Math.Max(job.Rules.MinimumNodes, round.Participants.Length) > job.Rules.KMin,
             HasStandby = machine.HasStandby,
             NeededPartiesLead = partiesLead && round.KMin >= round.Participants.Length,
         }.ToGuarantee();

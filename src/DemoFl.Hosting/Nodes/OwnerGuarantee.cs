@@ -9,7 +9,7 @@ namespace DemoFl.Hosting.Nodes;
 
 /// <summary>
 /// States a job's guarantee for an owner. The coalitions follow from the terms that the node enforces and from its own roster. Only the
-/// sentence about recovery uses the server's description of the job.
+/// sentences about dropouts and recovery use the server's description of the job.
 /// </summary>
 internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
 {
@@ -17,22 +17,31 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
 
     private readonly RosterTrust? _trust = host.Trust as RosterTrust;
 
-    public string[] OfJob() => Sentences(sites: ListOf(QueueKeys.Sites));
+    public string[] OfJob() => Sentences(QueueKeys.SitesIn(TextOf(QueueKeys.Sites)));
 
-    /// <summary>The approval of a plan also covers later jobs, which may have as few leaders as the node accepts.</summary>
+    /// <summary>The approval of a plan also covers later jobs, with any leaders and aggregation mode that the node accepts.</summary>
     public string[] OfPlan(IReadOnlyList<string> sites)
     {
         int floor = Math.Max(host.Floors.MinLeaders, host.Owner.Policy?.MinLeaders ?? 0);
-        string[] sentences = Sentences(sites);
-        return floor < job.Terms.Leaders
-            ? [.. sentences, $"Your approval also covers this plan with only {floor} leaders, unless you raise min-leaders."]
-            : sentences;
+        List<string> sentences = [.. Sentences(sites)];
+        if (floor < job.Terms.Leaders)
+        {
+            sentences.Add($"Your approval also covers this plan with only {floor} leaders, unless you raise min-leaders.");
+        }
+
+        if (job.Terms.Layout == Layout.Masked && host.Owner.Policy?.Layouts?.Contains(Layout.Rotating) != false)
+        {
+            sentences.Add("Unless your policy limits layouts, you also approve layout rotating, where the leaders need no server.");
+        }
+
+        return [.. sentences];
     }
 
     private string[] Sentences(IReadOnlyList<string> sites)
     {
         var nodes = _trust?.Roster.Entries.Where(entry => !entry.IsServer) ?? [];
-        RosterEntry[] accepted = [.. nodes.Where(entry => entry.Name == name || Allows(host.Owner.Policy?.Leaders, entry))];
+        var policy = host.Owner.Policy;
+        RosterEntry[] accepted = [.. nodes.Where(entry => entry.Name == name ? policy?.Leads != false : Allows(policy?.Leaders, entry))];
         var guarantee = TermsWith(accepted.Where(entry => entry.IsSpare ? !job.Declaration.SumsStaySecret : Allows(sites, entry)))
             .ToGuarantee();
         string[] spares = [.. accepted.Where(entry => entry.IsSpare).Select(entry => entry.Name)];
@@ -55,10 +64,12 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
         ];
         double parties = NumberOf(CommonKeys.Parties.Key) ?? job.Terms.KMin;
         double selected = Math.Ceiling(parties * (NumberOf(ModelKeys.Fraction.Key) ?? 1));
-        bool needsEveryParty = selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
+        bool hasGroups = job.Brief.Declaration == TrainingDeclarations.Groups.Subject;
+        bool needsEveryParty = hasGroups || selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
         var terms = new GuaranteeTerms(job.Declaration, job.Terms.Delivery, leaders, job.Terms.KMin)
         {
             IsAuthenticated = host.Trust.VouchesForKeys,
+            PartiesMayVary = !hasGroups && parties > job.Terms.KMin,
             Reseals = TextOf(LeaderKeys.OnLeaderLost.Key) != "abort",
         };
         if (_trust is { Authority: null })

@@ -39,6 +39,7 @@ internal sealed class LocalLeaders
         return new GuaranteeTerms(_job.Task.DeclarationOf(_job), _job.Delivery, _job.Leaders, _job.KMin)
         {
             Reseals = _job.OnLeaderLost == LossPolicy.Reseal,
+            PartiesMayVary = _job.Rule.Groups == 0 && _job.Parties > _job.KMin,
             HasStandby = Candidates.Length > _job.Leaders,
             NeededPartiesLead = needsEveryParty && Candidates.Except(Spares).Any(),
         }.ToGuarantee();

@@ -4,7 +4,7 @@ using DemoFl.Protocol;
 namespace DemoFl.Learning;
 
 /// <summary>The privacy and recovery that one job has with its settings and nodes.</summary>
-/// <param name="Coalition">The fewest participants that could read one party's update. The server counts as one.</param>
+/// <param name="Coalition">The fewest participants that could read one party's update in one round. The server counts as one.</param>
 /// <param name="SurvivesLostLeader">Whether a round continues after the loss of any one leader while the parties compute.</param>
 /// <param name="Privacy">The coalitions, in sentences.</param>
 /// <param name="Recovery">The consequence of a lost leader, in a sentence.</param>
@@ -34,6 +34,9 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
     /// <summary>Whether a leader can be a party without which the round has no sum.</summary>
     public bool NeededPartiesLead { get; init; }
 
+    /// <summary>Whether the job has more parties than a sum needs, and no fixed groups.</summary>
+    public bool PartiesMayVary { get; init; }
+
     private bool HasLeaders => Delivery.HasLeaders && Declared.OwnLayout is null;
 
     public JobGuarantee ToGuarantee()
@@ -41,6 +44,12 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         Coalition[] coalitions = [.. Coalitions().OrderBy(coalition => coalition.Size)];
         string privacy = $"The smallest coalition that could read one party's update is {coalitions[0].Members}.";
         privacy += string.Concat(coalitions.Skip(1).Select(coalition => $" Another is {coalition.Members}."));
+        if (PartiesMayVary && HasLeaders && Declared is { TrainsWeights: true, Protection: not Protection.Dp })
+        {
+            privacy +=
+                " If a party drops out, the server alone could compare two sums; an epsilon, or k-min equal to parties, prevents that.";
+        }
+
         string? obstacle = ObstacleToRecovery();
         return new JobGuarantee(
             coalitions[0].Size,
@@ -77,6 +86,12 @@ internal sealed record GuaranteeTerms(Declaration Declared, Delivery Delivery, i
         }
 
         yield return OfLeaders();
+
+        // The leaders know all the noise, and the parties get the sum without the server's help.
+        if (hasNoise && !Delivery.ToLeaders)
+        {
+            yield return new Coalition(Math.Max(Leaders, KMin - 1), $"all leaders with the other parties of a sum of {KMin}");
+        }
     }
 
     private Coalition OfParties()

@@ -15,6 +15,8 @@ public sealed class LocalLeadersTests : FolderTests
     [InlineData("parties=6 processes=6 k-min=5", 0, 3, "update is the server with all 3 leaders, or with 2", null)]
     [InlineData("parties=6 processes=6 k-min=5 layout=rotating on-leader-lost=abort", 0, 3, "update is all 3 leaders", "on-leader-lost")]
     [InlineData("epsilon=3", 0, 3, "update is the server with all 3 leaders", "no other node")]
+    [InlineData("epsilon=3 leaders=2", 0, 2, "Another is all leaders with the other parties of a sum of 3.", "needs every party")]
+    [InlineData("parties=4 processes=4", 0, 2, "the server alone could compare two sums", null)]
     [InlineData("layout=plain", 0, 1, "is the server alone.", "no leaders")]
     public async Task DryRun_SettingsAndSpares_DecideTheGuarantee(string keys, int spares, int coalition, string privacy, string? obstacle)
     {
