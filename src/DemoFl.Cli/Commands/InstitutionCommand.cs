@@ -224,6 +224,11 @@ internal static class InstitutionCommand
             throw new CliException(objection);
         }
 
+        if (values.Candidates.Except(peers.Members.SelectMany(m => new[] { m.Name, $"{m.Id.Value}" })).FirstOrDefault() is { } unknown)
+        {
+            throw new CliException($"The candidate '{unknown}' is not in the peers file. Correct candidates, or leave it out.");
+        }
+
         RequireElectionTimeout(values);
         return values;
     }

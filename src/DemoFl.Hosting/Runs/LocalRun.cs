@@ -244,6 +244,9 @@ internal sealed class LocalRun(JobValues job, RunOptions options, IRunDisplay di
             case RunLine.Listening m:
                 _address.TrySetResult(m.Address);
                 break;
+            case RunLine.WaitingForCandidates { Reason: not null }:
+                // This run starts the candidates itself. The watchdog reports a wait that lasts.
+                return;
             case RunLine.Refused m:
                 _lastRefusal = m.Final ? null : $"{_names.Show(m.Node)}: {m.Reason}";
                 break;

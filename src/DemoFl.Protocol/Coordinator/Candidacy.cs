@@ -152,9 +152,9 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
 
     private string? CauseOfShortage()
     {
-        if (_needs.PartiesLead && members.PartyCount < members.Count)
+        if (_needs.PartiesLead && (rules.NamesCandidates || members.PartyCount < members.Count))
         {
-            return "only parties may lead this job. Let more of them lead";
+            return "only parties may lead this job. Have enough of them among the candidates of the job and the roster, and start them";
         }
 
         if (_inRoster.Count > 0 && members.Unsorted.Any(m => m.IsIn(_named) && !m.IsIn(_inRoster)))
@@ -165,7 +165,8 @@ internal sealed class Candidacy(CoordinatorRules rules, Membership members)
         string[] lacking = Unmatched(_named.Count > 0 ? _named : _inRoster, members.Unsorted.Where(IsAllowed));
         if (lacking.Length > 0)
         {
-            return $"the candidates {Some(lacking)} are absent or do not lead. Start them, or name others";
+            string sites = rules.Sites.Count > 0 && lacking.Except(rules.Sites).Any() ? "; one with data must be in the job's sites" : "";
+            return $"the candidates {Some(lacking)} are absent or do not lead. Start them, or name others{sites}";
         }
 
         if (rules.NamesCandidates)

@@ -55,6 +55,8 @@ internal static class CasesOfInstitutions
             f => Run(f, "--name", "a", "--set", "heartbeat=30s"),
         ["sites is set, and without a server the peers file names the parties. Leave it out."] =
             f => Run(f, "--name", "a", "--set", "sites=a,b,c"),
+        ["The candidate '{name}' is not in the peers file. Correct candidates, or leave it out."] =
+            f => Run(f, "--name", "a", "--set", "candidates=a,b,nobody"),
         ["election is appointed, and without a server leaders are elected by votes. Leave it out."] = f => Run(f, "--name", "a", "--set", "election=appointed"),
         ["The job's task needs this institution's consent. Give --allow {task}, or allow it in the policy."] = f => Run(f, "--name", "a", "--set", "model=trees", "--set", "schema=schema.json"),
         ["{file} is damaged. Remove it, and this server takes the tokens from the cluster's log."] =

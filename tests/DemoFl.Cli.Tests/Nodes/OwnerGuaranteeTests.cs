@@ -1,5 +1,6 @@
 using DemoFl.Coordinator;
 using DemoFl.Hosting.Nodes;
+using DemoFl.Hosting.Policies;
 using DemoFl.Identity;
 using DemoFl.Jobs;
 using DemoFl.Node.Connections;
@@ -58,7 +59,7 @@ public sealed class OwnerGuaranteeTests : FolderTests
             roster = roster.With(new RosterEntry(site, identity.PublicKey.ToArray()));
         }
 
-        using var owner = new DataOwner(Folder.Write("policy.yaml", policy), Folder["keys"], Folder["state"]);
+        using var owner = new DataOwner(PolicyReader.Read(Folder.Write("policy.yaml", policy)), Folder["keys"], Folder["state"]);
         var host = new NodeHost([], "a", owner, DataSettings.Empty, new RosterTrust(roster), null!);
         return string.Join(' ', sentences(new OwnerGuarantee(host, "a", OfferOf(key))));
     }

@@ -167,6 +167,29 @@ public class CandidacyTests
         Assert.NotNull(_server.Recommend(1).Says<ServerMessage.SlotOffered>().Leaders.SeatOf(Some.Node(1)));
     }
 
+    [Fact]
+    public void Gathering_CandidateIsNotAmongTheSites_SaysSo()
+    {
+        _server = new(Rules with { Sites = [.. Names(0, 1, 2, 3, 4)], Candidates = Names(0, 7) });
+        Start([], [], [], [], []);
+        Assert.EndsWith("must be in the job's sites", Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Gathering_PartiesMustLeadAndTheRosterNamesOthers_SaysSo()
+    {
+        var question = new SubjectQuestion(new SubjectTerms("joint", default, 1)) { PartiesLead = true };
+        var rules = Rules with { RosterCandidates = Names(7, 8) };
+        var machine = new CoordinatorMachine(rules, new CoordinatorProgress(default, default, 0, new NextStep.Ask(question)), entropy: 1);
+        for (int node = 0; node < rules.MinimumNodes; node++)
+        {
+            var arrived = new CoordinatorInput.NodeArrived(Some.Node(node), Names(node)[0], Some.Incarnation(node), true);
+            machine.Step(arrived, default, _effects);
+        }
+
+        Assert.Contains("only parties may lead", Reason, StringComparison.Ordinal);
+    }
+
     private static ValueList<string> Names(params int[] nodes) => new(nodes.Select(node => $"node-{node:00}"));
 
     private void Start(params int[][] lists)
