@@ -10,7 +10,7 @@ public sealed class SlowListTests
     public void SlowList_EveryPrefix_MatchesATest()
     {
         string folder = Path.Combine(Repository.Root, "tests");
-        string[] tests = [.. Directory.EnumerateFiles(folder, "*Tests.cs", SearchOption.AllDirectories).SelectMany(NamesIn)];
+        string[] tests = [.. Directory.EnumerateFiles(folder, "*Tests*.cs", SearchOption.AllDirectories).SelectMany(NamesIn)];
         var prefixes = File.ReadLines(Path.Combine(folder, "slow.txt")).Where(line => line.Length > 0 && line[0] != '#');
         string[] stale = [.. prefixes.Where(prefix => !tests.Any(test => test.StartsWith(prefix, StringComparison.Ordinal)))];
         Assert.True(stale.Length == 0, $"No test matches these lines of tests/slow.txt:\n{string.Join('\n', stale)}");

@@ -46,8 +46,8 @@ public sealed class PolicyMatrixTests : FolderTests
         ["data-share"] = d => d.Task.EndsWith("trees", StringComparison.Ordinal) ? "0.5" : null,
     };
 
-    /// <summary>Keys with tests of their own: the first two below, the others where keys are agreed or jobs are approved.</summary>
-    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys"];
+    /// <summary>Keys with tests of their own: the first two below, the others where keys are agreed or leaders are elected.</summary>
+    private static readonly string[] Elsewhere = ["standardize", "columns", "hybrid-keys", "lead"];
 
     public static TheoryData<string> Subjects =>
         [Declarations.Training, PrivateTraining.Subject, .. TaskRegistry.Handlers.Select(h => h.Subject)];
