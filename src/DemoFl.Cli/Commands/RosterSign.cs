@@ -52,6 +52,13 @@ internal static class RosterSign
         using var key = previous is null ? IdentityKey.LoadOrCreate(keyPath) : IdentityKey.Load(keyPath);
         var signed = Sign(content, key, previous);
         signed.Save(path);
+        if (previous is { Content.Candidates.Count: > 0 } && content.Candidates.Count == 0)
+        {
+            parsed.InvocationConfiguration.Error.WriteLine(
+                "Warning: every candidate was removed, so any site may now lead. Name new candidates in the federation file or in each job."
+            );
+        }
+
         int revoked = signed.Content.Revoked.Count;
         var facts = new JsonObject
         {

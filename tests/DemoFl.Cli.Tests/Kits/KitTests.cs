@@ -95,6 +95,23 @@ public sealed class KitTests : ConfiguredTests
         Assert.True(NodeCommand.DataOf(Parse("node", "--config", Folder["uni", "node.yaml"])).IsEmpty);
     }
 
+    [Theory]
+    [InlineData("east", true)]
+    [InlineData("north", false)]
+    public async Task Sign_WithoutTheLastCandidate_Warns(string removed, bool warns)
+    {
+        await FoundAsync();
+        File.AppendAllText(Federation, "candidates: [east]\n");
+        await IssueAsync();
+        string members = Folder.Write("members.txt", string.Join('\n', Roster.Content.Members.Entries.Where(e => e.Name != removed)));
+        string[] files = ["--key", Folder["organiser", "organiser.key"], "--out", Folder["organiser", "roster.txt"]];
+
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(["roster", "sign", members, "--federation", Roster.Content.Federation, .. files]);
+
+        Assert.Equal(ExitCode.Success, exitCode);
+        Assert.Equal(warns, error.Contains("any site may now lead", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Issue_NoServerUp_SaysThatTheChangeIsNotInForce()
     {
