@@ -36,6 +36,9 @@ internal static class PersonSketch
         return sketch;
     }
 
+    /// <summary>The log's key for a column's sketch by person.</summary>
+    public static string KeyOf(string column) => SketchKeys.ByPerson(column);
+
     /// <summary>Sketches who is in a set of rows, and with how many. That holds across versions of a table, in any order.</summary>
     public static RowSetSketch.PersonSet OfSet(Persons persons, int[] rows, ulong salt) =>
         new(persons.CountIn(rows), RowSetSketch.Pack(Of(persons, rows, persons.KeyOf, salt)));

@@ -165,7 +165,9 @@ public sealed partial class OwnerBook
             throw new BookRefusalException(refusal);
         }
 
-        if (entries.Any(answers.AreIn))
+        // An entry from before the table's persons were known has no sketches by person, which later answers are compared with.
+        bool isFull = entries.Length >= MostAnswers;
+        if (entries.Any(earlier => answers.AreIn(earlier) && (isFull || answers.Columns.Keys.All(earlier.Columns.ContainsKey))))
         {
             return null;
         }

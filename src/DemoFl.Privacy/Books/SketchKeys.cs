@@ -33,7 +33,7 @@ internal static class SketchKeys
 
     public static bool IsByPerson(string key) => key.StartsWith('\u0003');
 
-    public static bool IsFeature(string key) => key.StartsWith('\u0002');
+    public static bool IsFeature(string key) => key is ['\u0002', ..] or ['\u0003', '\u0002', ..];
 
     /// <summary>The keys that a shared key makes redundant: different rows can have nearly the same values, but not positions.</summary>
     public static string[] SupersededBy(string key) => key is ['\u0001', ..] and { Length: > 17 } ? [key[17..], Subset(key[17..])] : [];

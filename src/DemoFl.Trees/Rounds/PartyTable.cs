@@ -75,10 +75,9 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
                 sample.Offer(values.Count, row);
                 values.Add(row);
                 targets.Add((float)rows[target]);
-                foreach (var (field, _, labels, version) in sketches)
+                foreach (var sketch in sketches)
                 {
-                    double value = labels is [] || double.IsNaN(rows[field]) ? rows[field] : labels[(int)rows[field]];
-                    version.Add(values.Count, OwnerTable.HashOf(value, levels: null));
+                    sketch.Version.Add(values.Count, sketch.HashIn(rows));
                 }
             }
         }
@@ -106,12 +105,19 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
             return table;
         }
 
-        var persons = everyone!.Among(labelled.Kept.Where(IsOwn));
+        int[] own = [.. labelled.Kept.Where(IsOwn)];
+        var persons = everyone!.Among(own);
+        if (salt is not null)
+        {
+            using var again = source.Open(schema, fields);
+            versions = versions.SetItems(SketchByPerson(again, own, persons, sketches, salt.Value, cancellation));
+        }
+
         return table with
         {
             Persons = persons,
             IsCounted = RowIdentities.OnePerPerson(values, table.Targets, persons),
-            Versions = salt is null ? versions : versions.Add(ModelPersons.TreesKey, ModelPersons.Of(persons, salt.Value)),
+            Versions = versions,
         };
 
         bool IsOwn(int number) => number % source.Parts == source.Part;
@@ -130,5 +136,45 @@ internal sealed record PartyTable(FloatRows Values, float[] Targets, ImmutableSo
         ];
     }
 
-    private sealed record ColumnSketch(int Field, string Name, int[] Labels, ColumnVersion Version);
+    /// <summary>Reads the party's own rows again, because only the end of the first pass shows whether persons repeat.</summary>
+    private static IEnumerable<KeyValuePair<string, ColumnVersion>> SketchByPerson(
+        SchemaRows rows,
+        int[] own,
+        Persons persons,
+        ColumnSketch[] columns,
+        ulong salt,
+        CancellationToken cancellation
+    )
+    {
+        ulong[][] hashes = Array.ConvertAll(columns, _ => new ulong[own.Length]);
+        for (int number = 0, next = 0; next < own.Length && rows.Read(); number++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (number != own[next])
+            {
+                continue;
+            }
+
+            for (int i = 0; i < columns.Length; i++)
+            {
+                hashes[i][next] = columns[i].HashIn(rows);
+            }
+
+            next++;
+        }
+
+        int[] all = [.. Enumerable.Range(0, own.Length)];
+        return columns.Zip(hashes, (column, cells) =>
+            KeyValuePair.Create(PersonSketch.KeyOf(column.Name), PersonSketch.Of(persons, all, row => cells[row], salt))
+        );
+    }
+
+    private sealed record ColumnSketch(int Field, string Name, int[] Labels, ColumnVersion Version)
+    {
+        public ulong HashIn(SchemaRows rows)
+        {
+            double value = rows[Field];
+            return OwnerTable.HashOf(Labels is [] || double.IsNaN(value) ? value : Labels[(int)value], levels: null);
+        }
+    }
 }

@@ -39,6 +39,30 @@ public sealed class TreePersonsTests : VisitsTests
         await Assert.ThrowsAsync<NoAnswerException>(() => RunAsync(JobOf("task=trees"), rounds: 1, keepsBook: true));
     }
 
+    [Theory]
+    [InlineData("patient_id")]
+    [InlineData("label")]
+    public async Task Run_AfterOnePatientsValuesChanged_IsRefusedAlsoIfTheLogBeganWithoutPersons(string firstIdentifier)
+    {
+        Write(Enumerable.Range(0, 100), firstIdentifier);
+        await BeginAsync();
+        Write(Enumerable.Range(0, 100));
+        await BeginAsync();
+
+        // Two columns change, because two values can share a bucket of a sketch.
+        string text = await File.ReadAllTextAsync(Table);
+        for (int visit = 0; visit < Visits; visit++)
+        {
+            text = text.Replace($"p50,50,{visit},", "p50,450,19,", StringComparison.Ordinal);
+        }
+
+        await File.WriteAllTextAsync(Table, text);
+
+        await Assert.ThrowsAsync<NoAnswerException>(BeginAsync);
+
+        Task BeginAsync() => RunAsync(JobOf("task=trees"), rounds: 1, keepsBook: true);
+    }
+
     [Fact]
     public void CoopetitiveBins_OfVisits_CountEachPatientOnce()
     {

@@ -72,17 +72,12 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             columns["input " + input.Name] = Sketch((part, row) => part.FeaturesOf(row)[index]);
         }
 
-        List<RowSetSketch> sets = [new(count, count, [], columns)];
-        if (rows.Persons is { } persons)
+        var kept = new RowSetSketch(count, count, [], columns)
         {
-            // Under the same column names, a set of persons is far from every set of rows.
-            var sketch = ModelPersons.Of(persons, book.Salt);
-            var column = new RowSetSketch.Column(sketch.Digest, RowSetSketch.Pack(sketch));
-            sets.Add(new(persons.Count, persons.Count, [], columns.Keys.ToDictionary(name => name, _ => column)));
-        }
-
+            Persons = rows.Persons is { } persons ? PersonSketch.OfSet(persons, [.. Enumerable.Range(0, persons.Rows)], book.Salt) : null,
+        };
         string text = $"training where {task.Filter!.Text}";
-        var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [.. sets]);
+        var question = new LoggedQuestion($"{run}", Author, text, level.Name(), MinRows, Sites: [], [kept]);
         ExactGroup.Enter(() => book.EnterFilter(question, refusesClose: level != ProtectionLevel.Audited));
 
         RowSetSketch.Column Sketch(Func<Dataset, int, double> valueOf)
@@ -132,9 +127,12 @@ internal sealed record PreparationLog(Func<string> Book, int MinRows, string Aut
             var features = ImmutableSortedDictionary
                 .Create<string, ColumnVersion>(StringComparer.Ordinal)
                 .SetItems(sketches.Select(sketch => KeyValuePair.Create(SketchKeys.Feature(sketch.Key), sketch.Value)));
-            if (rows.Persons is { } persons)
+            foreach (var column in preparation.Columns.Where(_ => rows.Persons is not null))
             {
-                features = features.Add(ModelPersons.TrainingKey, ModelPersons.Of(persons, book.Salt));
+                double[] values = column.ValuesIn(rows);
+                int[] all = [.. Enumerable.Range(0, rows.Count)];
+                var byPerson = PersonSketch.Of(rows.Persons!, all, row => OwnerTable.HashOf(values[row], levels: null), book.Salt);
+                features = features.SetItem(SketchKeys.ByPerson(SketchKeys.Feature(column.Field.Name)), byPerson);
             }
 
             bool isSample = (long)HeldOut * order.Participants.Length >= MinRows;
