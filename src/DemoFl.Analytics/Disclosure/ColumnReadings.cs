@@ -28,6 +28,7 @@ internal sealed class ColumnReadings
         var pins = ReadingPins.Read(ReadingPins.PinnedOf(source.Book));
         int[] undecided = [.. _asked.Where(a => InForce(pins, a.Reading) is []).Select(a => a.Field)];
         using var surveyed = undecided is [] ? null : source.Open(_schema, undecided);
+        surveyed?.TrackPersons(source.Person);
         _concerns = surveyed is null ? undecided.ToLookup(f => f, _ => "") : ReadingSurvey.Concerns(surveyed, undecided, cancellation);
     }
 
