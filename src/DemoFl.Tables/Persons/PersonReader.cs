@@ -178,7 +178,9 @@ internal sealed class PersonReader
                 return values > 1 || _hasDigits;
             }
 
-            return values > FewValues && _hasDigits && !_hasFractions;
+            // A few namesakes do not make a table of visits.
+            bool areRepeatedNames = PersonNames.MayHoldNames(persons.Column) && persons.Rows - _missing >= 2 * values;
+            return values > FewValues && (_hasDigits || areRepeatedNames) && !_hasFractions;
         }
     }
 }

@@ -8,7 +8,8 @@ public sealed class PersonOptionTests : FolderTests
     private string TableOf(string identifier) =>
         Folder.Write(
             "t.csv",
-            $"{identifier},illness,y\n" + string.Concat(Enumerable.Range(0, 360).Select(i => $"K{i / 12},{(i < 12 ? "gout" : "flu")},{i}\n"))
+            $"{identifier},illness,y\n"
+                + string.Concat(Enumerable.Range(0, 360).Select(i => $"K{i / 12},{(i < 12 ? "gout" : "flu")},{i}\n"))
         );
 
     [Fact]
@@ -38,5 +39,29 @@ public sealed class PersonOptionTests : FolderTests
         string[] lines = ColumnReadings.Describe(source, new TableSchema([illness], null, null), [0]);
 
         Assert.Contains("It puts 2 of your values into the class 'flu'", Assert.Single(lines), StringComparison.Ordinal);
+    }
+
+    /// <summary>Each table has 120 rows.</summary>
+    [Theory]
+    [InlineData("anon_patient_id", 30, true, true)]
+    [InlineData("customer_unique_id", 30, true, true)]
+    [InlineData("PatientenNr", 30, true, true)]
+    [InlineData("pseudonym", 30, false, true)]
+    [InlineData("patient", 30, false, true)]
+    [InlineData("Patient Name", 30, false, true)]
+    [InlineData("subject_id", 6, true, true)]
+    [InlineData("Patient Name", 115, false, false)]
+    [InlineData("patient", 3, false, false)]
+    [InlineData("subject", 30, false, false)]
+    [InlineData("study_id", 30, true, false)]
+    [InlineData("customer_type_id", 30, true, false)]
+    public void Describe_WithoutPerson_ProposesOnlyAColumnOfPersons(string name, int values, bool hasDigits, bool isProposed)
+    {
+        string CellOf(int value) => hasDigits ? $"K{value}" : $"Mc{(char)('a' + (value / 26))}{(char)('a' + (value % 26))}";
+        var lines = Enumerable.Range(0, 120).Select(row => $"{CellOf(row % values)},{row}\n");
+
+        var notes = TableDescription.WithNotes(Folder.Write("t.csv", $"{name},y\n{string.Concat(lines)}")).Notes;
+
+        Assert.Equal(isProposed, notes.Any(note => note.Contains("looks like a person's identifier", StringComparison.Ordinal)));
     }
 }
