@@ -39,6 +39,8 @@ internal static class PersonNames
         .. Join(["subject", "subj"], [.. Ids, .. Numbers, ""]),
         .. OfNames,
         .. Join(["user"], AnyEnding),
+        .. Join(["study", "hospital", "chart", "account"], Numbers),
+        "accountid",
         "pid",
         "id",
         "uuid",
