@@ -34,9 +34,9 @@ public sealed class PersonOptionTests : FolderTests
     {
         var source = Datasets.TableOf(TableOf("badge"), DatasetLimits.None);
         new PersonFile("badge").Write(source.Book);
-        var illness = new SchemaField("illness", FieldType.Category) { Levels = ["flu", "mumps"], RareAs = "flu" };
+        string schema = """{"fields": [{"name": "illness", "type": "string", "categories": ["flu", "mumps"], "rareAs": "flu"}]}""";
 
-        string[] lines = ColumnReadings.Describe(source, new TableSchema([illness], null, null), [0]);
+        string[] lines = ColumnReadings.Describe(source, TableSchema.Read(Folder.Write("s.json", schema)), [0]);
 
         Assert.Contains("It puts 2 of your values into the class 'flu'", Assert.Single(lines), StringComparison.Ordinal);
     }

@@ -121,7 +121,7 @@ public sealed class HistogramTests
         var done = HistogramState.In(state.Content);
         Assert.Equal(tables[0], done.Edges[..^1]);
         Assert.Equal([0, .. Enumerable.Repeat(2L, 20), 0, 0], done.Counts!);
-        Assert.Empty(Histogram.Warnings(done));
+        Assert.StartsWith("A bin has fewer than 10 rows", Assert.Single(Histogram.Warnings(done)), StringComparison.Ordinal);
     }
 
     [Fact]
