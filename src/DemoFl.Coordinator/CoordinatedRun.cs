@@ -120,6 +120,9 @@ public sealed class CoordinatedRun : IDisposable
     /// <summary>Stores with each commit of a query who took part in it.</summary>
     internal void RecordParticipation(Func<IEnumerable<NodeId>, Reports.Participation> describe) => _work.ParticipationOf = describe;
 
+    /// <summary>Names a model's sites in its report.</summary>
+    internal void RecordAttendance(Reports.ModelAttendance attendance) => _work.Attendance = attendance;
+
     /// <inheritdoc cref="RoundWork.Fail"/>
     internal void Fail(IOException failure) => _work.Fail(failure);
 

@@ -207,6 +207,11 @@ public sealed class CoordinatorLoop(
                 {
                     // Finish evaluating every round before the nodes exit.
                     await work.FinishAsync();
+                    if (finished.Succeeded && work.Attendance?.Warning(_dropped.Rows) is { } absence)
+                    {
+                        Report(new CoordinatorEvent.Warning(absence));
+                    }
+
                     await durable.KeepEndAsync(finished.Reason);
                 }
 

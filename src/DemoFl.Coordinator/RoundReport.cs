@@ -46,4 +46,7 @@ public sealed record RoundReport(
 
     /// <summary>The job's guarantee with the nodes that were present when this round opened; null for a resumed closing.</summary>
     internal Learning.JobGuarantee? Guarantee { get; init; }
+
+    /// <summary>A model's sites up to this round, or null.</summary>
+    internal Coordinator.Reports.ModelSites? Sites { get; init; }
 }

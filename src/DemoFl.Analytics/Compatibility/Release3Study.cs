@@ -43,6 +43,7 @@ internal static class Release3Study
         SupportsPropensityAndPhTest = false,
         SupportsValidation = false,
         RequiresSitesWithRows = false,
+        CountsSitesWithoutValues = false,
         DealsPersonsWhole = false,
         RefusesSmallStrata = false,
         CountsEmptyFollowUp = false,

@@ -6,6 +6,7 @@ internal static class Release4Study
     private static readonly StudyRules Rules = StudyRules.Current with
     {
         RequiresSitesWithRows = false,
+        CountsSitesWithoutValues = false,
         DealsPersonsWhole = false,
         RefusesSmallStrata = false,
         CountsEmptyFollowUp = false,

@@ -52,7 +52,8 @@ internal sealed class AuditedHistogramParty(Func<string, IReadOnlyList<double>> 
         int BinOf(int row) => double.IsNaN(values[row]) ? -1 : HistogramParty.BinOf(values[row], state.Edges);
         var persons = table.ByPerson?.Mergeable(counts.Length - 1, BinOf, state.MinRows ?? 0);
         var bins = counts[..^1].Select((rows, bin) => persons is null ? rows : PersonSignal.Pack(rows, rows - persons[bin].Count));
-        return [.. bins, PersonSignal.AddTo(counts[^1], table)];
+        long signal = PersonSignal.AddTo(counts[^1], table);
+        return [.. bins, Array.TrueForAll(values, double.IsNaN) ? PersonSignal.MarkEmpty(signal, state.Parties!.Length) : signal];
     }
 
     /// <summary>The persons of a column's rows, which are read without a schema.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using DemoFl.Analytics.Studies;
 using DemoFl.Privacy;
 using DemoFl.Protocol;
 
@@ -64,8 +65,10 @@ public sealed class Histogram : IRoundSubject
     {
         var (current, counts) = (HistogramState.In(state.Content), sum.Integers());
         long[] persons = [.. counts];
+        long emptySites = 0;
         if (current is { SignalsPersons: true, Parties: { } parties })
         {
+            emptySites = PersonSignal.TakeEmptySites(ref counts[^1], parties.Length);
             current = current with { Persons = PersonSignal.TakeFrom(ref counts[^1], parties.Length) };
             var unpacked = Array.ConvertAll(counts, PersonSignal.Unpack);
             counts = Array.ConvertAll(unpacked, bin => bin.Lower);
@@ -92,7 +95,9 @@ public sealed class Histogram : IRoundSubject
                 return current with { Edges = EdgesFor(persons, current.Bins, current.MinRows ?? 1) };
             }
 
-            return current.MinRows is { } least ? Merged(current, counts, persons, least) : current with { Counts = counts };
+            // For a nearly empty column, the number of sites would show that a single person has a value.
+            var done = current.MinRows is { } least ? Merged(current, counts, persons, least) : current with { Counts = counts };
+            return done.Counts is [] ? done : done with { EmptySites = emptySites };
         }
     }
 
@@ -111,6 +116,11 @@ public sealed class Histogram : IRoundSubject
         {
             yield return $"A bin has fewer than {SmallestCount.Usual} rows, and this histogram has no disclosure control. "
                 + "Before you publish it, use fewer bins, level audited or an epsilon.";
+        }
+
+        if (done is { EmptySites: > 0, Parties: { } parties })
+        {
+            yield return SitesWithRows.WithoutValues(done.Column, done.EmptySites, parties.Length);
         }
 
         int fullest = Array.IndexOf(counts, counts.Max());
@@ -206,6 +216,10 @@ internal sealed record HistogramState(string Column, int Bins, double[] Edges, l
     /// <summary>The findings of that signal.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public PersonFindings Persons { get; init; }
+
+    /// <summary>Level audited: the sites that have signalled that they have no values.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long EmptySites { get; init; }
 
     /// <summary>The number of bins plus the underflow, overflow and missing counts.</summary>
     [JsonIgnore]

@@ -25,6 +25,9 @@ internal static class PersonSignal
     private const int CountBits = 32;
     private const int SiteBits = 16;
 
+    /// <summary>With fewer sites than this, the upper half of their count is free to count those without values.</summary>
+    private const int EmptySite = 1 << (SiteBits / 2);
+
     /// <summary>A site's count with its signal. The signal depends on the whole table, so no question can aim it at a person.</summary>
     public static long AddTo(long count, OwnerTable table) => Pack(count, table.Persons is null ? 1 : 1 + (1L << SiteBits));
 
@@ -35,6 +38,17 @@ internal static class PersonSignal
         var (repeating, counting) = Math.DivRem(signals, 1L << SiteBits);
         var findings = repeating > 0 ? PersonFindings.Repeats : PersonFindings.None;
         return counting < sites ? findings | PersonFindings.EarlierNode : findings;
+    }
+
+    /// <summary>Adds to a signal that its site has no values, if the number of sites leaves room for that.</summary>
+    public static long MarkEmpty(long signal, int sites) => sites < EmptySite ? Pack(signal, EmptySite) : signal;
+
+    /// <summary>Takes those marks out of a sum, before <see cref="TakeFrom"/>, and returns their number.</summary>
+    public static long TakeEmptySites(ref long sum, int sites)
+    {
+        long count = sites < EmptySite ? Unpack(sum).Upper / EmptySite % EmptySite : 0;
+        sum -= Pack(0, count * EmptySite);
+        return count;
     }
 
     /// <summary>Puts two counts into a word. The upper one is subtracted, so a sum that is not unpacked passes no minimum.</summary>

@@ -9,6 +9,10 @@ internal static class SitesWithRows
     /// <summary>The number below which a question is refused.</summary>
     public static int NeededBy(Study study) => study.IsStrict && study.Rules.RequiresSitesWithRows ? study.MinSites : 0;
 
+    /// <summary>The warning about a column that whole sites lack.</summary>
+    public static string WithoutValues(string column, long emptySites, int asked) =>
+        $"'{column}' has no values at {emptySites} of the {asked} sites, so its figures describe only the others.";
+
     /// <summary>Warns of sites without rows. Of two sites with rows, each could subtract its own sums from the answer.</summary>
     /// <exception cref="StudyRefusal">Too few sites have rows for level strict.</exception>
     public static void Check(Study study, long count)

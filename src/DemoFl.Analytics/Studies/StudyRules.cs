@@ -34,6 +34,7 @@ internal sealed record StudyRules
         CountsEmptyFollowUp = true,
         SkipsWeightedPhSums = true,
         RequiresSitesWithRows = true,
+        CountsSitesWithoutValues = true,
         SignalsPersons = true,
     };
 
@@ -105,6 +106,9 @@ internal sealed record StudyRules
 
     /// <summary>Whether level strict needs k-min sites with rows, and a regression without a formula counts them too.</summary>
     public required bool RequiresSitesWithRows { get; init; }
+
+    /// <summary>Whether Table 1 counts the sites that lack an incomplete column, unless a node is of an earlier release.</summary>
+    public required bool CountsSitesWithoutValues { get; init; }
 
     /// <summary>Whether a weighted Cox model ends before the sums of the test of proportional hazards, which is not shown.</summary>
     public required bool SkipsWeightedPhSums { get; init; }

@@ -6,11 +6,15 @@ using Google.Protobuf;
 
 namespace DemoFl.Coordinator.Reports;
 
-/// <summary>A member of the federation whose rows are not in a query.</summary>
+/// <summary>A member of the federation whose rows are not in a query or a model.</summary>
 /// <param name="Name">Its name.</param>
 /// <param name="Reason">The cause, for people.</param>
-/// <param name="IsIntended">Whether the job's list of sites leaves it out.</param>
-internal sealed record AbsentMember(string Name, string Reason, bool IsIntended);
+/// <param name="IsIntended">Whether the job's list of sites or its sampling leaves it out.</param>
+internal sealed record AbsentMember(
+    [property: JsonPropertyName("name")] string Name,
+    [property: JsonPropertyName("reason")] string Reason,
+    [property: JsonPropertyName("isIntended")] bool IsIntended
+);
 
 /// <summary>The sites that a query asked, and the members that it did not. It is stored and replicated with each commit.</summary>
 internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
@@ -53,7 +57,7 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
         return result.With(missing is [] ? [] : [warning], note);
     }
 
-    private static string WithReasons(AbsentMember[] members) =>
+    public static string WithReasons(AbsentMember[] members) =>
         Listed([.. members.GroupBy(member => member.Reason, member => member.Name, (reason, names) => $"{Listed([.. names])} ({reason})")]);
 
     private static string Listed(string[] items) =>

@@ -88,6 +88,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
     public void On(RoundReport report)
     {
         RunReport news;
+        bool hasNewSites;
         lock (_gate)
         {
             var row = ReportedRound.Of(report);
@@ -101,11 +102,16 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 Guarantee = report.Guarantee,
             };
             _report = known with { Guarantee = report.Guarantee ?? known.Guarantee };
+            hasNewSites = report.Sites is not null && report.Sites != known.Sites;
             _told += news.Reorganisations.Count;
             Add(row);
         }
 
         Tell?.Invoke(news);
+        if (hasNewSites)
+        {
+            Share(new RunReport { Sites = report.Sites });
+        }
     }
 
     /// <summary>Marks the run as in progress, clearing any earlier outcome.</summary>
@@ -128,6 +134,7 @@ public sealed class ReportFile(string folder, IReadOnlyDictionary<string, string
                 ElectionSeconds = news.ElectionSeconds,
                 KeySeconds = news.KeySeconds,
                 Guarantee = news.Guarantee ?? known.Guarantee,
+                Sites = news.Sites ?? known.Sites,
                 Evaluations = [.. known.Evaluations.UnionBy(news.Evaluations, e => e.Round)],
                 Reorganisations =
                 [

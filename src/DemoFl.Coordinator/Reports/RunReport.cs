@@ -66,6 +66,12 @@ public sealed record RunReport
     [JsonPropertyName("guarantee")]
     internal Learning.JobGuarantee? Guarantee { get; init; }
 
+    /// <summary>The sites of a model; null for a query, and if they are unknown.</summary>
+    [JsonInclude]
+    [JsonPropertyName("sites")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ModelSites? Sites { get; init; }
+
     /// <summary>The parties that rounds ended without: a row for each party and reason.</summary>
     [JsonInclude]
     [JsonPropertyName("dropped")]
@@ -117,6 +123,7 @@ public sealed record RunReport
         {
             Job = report.Job ?? new Dictionary<string, string>(),
             Reason = report.Reason ?? "",
+            Sites = report.Sites is { IsComplete: true } ? report.Sites : null,
             Rounds = [.. (report.Rounds ?? []).OfType<ReportedRound>()],
             Evaluations = [.. (report.Evaluations ?? []).OfType<EvaluationRow>()],
             Notices = [.. (report.Notices ?? []).OfType<string>()],

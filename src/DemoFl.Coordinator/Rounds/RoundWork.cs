@@ -50,6 +50,9 @@ public sealed class RoundWork(
     /// <summary>Names the parties of a query, and the members that are missing; null for other jobs.</summary>
     internal Func<IEnumerable<NodeId>, Participation>? ParticipationOf { get; set; }
 
+    /// <summary>Follows the sites of a model; null for other jobs.</summary>
+    internal ModelAttendance? Attendance { get; set; }
+
     /// <summary>Takes the end of a run that was stopped or has failed.</summary>
     internal void Interrupted() => Enqueue(() =>
     {
@@ -78,9 +81,12 @@ public sealed class RoundWork(
             var (order, state, model, clipping) = (_committed!, _state, Model, _clipping);
             var (count, calibration, repeats) = _costs.Reading;
             var whole = committed with { Took = committed.Took + calibration };
-            var guarantee = Guarantee;
+            var (guarantee, sites) = (Guarantee, Attendance?.Sites);
             EvaluateNext(() =>
-                Publish(Report(whole, order, state, model, count) with { Clipping = clipping, Repeats = repeats, Guarantee = guarantee }));
+                Publish(Report(whole, order, state, model, count) with
+                {
+                    Clipping = clipping, Repeats = repeats, Guarantee = guarantee, Sites = sites,
+                }));
         }
     }
 
@@ -180,6 +186,7 @@ public sealed class RoundWork(
 
         (Model, _state, _committed, _clipping) = (model, step.State, order, step.Clipping);
         Progress = _subject.ProgressOf(step.State);
+        Attendance?.Add(effect.Intersection.Contributions.Select(c => c.Party));
         var next = _subject.Next(step.State);
         Checks?.OnCommit(order, effect.Intersection, before, step, next);
         return new CoordinatorInput.CommitDone(order.Round, model.Hash, step.Totals, next) { Notice = step.Notice };

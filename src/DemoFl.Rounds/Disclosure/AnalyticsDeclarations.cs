@@ -63,7 +63,7 @@ internal static class AnalyticsDeclarations
         new("histogram-audited", "histogram", Protection.Audited)
         {
             Title = "Histogram",
-            Server = $"the exact count of every bin, but stores no small one; also {Persons}",
+            Server = $"the exact count of every bin, but stores no small one; the number of sites with values; also {Persons}",
             Parties = "the result",
             Result = "exact counts, with small bins merged",
             Caveat = Differencing,

@@ -20,7 +20,7 @@ internal static class StudyDeclarations
             "table-one",
             "table-one",
             "Table 1",
-            "counts and moments by group",
+            "counts and moments by group, and numbers of sites with values",
             "the table, with quartiles on a public grid",
             "An extreme outlier shows in the standard deviation."
         ),

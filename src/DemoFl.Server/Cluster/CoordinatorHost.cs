@@ -145,7 +145,7 @@ internal sealed class CoordinatorHost(
         byte[] report = news.ToJson();
         if (report.Length > MaxNewsBytes)
         {
-            report = (news with { Rounds = [.. news.Rounds.Select(r => r with { Plot = null })] }).ToJson();
+            report = (news with { Rounds = [.. news.Rounds.Select(r => r with { Plot = null })], Sites = null }).ToJson();
         }
 
         _ = agree(

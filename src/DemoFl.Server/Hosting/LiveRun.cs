@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using DemoFl.Coordinator;
+using DemoFl.Coordinator.Reports;
 using DemoFl.Coordinator.Sessions;
 using DemoFl.Coordinator.Storage;
 using DemoFl.Identity;
@@ -122,6 +123,10 @@ internal sealed class LiveRun : IDisposable
         if (!job.Definition.Task.HasModel)
         {
             _run.RecordParticipation(Members.ParticipationOf);
+        }
+        else if ((progress.CommittedRounds == 0 ? new RunReport() : ModelAttendance.ReportIn(durable.Folder)) is { } earlier)
+        {
+            _run.RecordAttendance(new ModelAttendance(earlier, parties => Members.AttendanceOf(parties, sessions), !settings.IsLocalRun));
         }
 
         if (progress.CommittedRounds == 0)

@@ -157,7 +157,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
         bool waitsBriefly = awaited is not [] && !job.Description.NeedsAllMembers;
         if (awaited is not [])
         {
-            lack = waitsBriefly ? "the question waits a few seconds for the other members" : "the job needs every member";
+            lack = waitsBriefly ? "the job waits a few seconds for the other members" : "the job needs every member";
         }
 
         // Without named sites, a few refusals may come from nodes that the job is not meant for.

@@ -1,4 +1,5 @@
 using DemoFl.Coordinator.Reports;
+using DemoFl.Coordinator.Sessions;
 using DemoFl.Identity;
 using DemoFl.Protocol;
 using DemoFl.V1;
@@ -14,7 +15,7 @@ namespace DemoFl.Relay.Presence;
 /// <param name="contacts">The names of the sites that have asked to join the run.</param>
 internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence presence, IReadOnlyDictionary<NodeId, string> contacts)
 {
-    /// <summary>A query's wait for further members once it has enough. Nodes of earlier releases poll every 5 s at the slowest.</summary>
+    /// <summary>A job's wait for further members once it has enough. Nodes of earlier releases poll every 5 s at the slowest.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>A roster changes without a signal.</summary>
@@ -35,7 +36,9 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     }
 
     /// <summary>Institutions and resumed jobs have a wait of their own.</summary>
-    private bool WaitsBriefly => !job.Definition.Task.HasModel && job is { Description.Sites: [], Rules.GatheringPatience: null };
+    private bool WaitsBriefly =>
+        job.Definition is not { Task.HasModel: true, TakesLatecomers: true }
+        && job is { Description.Sites: [], Rules.GatheringPatience: null };
 
     private Dictionary<string, JobHold> Holds => presence.HoldsOf(job.Submission.Number).DistinctBy(hold => hold.Name).ToDictionary();
 
@@ -65,6 +68,21 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
             await Task.WhenAny(change, Task.Delay(RosterInterval, clock, cancellation));
         }
+    }
+
+    /// <summary>Describes a model's round. A job that samples its parties leaves out joined members on purpose.</summary>
+    public Participation AttendanceOf(IEnumerable<NodeId> parties, SessionTable sessions)
+    {
+        // After a restart, a round can be committed before its parties have given their names again.
+        var round = ParticipationOf(parties.Where(contacts.ContainsKey));
+        if (job.Rules.Fraction >= 1)
+        {
+            return round;
+        }
+
+        var joined = sessions.All.Select(session => session.Credentials.Name).ToHashSet();
+        var absent = round.NotAsked.Select(m => joined.Contains(m.Name) ? new AbsentMember(m.Name, "not sampled", IsIntended: true) : m);
+        return round with { NotAsked = [.. absent] };
     }
 
     /// <summary>Names a round's parties, and explains the absence of every other member.</summary>

@@ -100,6 +100,22 @@ public sealed class SiteChangeTests : FolderTests
     }
 
     [Fact]
+    public async Task SiteLeaves_EachColumnWasSummedAgain_PartOfAnEarlierAnswerNeedsApproval()
+    {
+        Assert.Empty(await Sites.AskAsync("abcd", "regression formula=y~age+sex"));
+        Assert.Equal("abc", await Sites.AskAsync("abc", BySex));
+        Sites.Approve("abc");
+        foreach (string question in new[] { BySex, "table-one columns=age" })
+        {
+            Assert.Equal("abc", await Sites.AskAsync("abc", question));
+            Sites.Approve("abc", RequestKind.Question);
+            Assert.Empty(await Sites.AskAsync("abc", question));
+        }
+
+        Assert.Equal("abc", await Sites.AskAsync("abc", ByAge));
+    }
+
+    [Fact]
     public async Task RetiredSet_WasApprovedBefore_NeedsANewApproval()
     {
         await AdoptNewcomerWithOneCookAsync(ByAge);

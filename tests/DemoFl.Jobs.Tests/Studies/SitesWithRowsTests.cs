@@ -32,6 +32,29 @@ public sealed class SitesWithRowsTests : FolderTests
     public async Task Ask_TooFewSitesWithRowsAtStrict_IsRefused(int sites, string job) =>
         Assert.Contains($"level strict needs {sites}", await WithoutAgesAtOne(sites).RefusalAsync(job), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("table-one columns=age,sex level=audited")]
+    [InlineData("histogram column=age level=audited")]
+    [InlineData("histogram column=age range=0,120 level=audited")]
+    public async Task Describe_OneSiteLacksAColumn_Warns(string job)
+    {
+        var result = await WithoutAgesAtOne(3).AskAsync(job);
+
+        Assert.StartsWith("'age' has no values at 1 of the 3 sites", Assert.Single(result.Warnings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task TableOne_WithAnEarlierNode_DoesNotAskForEmptySites()
+    {
+        const string Job = "table-one columns=age level=audited";
+        var sites = WithoutAgesAtOne(3);
+        await sites.AskAsync(Job);
+        var state = sites.Seen.Select(seen => StudyState.In(seen.State.Content)).First(seen => seen.Sums.Length == 2);
+        state.Sums[0][0] = (int)PersonFindings.EarlierNode;
+
+        Assert.Empty((await sites.AskAsync(Job, stored: state.ToState())).Warnings);
+    }
+
     [Fact]
     public async Task Regression_IsRefusedForItsSites_StoresNoMoments()
     {

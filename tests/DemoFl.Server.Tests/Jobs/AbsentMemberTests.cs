@@ -10,7 +10,7 @@ public sealed class AbsentMemberTests : FolderTests
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
 
     [Theory]
-    [InlineData(false, "the question waits a few seconds for the other members; harbour (offline)")]
+    [InlineData(false, "the job waits a few seconds for the other members; harbour (offline)")]
     [InlineData(true, "the job needs every member; harbour (offline)")]
     public async Task Query_AMemberIsOffline_WaitsBrieflyUnlessItNeedsAll(bool needsAll, string reason)
     {
@@ -66,6 +66,21 @@ public sealed class AbsentMemberTests : FolderTests
         Assert.Equal(new("harbour", reason, IsIntended: false), Assert.Single(any.ParticipationOf([party]).NotAsked));
         Assert.Empty(named.Expected);
         Assert.True(Assert.Single(named.ParticipationOf([party]).NotAsked).IsIntended);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(3, true)]
+    public void Model_WaitsForMembers_OnlyIfItTakesNoLatecomers(int groups, bool waits)
+    {
+        using IdentityKey north = IdentityKey.Create(),
+            harbour = IdentityKey.Create();
+        var settings = TestServer.Settings(Folder["server"], north) with { Trust = RosterOf(north, harbour) };
+        var job = Some.Job(Some.Rules(nodes: 9) with { Groups = groups });
+
+        var watch = new MemberWatch(settings, job, new NodePresence(), new Dictionary<NodeId, string>());
+
+        Assert.Equal(waits, watch.Expected.Contains("harbour"));
     }
 
     private static Job AsQuery(Job job) => job with { Traits = new("query", HasModel: false, RunsBetweenRounds: true) };

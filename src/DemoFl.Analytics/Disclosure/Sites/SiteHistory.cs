@@ -32,14 +32,14 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
 
     /// <summary>The ids of the parties that were missing from an answer which the question repeats, wholly or in part.</summary>
     public string[] NewcomersTo(TableQuery query) =>
-        [.. RepeatedBy(query, includesParts: true).SelectMany(answer => _parties.Except(answer.Parties)).Distinct()];
+        [.. RepeatedBy(query).SelectMany(answer => _parties.Except(answer.Parties)).Distinct()];
 
     /// <summary>The rule that a question to the adopted set fails, or null.</summary>
     /// <param name="query">The question.</param>
     /// <param name="isTested">Whether the newcomers have signed that their rows alone pass it.</param>
     public string? ObjectionTo(TableQuery query, bool isTested)
     {
-        string[] left = [.. RepeatedBy(query, includesParts: false).SelectMany(answer => answer.Parties).Except(_parties)];
+        string[] left = [.. RepeatedBy(query).SelectMany(answer => answer.Parties).Except(_parties)];
         if (left is not [])
         {
             return $"with an earlier answer it reveals the totals of {NamesOf(left)}, which can no longer be asked; use other columns";
@@ -118,11 +118,9 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
 
     /// <summary>
     /// The answers of other sets from which the question takes a new difference: it sums one of their columns for the first time with
-    /// these sites, or it has all columns of one that these sites have not given again.
+    /// these sites, or its columns include, or are among, those of one that these sites have not given again.
     /// </summary>
-    /// <param name="query">The question.</param>
-    /// <param name="includesParts">Whether to include an answer that has all columns of the question, and more.</param>
-    private IEnumerable<Answer> RepeatedBy(TableQuery query, bool includesParts)
+    private IEnumerable<Answer> RepeatedBy(TableQuery query)
     {
         var current = Array.FindAll(Answers, IsCurrent);
         var columns = query.Fields.Select(query.Table.NameOf).ToHashSet();
@@ -137,7 +135,7 @@ internal sealed class SiteHistory(OwnerTableSource source, OwnerBook book, Round
         bool IsOpen(Answer answer) => answer.Text is not null && !Array.Exists(current, again => again.Text == answer.Text);
 
         bool IsNested(Answer answer) =>
-            answer.Columns.Count > 0 && (columns.IsSupersetOf(answer.Columns) || (includesParts && columns.IsSubsetOf(answer.Columns)));
+            answer.Columns.Count > 0 && (columns.IsSupersetOf(answer.Columns) || columns.IsSubsetOf(answer.Columns));
     }
 
     private string? NameOf(string party) =>

@@ -1,3 +1,4 @@
+using DemoFl.Learning;
 using DemoFl.Tables;
 using DemoFl.Tables.Expressions;
 
@@ -87,6 +88,13 @@ internal sealed class TableOne : Analysis
 
         await QuartileSearch.RunAsync(study, [.. quartiles.SelectMany(searches => searches).OfType<QuartileSearch>()]);
 
+        RowExpression[] incomplete =
+        [
+            .. factors.Where((factor, i) => !RareCategories.AreAllMerged(factor) && cells[1 + i].Sum() < study.Rows),
+            .. numbers.Where((_, i) => moments[i].Sum(group => group.Count) < study.Rows),
+        ];
+        await WarnOfEmptySitesAsync(study, incomplete);
+
         var table = new TableOneLayout(study, by.SingleOrDefault(), cells[0]);
         foreach (var (asked, column) in _columns.Zip(shown))
         {
@@ -110,6 +118,24 @@ internal sealed class TableOne : Analysis
         return Propensity?.Weight is { } weight
             ? await WeightedBalance.AddAsync(study, table.ToResult(), by[0], [.. shown.OfType<RowExpression>()], weight)
             : table.ToResult();
+    }
+
+    /// <summary>Counts the sites that have rows, but no value in a column. Level strict uses only complete rows.</summary>
+    private static async Task WarnOfEmptySitesAsync(Study study, RowExpression[] columns)
+    {
+        bool isSupported = study.Rules.CountsSitesWithoutValues && !study.PersonFindings.HasFlag(PersonFindings.EarlierNode);
+        if (columns is [] || study.IsStrict || !isSupported)
+        {
+            return;
+        }
+
+        double[] counts = await study.AskAsync(new StudyRound.Counts(columns.Length, IsExact: true, Flags));
+        foreach (var (column, emptySites) in columns.Zip(counts).Where(pair => pair.Second > 0))
+        {
+            study.Warnings.Add(SitesWithRows.WithoutValues(column.Name, (long)emptySites, study.State.Parties.Length));
+        }
+
+        IEnumerable<long> Flags(StudyRows rows) => columns.Select(c => rows.Count > 0 && Array.TrueForAll(rows[c], double.IsNaN) ? 1L : 0);
     }
 
     private static async Task DropSearchesOfFewPersonsAsync(Study study, QuartileSearch?[][] quartiles)

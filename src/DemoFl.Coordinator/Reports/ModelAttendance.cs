@@ -1,0 +1,36 @@
+namespace DemoFl.Coordinator.Reports;
+
+/// <summary>Follows the sites of a model over its rounds. Not thread-safe.</summary>
+/// <param name="earlier">The run's report before this process took over.</param>
+/// <param name="describe">Names a round's parties and the other members.</param>
+/// <param name="warns">Whether absent members deserve a warning.</param>
+internal sealed class ModelAttendance(RunReport earlier, Func<IEnumerable<NodeId>, Participation> describe, bool warns)
+{
+    /// <summary>Null until this process has committed a round.</summary>
+    public ModelSites? Sites { get; private set; }
+
+    /// <summary>The report of a resumed run; null if the sites of its earlier rounds are unknown.</summary>
+    public static RunReport? ReportIn(string folder)
+    {
+        try
+        {
+            return RunReport.Read(Path.Combine(folder, RunReport.FileName)) is { Sites: not null } report ? report : null;
+        }
+        catch (Exception e) when (e is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    public void Add(IEnumerable<NodeId> parties) => Sites = (Sites ?? earlier.Sites ?? new ModelSites([], [])).With(describe(parties));
+
+    /// <summary>The warning at the run's end, or null. Dropped parties have a warning of their own.</summary>
+    public string? Warning(IEnumerable<DroppedRow> dropped)
+    {
+        var reported = dropped.Concat(earlier.Dropped).Select(row => row.Name).ToHashSet();
+        var missing = Array.FindAll(Sites?.Absent ?? [], member => !member.IsIntended && !reported.Contains(member.Name));
+        return warns && missing is not []
+            ? $"no round included {Participation.WithReasons(missing)}; to wait for every member, set sites to all, or name the job's sites"
+            : null;
+    }
+}

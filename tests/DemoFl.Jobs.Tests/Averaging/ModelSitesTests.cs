@@ -1,0 +1,45 @@
+using System.Text.Json.Nodes;
+using DemoFl.Coordinator.Reports;
+using DemoFl.Identity;
+using DemoFl.Protocol;
+
+namespace DemoFl.Jobs.Tests;
+
+public sealed class ModelSitesTests
+{
+    private static readonly Participation WithoutHarbour = new(["north"], [new AbsentMember("harbour", "offline", IsIntended: false)]);
+
+    [Fact]
+    public async Task Training_OneMemberIsOfflineAndOneIsNotSampled_NamesBothAndWarnsOfTheFirst()
+    {
+        IdentityKey[] keys = [.. Enumerable.Range(0, 4).Select(_ => IdentityKey.Create())];
+        using var harbour = IdentityKey.Create();
+        var entries = keys.Select((key, i) => new RosterEntry($"n-{i}", key.PublicKey)).Append(new("harbour", harbour.PublicKey));
+        var trust = new RosterTrust(entries.Aggregate(Roster.Empty, (roster, entry) => roster.With(entry)));
+        var job = Rules.JobOf(Rules.Of(nodes: 4, rounds: 1, Layout.Plain) with { Fraction = 0.75 });
+        await using var federation = await Federation.StartAsync(job, settings => settings with { Trust = trust });
+
+        federation.JoinAll(keys.Length, (options, i) => options with { Key = keys[i] });
+        await federation.CompleteAsync();
+
+        var report = JsonNode.Parse(await File.ReadAllTextAsync(federation.RunFile(RunReport.FileName)))!;
+        string warning = Assert.Single(report["warnings"]!.AsArray().GetValues<string>());
+        Assert.StartsWith("no round included harbour (offline);", warning, StringComparison.Ordinal);
+        Assert.Equal(["offline", "not sampled"], report["sites"]!["absent"]!.AsArray().Select(member => (string?)member!["reason"]));
+        Assert.Equal(3, ModelAttendance.ReportIn(federation.RunFile(""))!.Sites!.TookPart.Length);
+    }
+
+    [Theory]
+    [InlineData("east", "east", true, true)]
+    [InlineData("harbour", "east", true, false)]
+    [InlineData("east", "harbour", true, false)]
+    [InlineData("east", "east", false, false)]
+    public void Warning_AMemberIsAbsent_IsGivenUnlessItTookPartOrWasDropped(string before, string dropped, bool warns, bool expected)
+    {
+        var attendance = new ModelAttendance(new RunReport { Sites = new([before], []) }, _ => WithoutHarbour, warns);
+
+        attendance.Add([]);
+
+        Assert.Equal(expected, attendance.Warning([new DroppedRow(dropped, DroppedRow.Failed, "its trainer failed", [1])]) is not null);
+    }
+}
