@@ -64,7 +64,7 @@ internal sealed class OwnerGuarantee(NodeHost host, string name, JobOffer job)
         ];
         double parties = NumberOf(CommonKeys.Parties.Key) ?? job.Terms.KMin;
         double selected = Math.Ceiling(parties * (NumberOf(ModelKeys.Fraction.Key) ?? 1));
-        bool hasGroups = job.Brief.Declaration == TrainingDeclarations.Groups.Subject;
+        bool hasGroups = Declarations.Find(job.Brief.Declaration) is { HasFixedGroups: true };
         bool needsEveryParty = hasGroups || selected <= job.Terms.KMin || TaskRegistry.Find(job.Brief.Task) is { NeedsEveryParty: true };
         var terms = new GuaranteeTerms(job.Declaration, job.Terms.Delivery, leaders, job.Terms.KMin)
         {

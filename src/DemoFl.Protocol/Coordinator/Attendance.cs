@@ -16,7 +16,10 @@ internal sealed class Attendance(Membership members, bool needsKeys, IReadOnlyLi
         [
             .. _names.Keys.Where(party => members.Find(party) is null).Except(spec.Participants).OrderBy(party => party.Value),
         ];
-        _unkeyed = needsKeys && members.KeyedPartyCount < members.PartyCount ? [.. members.Everyone.Where(m => m.HasData && !members.IsKeyed(m.Node))] : [];
+        _unkeyed =
+            needsKeys && members.KeyedPartyCount < members.PartyCount
+                ? [.. members.Everyone.Where(m => m.HasData && !members.IsKeyed(m.Node))]
+                : [];
         foreach (var member in spec.Participants.Select(members.Find).OfType<Member>())
         {
             _names[member.Node] = member.Name;

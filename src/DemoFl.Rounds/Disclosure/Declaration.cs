@@ -88,6 +88,9 @@ internal sealed record Declaration(string Subject, string Task, Protection Prote
     /// <summary>Whether other kinds of round are announced in the same way, so that only the job's brief tells them apart.</summary>
     public bool HasVariants { get; init; }
 
+    /// <summary>Whether each sum is of one group of parties, and needs all of them.</summary>
+    public bool HasFixedGroups { get; init; }
+
     /// <summary>Whether an answer should have been entered in the disclosure log, and was not.</summary>
     public bool LacksEntry(PartyAnswer answer)
     {

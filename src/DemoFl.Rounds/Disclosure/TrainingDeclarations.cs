@@ -32,6 +32,7 @@ internal static class TrainingDeclarations
         Server = "each group's summed update, example count and metrics",
         Result = "the model",
         Caveat = "A party is hidden only within its group.",
+        HasFixedGroups = true,
     };
 
     public static readonly Declaration Private = new("private-training", Declarations.Training, Protection.Dp)

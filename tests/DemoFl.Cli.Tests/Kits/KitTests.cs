@@ -106,7 +106,14 @@ public sealed class KitTests : ConfiguredTests
         string members = Folder.Write("members.txt", string.Join('\n', Roster.Content.Members.Entries.Where(e => e.Name != removed)));
         string[] files = ["--key", Folder["organiser", "organiser.key"], "--out", Folder["organiser", "roster.txt"]];
 
-        var (exitCode, _, error) = await ConsoleRun.InvokeAsync(["roster", "sign", members, "--federation", Roster.Content.Federation, .. files]);
+        var (exitCode, _, error) = await ConsoleRun.InvokeAsync([
+            "roster",
+            "sign",
+            members,
+            "--federation",
+            Roster.Content.Federation,
+            .. files,
+        ]);
 
         Assert.Equal(ExitCode.Success, exitCode);
         Assert.Equal(warns, error.Contains("any site may now lead", StringComparison.Ordinal));

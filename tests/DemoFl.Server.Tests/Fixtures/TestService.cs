@@ -98,7 +98,12 @@ internal sealed class TestService : IJobDesk, IAsyncDisposable
     }
 
     public Job Make(IReadOnlyDictionary<string, string> settings) =>
-        Adapt(Some.Job(Rules) with { Description = new() { GatherDeadline = GatherDeadline, Sites = [.. Sites] } });
+        Adapt(
+            Some.Job(Rules) with
+            {
+                Description = new() { GatherDeadline = GatherDeadline, Sites = [.. Sites] },
+            }
+        );
 
     public IRunObserver Observe(TextWriter events) => new Lines(this, events);
 
