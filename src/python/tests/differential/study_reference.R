@@ -116,6 +116,7 @@ answered_cohort <- function(question, result, merged, compared = names(question$
   cohort <- weighed(question, cohort)
   check_truncation(question, cohort, result)
   Map(expect, c("rows", "missing", "sites"), cohort$counts)
+  expect("sitesWithRows", length(unique(cohort$rows$site)))
   for (key in names(cohort$lost)) {
     is_told <- grepl(paste0("\\b", cohort$lost[[key]], " (row|value)"), gsub("(\\d),(\\d{3})", "\\1\\2", result$warnings))
     check(any(is_told), "no warning says that '", question$variables[[key]]$name, "' loses ", cohort$lost[[key]], " rows")
