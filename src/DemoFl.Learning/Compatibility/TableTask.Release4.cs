@@ -1,6 +1,6 @@
 namespace DemoFl.Learning;
 
-// Release 4 held out rows whoever they belonged to, and its runs and models keep that split. A task that holds out persons says so. Like
+// Release 4 held out rows and not persons, and its runs and models keep that split. A task that holds out persons says so. Like
 // the note on durations, this one is not hashed, because earlier nodes drop it.
 public sealed partial class TableTask
 {
