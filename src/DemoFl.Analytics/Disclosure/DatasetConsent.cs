@@ -113,7 +113,7 @@ internal sealed class DatasetConsent(OwnerTableSource source)
         source.Approvals.Submit(request with { Author = source.Author }) switch
         {
             RequestState.Approved => null,
-            RequestState.Denied => denied,
+            RequestState.Denied => DenialNote.AddTo(denied, source.Approvals.NoteOf(request)),
             _ => pending,
         };
 }

@@ -60,7 +60,7 @@ internal static class NodeApproveCommand
             );
         }
 
-        ListedRequest[] found = [.. nodes.SelectMany(ListedRequest.In).Where(request => request.Id == (id ?? request.Id))];
+        var found = Array.FindAll(ShownRequest.In(parsed.GetValue(State)!.FullName, nodes), shown => ApproveCommand.IsNamed(shown, id));
         if (id is not null && found is [])
         {
             throw new CliException(
@@ -70,9 +70,9 @@ internal static class NodeApproveCommand
 
         found = id is null
             ? found
-            : Array.ConvertAll(found, request => request.Decide(denies ? RequestState.Denied : RequestState.Approved));
+            : Array.ConvertAll(found, shown => ApproveCommand.Decide(shown, id, denies ? RequestState.Denied : RequestState.Approved));
         string hint = found is [] ? "No job waits for approval." : "Add an ID to this command to approve, and --deny to deny.";
-        ApproveCommand.Write(parsed, Json, found, _ => id is null, id is null ? hint : null);
+        RequestOutput.Write(parsed, Json, found, _ => id is null, id is null ? hint : null);
         return ExitCode.Success;
     }
 }

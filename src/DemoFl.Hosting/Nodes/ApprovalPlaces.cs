@@ -9,7 +9,7 @@ namespace DemoFl.Hosting.Nodes;
 /// <param name="state">The state folder.</param>
 internal sealed class ApprovalPlaces(string state)
 {
-    private string RosterFolder => Path.Combine(state, RosterStore.FolderName);
+    public string RosterFolder => Path.Combine(state, RosterStore.FolderName);
 
     /// <summary>The folder of one node's requests for jobs, or the parent of all nodes' folders.</summary>
     public string JobsFolder(string? node) => Path.Combine(state, "approvals", node ?? "");

@@ -94,7 +94,7 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
     {
         try
         {
-            RequireApproved(_jobs, request, isOutdated: () => false);
+            RequireApproved(new ApprovalPlace(name, _jobs), request, isOutdated: () => false);
         }
         catch (Exception e) when (Refusals.IsExpected(e))
         {
@@ -111,7 +111,9 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
             throw new UnreadTableException(null, job.Terms) { Work = Evaluate };
         }
 
-        RequireApproved(source.Approvals, review.Request, isOutdated: () => lastWrite() != written);
+        RequireApproved(new ApprovalPlace(Path.GetFullPath(source.Path), source.Approvals), review.Request, isOutdated: () =>
+            lastWrite() != written
+        );
 
         void Evaluate(CancellationToken cancellation)
         {
@@ -129,8 +131,9 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
     }
 
     /// <summary>Submits a request. Without approval, the party stays away until the decision changes or the request is outdated.</summary>
-    private void RequireApproved(Approvals approvals, OwnerRequest request, Func<bool> isOutdated)
+    private void RequireApproved(ApprovalPlace place, OwnerRequest request, Func<bool> isOutdated)
     {
+        var approvals = place.Approvals;
         var state = approvals.Submit(request);
         if (state == RequestState.Approved)
         {
@@ -139,11 +142,15 @@ internal sealed class JobConsent(NodeHost host, string name, Action<string> tell
 
         if (state == RequestState.Denied)
         {
-            var denied = new Holdup($"its owner has denied the {request.Kind}") { IsLifted = IsLifted };
+            string note = approvals.NoteOf(request);
+            var denied = new Holdup(DenialNote.AddTo($"its owner has denied the {request.Kind}", note))
+            {
+                IsLifted = () => IsLifted() || approvals.NoteOf(request) != note,
+            };
             throw denied.ToException(name, $"its owner has denied {request.Job?.Title ?? $"the plan {request.Id}"}");
         }
 
-        string review = $"review it with `demofl approve {request.Id} --show --state {host.Owner.State}`";
+        string review = $"review it with {new RequestNumbers(host.Owner.State).CommandFor(place.Name, approvals.Find(request) ?? request)}";
         throw (Waiting with { IsLifted = IsLifted }).ToException(name, $"{request.Job?.Title ?? "the plan"} waits for approval; {review}");
 
         bool IsLifted() => isOutdated() || HasChanged(approvals, request, state);

@@ -42,7 +42,8 @@ internal sealed class RequestNotifier : IDisposable
     /// <summary>Announces a request about a dataset.</summary>
     public void Announce(OwnerRequest request, string table)
     {
-        _say($"{table}: a {request.Kind} waits for your approval. Review it with `demofl approve {request.Id} --show --state {_state}`.");
+        string command = new RequestNumbers(_state).CommandFor(Path.GetFullPath(table), request);
+        _say($"{table}: {request.Subject} waits for your approval. Review it with {command}.");
         Call(request.Id, request.Kind, request.Title, request.Author, Path.GetFullPath(table));
     }
 

@@ -89,10 +89,8 @@ internal sealed class RosterFollower(RosterTrust trust, DataOwner owner, Action<
 
     private void Announce(OwnerRequest request)
     {
-        tell(
-            $"The new members of {request.Title} wait for your approval. "
-                + $"Review it with `demofl approve {request.Id} --show --state {owner.State}`."
-        );
+        string command = new RequestNumbers(owner.State).CommandFor(new ApprovalPlaces(owner.State).RosterFolder, request);
+        tell($"The new members of {request.Title} wait for your approval. Review it with {command}.");
         owner.Notifier?.Call(request.Id, request.Kind, request.Title, request.Author, table: null);
     }
 }

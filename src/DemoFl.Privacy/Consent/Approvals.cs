@@ -1,3 +1,6 @@
+using System.Text;
+using DemoFl.Storage;
+
 namespace DemoFl.Privacy;
 
 /// <summary>
@@ -7,6 +10,9 @@ namespace DemoFl.Privacy;
 /// </summary>
 internal sealed class Approvals
 {
+    private const string NoteExtension = ".note";
+    private const string ShownExtension = ".shown";
+
     private readonly IRequestFiles _files;
     private readonly CohortFiles? _cohorts;
     private readonly Action<OwnerRequest>? _arrived;
@@ -50,14 +56,60 @@ internal sealed class Approvals
         var (state, isNew) = FilesOf(request.Kind).Submit(request);
         if (isNew)
         {
-            _arrived?.Invoke(request);
+            _arrived?.Invoke(Find(request) ?? request);
         }
 
         return state;
     }
 
     /// <summary>Records the owner's decision on a stored request. <see cref="RequestState.Pending"/> revokes one.</summary>
-    public void Decide(OwnerRequest request, RequestState state) => FilesOf(request.Kind).Decide(request, state);
+    /// <param name="request">The request as the owner saw it.</param>
+    /// <param name="state">The decision.</param>
+    /// <param name="note">The <see cref="DenialNote"/> of a denial, or empty.</param>
+    /// <returns>False, and nothing is decided, if the request has since changed or gone.</returns>
+    /// <exception cref="FormatException">The note cannot be sent.</exception>
+    public bool Decide(OwnerRequest request, RequestState state, string note = "")
+    {
+        if (DenialNote.ObjectionTo(note) is { } objection)
+        {
+            throw new FormatException(objection);
+        }
+
+        if (Find(request) is null)
+        {
+            return false;
+        }
+
+        // The note comes first, because the node may report the denial at once.
+        WriteBeside(request, NoteExtension, state == RequestState.Denied ? note.Trim() : "");
+        if (!FilesOf(request.Kind).Decide(request, state))
+        {
+            return false;
+        }
+
+        WriteBeside(request, ShownExtension, "");
+        return true;
+    }
+
+    /// <summary>The note of a denied request, or empty.</summary>
+    public string NoteOf(OwnerRequest request) => ReadBeside(request, NoteExtension);
+
+    /// <summary>Remembers the version that the owner has read, until they decide. An ID alone does not name a version.</summary>
+    public void MarkShown(OwnerRequest request)
+    {
+        try
+        {
+            WriteBeside(request, ShownExtension, request.Digest);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A user who cannot write here cannot decide either.
+        }
+    }
+
+    /// <summary>Whether the owner has last read another version of a request, and has not decided since.</summary>
+    public bool HasChangedSinceShown(OwnerRequest request) =>
+        ReadBeside(request, ShownExtension) is not "" and var shown && shown != request.Digest;
 
     /// <summary>Makes every approved request pending again.</summary>
     public void RevokeAll()
@@ -75,8 +127,37 @@ internal sealed class Approvals
         foreach (var request in All.Where(isObsolete))
         {
             FilesOf(request.Kind).Remove(request);
+            WriteBeside(request, NoteExtension, "");
+            WriteBeside(request, ShownExtension, "");
         }
     }
+
+    private string ReadBeside(OwnerRequest request, string extension)
+    {
+        try
+        {
+            return File.ReadAllText(PathBeside(request, extension));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>An empty text removes the file.</summary>
+    private void WriteBeside(OwnerRequest request, string extension, string text)
+    {
+        if (text is "")
+        {
+            File.Delete(PathBeside(request, extension));
+        }
+        else if (text != ReadBeside(request, extension))
+        {
+            DurableFile.WriteShared(PathBeside(request, extension), file => file.Write(Encoding.UTF8.GetBytes(text)));
+        }
+    }
+
+    private string PathBeside(OwnerRequest request, string extension) => Path.Combine(FilesOf(request.Kind).Folder, request.Id + extension);
 
     private IRequestFiles FilesOf(string kind) => kind == RequestKind.Cohort && _cohorts is not null ? _cohorts : _files;
 }
@@ -84,6 +165,8 @@ internal sealed class Approvals
 /// <summary>One stored format of <see cref="Approvals"/>, whose members describe these.</summary>
 internal interface IRequestFiles
 {
+    string Folder { get; }
+
     IEnumerable<OwnerRequest> All { get; }
 
     OwnerRequest? Find(string id);
@@ -92,7 +175,7 @@ internal interface IRequestFiles
 
     (RequestState State, bool IsNew) Submit(OwnerRequest request);
 
-    void Decide(OwnerRequest request, RequestState state);
+    bool Decide(OwnerRequest request, RequestState state);
 
     void Remove(OwnerRequest request);
 }

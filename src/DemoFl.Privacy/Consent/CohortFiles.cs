@@ -3,18 +3,22 @@ using DemoFl.Storage;
 
 namespace DemoFl.Privacy;
 
-/// <summary>Stores each cohort's terms as <c>ID.pending</c>, <c>ID.approved</c> or <c>ID.denied</c>.</summary>
+/// <summary>Stores each cohort's terms as <c>ID.pending</c>, <c>ID.approved</c> or <c>ID.denied</c>, and its rating as <c>ID.json</c>.</summary>
 internal sealed class CohortFiles(string folder) : IRequestFiles
 {
     /// <summary>Older requests are dropped, so that a server cannot fill the disk.</summary>
     private const int MaxPending = 20;
+
+    private readonly RequestFiles _rated = new(folder);
+
+    public string Folder => folder;
 
     public IEnumerable<OwnerRequest> All =>
         from file in Directory.Exists(folder) ? new DirectoryInfo(folder).GetFiles() : []
         from state in Enum.GetValues<RequestState>()
         where file.Extension == ExtensionOf(state)
         orderby file.LastWriteTimeUtc
-        select OwnerRequest.OfCohort(File.ReadAllText(file.FullName)) with
+        select Rated(OwnerRequest.OfCohort(File.ReadAllText(file.FullName))) with
         {
             State = state,
             Time = file.LastWriteTimeUtc,
@@ -31,6 +35,11 @@ internal sealed class CohortFiles(string folder) : IRequestFiles
             return (known.State, IsNew: false);
         }
 
+        if (request.Summary is not null)
+        {
+            _rated.Write(request);
+        }
+
         Directory.CreateDirectory(folder);
         DurableFile.WriteShared(PathOf(request.Id, RequestState.Pending), stream => stream.Write(Encoding.UTF8.GetBytes(request.Terms)));
         foreach (var old in All.Where(cohort => cohort.State == RequestState.Pending).SkipLast(MaxPending))
@@ -41,16 +50,35 @@ internal sealed class CohortFiles(string folder) : IRequestFiles
         return (RequestState.Pending, IsNew: true);
     }
 
-    public void Decide(OwnerRequest request, RequestState state)
+    public bool Decide(OwnerRequest request, RequestState state)
     {
         foreach (var cohort in All.Where(cohort => cohort.Id == request.Id && cohort.State != state).ToList())
         {
             File.Move(PathOf(cohort.Id, cohort.State), PathOf(cohort.Id, state), overwrite: true);
             DurableFile.SyncDirectory(folder);
         }
+
+        return true;
     }
 
-    public void Remove(OwnerRequest request) => File.Delete(PathOf(request.Id, request.State));
+    public void Remove(OwnerRequest request)
+    {
+        File.Delete(PathOf(request.Id, request.State));
+        _rated.Remove(request);
+    }
+
+    private OwnerRequest Rated(OwnerRequest cohort)
+    {
+        try
+        {
+            return _rated.Find(cohort.Id) is { } rated && rated.Terms == cohort.Terms ? rated : cohort;
+        }
+        catch (Exception e) when (e is InvalidDataException or UnauthorizedAccessException)
+        {
+            // The decision does not depend on the rating, and must stay revocable.
+            return cohort;
+        }
+    }
 
     private static string ExtensionOf(RequestState state) => $".{state}".ToLowerInvariant();
 

@@ -32,12 +32,17 @@ internal sealed record JobRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? Guarantee { get; init; }
 
+    /// <inheritdoc cref="OwnerRequest.Summary"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RequestSummary? Summary { get; init; }
+
     [JsonIgnore]
     public string Title => Job == 0 ? "the job" : $"job {Job}";
 }
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    UseStringEnumConverter = true,
     WriteIndented = true,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true

@@ -11,6 +11,8 @@ internal sealed class JobRequestFiles(string folder, int capacity) : IRequestFil
 {
     private static readonly RequestState[] Decisions = [RequestState.Approved, RequestState.Denied];
 
+    public string Folder => folder;
+
     /// <summary>The requests by job number. The node rewrites a damaged one when it next sees the job.</summary>
     public IEnumerable<OwnerRequest> All =>
         (Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : [])
@@ -53,7 +55,7 @@ internal sealed class JobRequestFiles(string folder, int capacity) : IRequestFil
         return (DecisionOn(job.Id), isNew);
     }
 
-    public void Decide(OwnerRequest request, RequestState state)
+    public bool Decide(OwnerRequest request, RequestState state)
     {
         if (state != RequestState.Pending)
         {
@@ -64,6 +66,8 @@ internal sealed class JobRequestFiles(string folder, int capacity) : IRequestFil
         {
             File.Delete(PathOf(request.Id, other));
         }
+
+        return true;
     }
 
     public void Remove(OwnerRequest request)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace DemoFl.Privacy;
@@ -37,6 +38,10 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     [JsonIgnore]
     public JobRequest? Job { get; private init; }
 
+    /// <summary>The request as a noun phrase, without an analyst's words.</summary>
+    [JsonIgnore]
+    public string Subject => Job?.Title ?? (Kind == RequestKind.Sites ? "a changed set of sites" : $"a {Kind}");
+
     /// <summary>The last clause of a refusal.</summary>
     [JsonIgnore]
     public string HowToApprove => $"its owner can approve it with `demofl approve {Id}`";
@@ -53,6 +58,17 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     /// <summary>The job's author as the server names it; empty if unknown.</summary>
     public string Author { get; init; } = "";
 
+    /// <summary>The author's explanation; null or empty if there is none.</summary>
+    public string? Purpose { get; init; }
+
+    /// <summary>The first screen; null if the request has not been rated.</summary>
+    public RequestSummary? Summary { get; init; }
+
+    /// <summary>Identifies all that the owner is shown and that an approval covers.</summary>
+    [JsonIgnore]
+    public string Digest =>
+        IdOf(JsonSerializer.Serialize(this with { State = default, Time = default }, QuestionLogJson.Default.OwnerRequest));
+
     /// <summary>What the owner reads before deciding. It may describe their rows, and never leaves the site.</summary>
     public string[] Details { get; init; } = [];
 
@@ -68,7 +84,14 @@ internal sealed record OwnerRequest(string Kind, string Terms, string Title)
     public DateTimeOffset Time { get; init; }
 
     /// <summary>The request for a job. Its terms are the digest of the announcement.</summary>
-    public static OwnerRequest OfJob(JobRequest job) => new(RequestKind.Job, job.Id, job.Title) { Job = job, Author = job.Author };
+    public static OwnerRequest OfJob(JobRequest job) =>
+        new(RequestKind.Job, job.Id, job.Title)
+        {
+            Job = job,
+            Author = job.Author,
+            Purpose = job.Purpose,
+            Summary = job.Summary,
+        };
 
     public static OwnerRequest OfCohort(string terms) =>
         new(RequestKind.Cohort, terms, "A cohort for queries at level strict")

@@ -9,6 +9,8 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
     /// <summary>Older pending requests are dropped, so that a server cannot fill the disk.</summary>
     private const int MaxPending = 100;
 
+    public string Folder => folder;
+
     public IEnumerable<OwnerRequest> All =>
         (Directory.Exists(folder) ? Directory.GetFiles(folder, "*.json") : []).Select(Read).OfType<OwnerRequest>().OrderBy(r => r.Time);
 
@@ -33,13 +35,16 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
         return (RequestState.Pending, IsNew: true);
     }
 
-    public void Decide(OwnerRequest request, RequestState state)
+    public bool Decide(OwnerRequest request, RequestState state)
     {
         using var fileLock = OwnerBook.AcquireLock(folder);
-        if (Find(request.Id) is { } found)
+        if (Find(request.Id) is not { } found || found.Digest != request.Digest)
         {
-            Write(found with { State = state });
+            return false;
         }
+
+        Write(found with { State = state });
+        return true;
     }
 
     public void Remove(OwnerRequest request) => File.Delete(PathOf(request.Id));
@@ -60,7 +65,7 @@ internal sealed class RequestFiles(string folder) : IRequestFiles
         }
     }
 
-    private void Write(OwnerRequest request)
+    public void Write(OwnerRequest request)
     {
         Directory.CreateDirectory(folder);
         DurableFile.Write(

@@ -10,6 +10,7 @@ namespace DemoFl.Privacy;
     RespectRequiredConstructorParameters = true
 )]
 [JsonSerializable(typeof(AskedQuestion))]
+[JsonSerializable(typeof(Dictionary<string, int>))]
 [JsonSerializable(typeof(LoggedQuestion))]
 [JsonSerializable(typeof(OwnerRequest))]
 [JsonSerializable(typeof(OwnValidation))]

@@ -87,7 +87,7 @@ public sealed class ApproveCommandTests : FolderTests
         source.Approvals.Submit(Plan);
         source.Approvals.Submit(Plan);
 
-        Assert.Contains($"demofl approve {Plan.Id}", await _said.Reader.ReadAsync(), StringComparison.Ordinal);
+        Assert.Contains("demofl approve 1 --show", await _said.Reader.ReadAsync(), StringComparison.Ordinal);
         Assert.Contains("exit code 7", await _said.Reader.ReadAsync(), StringComparison.Ordinal);
         string[] heard = await File.ReadAllLinesAsync(Folder["heard"]);
         Assert.Equal([$"{Plan.Id} plan", Plan.Title], [heard[0], .. heard[1..].Select(line => (string)JsonNode.Parse(line)!["title"]!)]);

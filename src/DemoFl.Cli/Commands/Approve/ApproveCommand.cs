@@ -1,5 +1,5 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
+using DemoFl.Cli.Configuration;
 using DemoFl.Hosting.Nodes;
 using DemoFl.Privacy;
 
@@ -10,11 +10,16 @@ internal static class ApproveCommand
 {
     private static readonly Argument<string?> Id = new("ID")
     {
-        Description = "The request to approve. Without it, or with a table's path instead, the requests are listed.",
+        Description = "The number or ID of the request to approve. Without it, or with a table's path instead, the requests are listed.",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<bool> Show = new("--show") { Description = "Only show the request." };
     private static readonly Option<bool> Deny = new("--deny") { Description = "Deny the request." };
+    private static readonly Option<string?> Note = new("--note")
+    {
+        HelpName = "TEXT",
+        Description = $"With --deny, a short reason for the analyst. {DenialNote.Readers}",
+    };
     private static readonly Option<bool> Revoke = new("--revoke")
     {
         Description = "Withdraw the decision, so that the request waits again.",
@@ -26,6 +31,11 @@ internal static class ApproveCommand
     };
     private static readonly Option<string?> Name = new("--name") { Description = "Only this node's jobs, and no dataset's requests." };
     private static readonly Option<DirectoryInfo> State = NodeOwner.StateOption();
+    private static readonly Option<string?> Config = new(Flags.Config)
+    {
+        HelpName = "FILE",
+        Description = "The configuration file of the node or institution, which names its state folder.",
+    };
     private static readonly Option<bool> Json = Facts.JsonOption();
 
     public static Command Create()
@@ -35,13 +45,14 @@ internal static class ApproveCommand
             """
             List, show, approve, deny or revoke what analysts have asked of your data: jobs, study plans, cohorts, single questions,
             filters, and a schema's reading of columns; also a roster's new members.
-            The node needs no restart, and its policy still applies.
+            A number stands for exactly the text that you were shown. The node needs no restart, and its policy still applies.
 
             Examples:
-              demofl approve
+              demofl approve --config node.yaml
               demofl approve patients.csv
-              demofl approve 5d41402abc4b2a76b9719d911017c592 --show
-              demofl approve 5d41402abc4b2a76b9719d911017c592
+              demofl approve 7 --show
+              demofl approve 7
+              demofl approve 7 --deny --note "Please use the same patients in every question."
               demofl approve 5d41402abc4b2a76b9719d911017c592 --revoke --table patients.csv
             """
         )
@@ -49,37 +60,37 @@ internal static class ApproveCommand
             Id,
             Show,
             Deny,
+            Note,
             Revoke,
             Table,
             Name,
             State,
+            Config,
             Json,
         };
         command.SetRefusingAction((parsed, _) => Run(parsed));
         return command;
     }
 
-    /// <summary>Prints requests as JSON, or else in full or by their headings.</summary>
-    public static void Write(
-        ParseResult parsed,
-        Option<bool> json,
-        ListedRequest[] requests,
-        Func<ListedRequest, bool> inFull,
-        string? last
-    ) => Facts.Write(parsed, json, new JsonObject { ["requests"] = new JsonArray([.. requests.Select(r => r.ToJson())]) }, output =>
-        {
-            foreach (var request in requests.Where(request => !inFull(request)))
-            {
-                output.WriteLine($"{request.Heading} ({request.Id})");
-            }
+    /// <summary>Whether the owner's argument names a request. Without one, every request is meant.</summary>
+    public static bool IsNamed(ShownRequest shown, string? id) => id is null || id == shown.Request.Id || IsNumberOf(shown, id);
 
-            Array.ForEach([.. requests.Where(inFull)], request => request.Write(output));
-            output.Write(last is null ? "" : last + Environment.NewLine);
-        });
+    /// <summary>Records a decision on the version that the owner has read.</summary>
+    public static ShownRequest Decide(ShownRequest shown, string id, RequestState state, string note = "")
+    {
+        bool isUnread =
+            state == RequestState.Approved && !IsNumberOf(shown, id) && shown.Place.Approvals.HasChangedSinceShown(shown.Request);
+        return (isUnread ? null : shown.Decide(state, note)) ?? throw Changed(id);
+    }
+
+    private static bool IsNumberOf(ShownRequest shown, string id) => shown.Number is { } number && id == $"{number}";
+
+    private static CliException Changed(string id) =>
+        new($"The request {id} has changed or ended since it was shown, so nothing was decided. List the requests, and read it again.");
 
     private static void Run(ParseResult parsed)
     {
-        var (id, table, state) = (parsed.GetValue(Id), parsed.GetValue(Table), parsed.GetValue(State)!.FullName);
+        var (id, table, state) = (parsed.GetValue(Id), parsed.GetValue(Table), StateOf(parsed));
         (id, table) = table is null && File.Exists(id) ? (null, id) : (id, table);
         Option<bool>[] actions = Array.FindAll([Show, Deny, Revoke], parsed.GetValue);
         if (actions.Length > (id is null ? 0 : 1))
@@ -90,36 +101,74 @@ internal static class ApproveCommand
         }
 
         var places = Choose(new ApprovalPlaces(state), table, parsed.GetValue(Name));
-        ListedRequest[] found = [.. places.SelectMany(ListedRequest.In).Where(request => request.Id == (id ?? request.Id))];
-        if (id is null)
+        var found = Array.FindAll(ShownRequest.In(state, places), shown => IsNamed(shown, id));
+        string note = NoteOf(parsed, found);
+        if (id is not null && found is [])
         {
-            string last = found.Any(request => request.State == RequestState.Pending)
-                ? "Add an ID to this command to approve, and --deny to deny."
-                : TextTable.Printable($"No request waits for approval in {table ?? state}.");
-            Write(parsed, Json, found, request => request.State == RequestState.Pending, last);
+            bool isFiltered = table is not null || parsed.GetValue(Name) is not null;
+            throw !isFiltered && new RequestNumbers(state).Assign([]).Values.Any(number => id == $"{number}")
+                ? Changed(id)
+                : new CliException(
+                    $"There is no request {id} in {table ?? state}. Pass the node's --state or --keys, or name the --table."
+                );
+        }
+
+        if (id is null || parsed.GetValue(Show))
+        {
+            List(parsed, found, isChosen: id is not null, table ?? state);
             return;
         }
 
-        if (found is [])
+        // The same terms have the same ID for every dataset, but reveal something else about each.
+        if (
+            found.Where(shown => shown.Request.Job is null).Select(shown => shown.Place.Name).Distinct().ToArray()
+            is [var one, var other, ..]
+        )
         {
-            throw new CliException(
-                $"There is no request {id} in {table ?? state}. Pass the node's --state or --keys, or name the --table."
-            );
+            throw new CliException($"The request {id} is for both {one} and {other}. Choose a dataset with --table.");
         }
 
-        if (!parsed.GetValue(Show))
-        {
-            // The same terms have the same ID for every dataset, but reveal something else about each.
-            if (found.Where(request => !request.IsJob).Select(request => request.Place).Distinct().ToArray() is [var one, var other, ..])
-            {
-                throw new CliException($"The request {id} is for both {one} and {other}. Choose a dataset with --table.");
-            }
-
-            found = Array.ConvertAll(found, request => request.Decide(DecisionOf(parsed)));
-        }
+        found = Array.ConvertAll(found, shown => Decide(shown, id, DecisionOf(parsed), note));
 
         // An owner who pastes the command from an analyst's message sees what they have approved.
-        Write(parsed, Json, found, _ => !parsed.GetValue(Deny) && !parsed.GetValue(Revoke), last: null);
+        RequestOutput.Write(parsed, Json, found, shown => actions is [] && !IsNumberOf(shown, id), last: null);
+    }
+
+    private static void List(ParseResult parsed, ShownRequest[] found, bool isChosen, string place)
+    {
+        var pending = Array.FindAll(found, shown => shown.IsPending);
+        Array.ForEach(pending, shown => shown.Place.Approvals.MarkShown(shown.Request));
+        string last = pending is []
+            ? TextTable.Printable($"No request waits for approval in {place}.")
+            : "Approve a request by its number or ID. To deny it, add --deny, and --note with a reason.";
+        RequestOutput.Write(parsed, Json, found, shown => isChosen || shown.IsPending, isChosen ? null : last);
+    }
+
+    private static string NoteOf(ParseResult parsed, ShownRequest[] found)
+    {
+        if (parsed.GetValue(Note) is not { } note)
+        {
+            return "";
+        }
+
+        if (!parsed.GetValue(Deny) || !Array.TrueForAll(found, shown => shown.TakesNote))
+        {
+            throw new CliException("A note is sent only with the denial of an analyst's request. Add --deny, or leave --note out.");
+        }
+
+        return DenialNote.ObjectionTo(note) is { } objection ? throw new CliException(objection) : note;
+    }
+
+    private static string StateOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(Config) is not { } path || parsed.GetResult(State) is { Implicit: false })
+        {
+            return parsed.GetValue(State)!.FullName;
+        }
+
+        var keys = ConfigOption.KeysOf(NodeCommand.Create()).UnionBy(ConfigOption.KeysOf(InstitutionCommand.Create()), key => key.Name);
+        var file = new ConfigFile(path, "node", [.. keys]);
+        return Path.GetFullPath(file[Flags.State.TrimStart('-')].Concat(file[Flags.Keys.TrimStart('-')]).First());
     }
 
     private static RequestState DecisionOf(ParseResult parsed)

@@ -1,0 +1,116 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>Prints requests for their owner.</summary>
+internal static class RequestOutput
+{
+    private const int Width = 88;
+
+    /// <summary>Prints requests as JSON, or else in full or by their headings.</summary>
+    public static void Write(
+        ParseResult parsed,
+        Option<bool> json,
+        ShownRequest[] requests,
+        Func<ShownRequest, bool> inFull,
+        string? last
+    ) => Facts.Write(parsed, json, new JsonObject { ["requests"] = new JsonArray([.. requests.Select(ToJson)]) }, output =>
+        {
+            foreach (var shown in requests.Where(shown => !inFull(shown)))
+            {
+                output.WriteLine($"{shown.Heading} ({shown.Request.Id})");
+                WriteNote(output, shown);
+            }
+
+            foreach (var shown in requests.Where(inFull))
+            {
+                Write(output, shown);
+            }
+
+            output.Write(last is null ? "" : last + Environment.NewLine);
+        });
+
+    private static void Write(TextWriter output, ShownRequest shown)
+    {
+        var text = shown.Text;
+        output.WriteLine(shown.Heading);
+        Array.ForEach(text.Summary, line => WriteLabelled(output, line.Label, line.Text));
+        output.WriteLine();
+        foreach (var section in text.Details)
+        {
+            output.WriteLine($"  {section.Heading}:");
+            Array.ForEach(section.Lines, line => output.WriteLine($"    - {line}"));
+        }
+
+        WriteLabelled(output, "ID", shown.Request.Id);
+        WriteNote(output, shown);
+        output.WriteLine();
+    }
+
+    private static void WriteNote(TextWriter output, ShownRequest shown)
+    {
+        if (shown.Note is not "" and var note)
+        {
+            output.WriteLine(TextTable.Printable($"  Your note, which every viewer of the server can read: {note}"));
+        }
+    }
+
+    /// <summary>Wraps the text, so that an analyst's words never stand where a label does.</summary>
+    private static void WriteLabelled(TextWriter output, string label, string text)
+    {
+        output.Write($"  {label, -9}");
+        int used = 0;
+        foreach (string word in text.Split(' '))
+        {
+            if (used > 0 && used + word.Length > Width)
+            {
+                output.WriteLine();
+                output.Write($"  {"", -9}");
+                used = 0;
+            }
+
+            output.Write($" {word}");
+            used += 1 + word.Length;
+        }
+
+        output.WriteLine();
+    }
+
+    private static JsonObject ToJson(ShownRequest shown)
+    {
+        var (request, text) = (shown.Request, shown.Text);
+        var facts = request.Job is { } job
+            ? JsonSerializer.SerializeToNode(job, JobRequestJson.Default.JobRequest)!.AsObject()
+            : FactsOf(request);
+        facts["kind"] = request.Kind;
+        facts[request.Job is null ? "table" : "node"] = shown.Place.Name;
+        facts["state"] = shown.StateName;
+        facts["number"] = shown.Number;
+        facts["risk"] = $"{text.Risk}".ToLowerInvariant();
+        facts["summary"] = JsonOutput.ArrayOf(Array.ConvertAll(text.Summary, line => $"{line.Label}: {line.Text}"));
+        facts["note"] = shown.Note;
+        return facts;
+    }
+
+    private static JsonObject FactsOf(OwnerRequest request)
+    {
+        var facts = new JsonObject
+        {
+            ["id"] = request.Id,
+            ["title"] = request.Title,
+            ["author"] = request.Author,
+            ["time"] = request.Time,
+            ["terms"] = request.Terms,
+            ["details"] = JsonOutput.ArrayOf(request.Details),
+        };
+        if (request.Guarantee is { } guarantee)
+        {
+            facts["guarantee"] = JsonOutput.ArrayOf(guarantee);
+        }
+
+        return facts;
+    }
+}

@@ -1,0 +1,103 @@
+using DemoFl.Analytics.Disclosure;
+using DemoFl.Privacy;
+
+namespace DemoFl.Cli.Commands;
+
+/// <summary>A labelled line of a request's first screen.</summary>
+internal sealed record RequestLine(string Label, string Text);
+
+/// <summary>A part of a request's details.</summary>
+internal sealed record RequestSection(string Heading, string[] Lines);
+
+/// <summary>A request in words, for the command line and the owner's page. All of it is plain text.</summary>
+/// <param name="Risk">The rank of the worst finding.</param>
+/// <param name="Summary">The first screen, of at most 150 words whatever the analyst has written.</param>
+/// <param name="Details">The rest, with nothing shortened.</param>
+internal sealed record RequestText(Risk Risk, RequestLine[] Summary, RequestSection[] Details)
+{
+    private const string Unstated = "not stated";
+    private const string ExactTotals = "The analyst, the server's users and the other sites get exact totals.";
+
+    private static readonly RequestSummary Unrated = new(
+        new RequestFinding(Risk.Unrated, "This request was stored without a rating.", "Read all details before you decide."),
+        Persons: "",
+        Columns: []
+    );
+
+    public static RequestText Of(OwnerRequest request)
+    {
+        var summary = request.Summary ?? Unrated;
+        string columns = summary.Columns is [] ? "" : $"; columns {RequestWords.List(summary.Columns, words: 8)}";
+        RequestLine[] lines =
+        [
+            new("Risk", summary.Worst.Risk == Risk.Unrated ? "not rated" : $"{summary.Worst.Risk}".ToUpperInvariant()),
+            new("From", request.Author is "" ? Unstated : RequestWords.Clipped(request.Author, words: 3)),
+            new("Purpose", request.Purpose is null or "" ? Unstated : $"\"{RequestWords.Clipped(request.Purpose, words: 14)}\""),
+            new("Data", summary.Persons + columns),
+            new("Answers", request.Summary is { Answers: "" } ? ExactTotals : summary.Answers),
+            new("Finding", summary.Worst.Text),
+            new("Advice", summary.Worst.Advice),
+            new("Also", summary.Also),
+        ];
+        RequestSection[] sections =
+        [
+            .. request.Job is { } job ? SectionsOf(job) : SectionsOf(request),
+            new("All columns", [string.Join(", ", request.Job?.Columns ?? summary.Columns)]),
+            new("Who could see your site's own part", request.Job?.Guarantee ?? request.Guarantee ?? []),
+        ];
+        return new RequestText(
+            summary.Worst.Risk,
+            [.. lines.Where(line => line.Text is not "").Select(line => line with { Text = RequestWords.Plain(line.Text) })],
+            [.. sections.Select(Plain).Where(section => section.Lines is not [])]
+        );
+    }
+
+    private static RequestSection Plain(RequestSection section) =>
+        new(RequestWords.Plain(section.Heading), [.. section.Lines.Where(line => line is not "").Select(RequestWords.Plain)]);
+
+    private static string Labelled(string label, string? text) => text is null or "" ? "" : $"{label}: {text}";
+
+    private static List<RequestSection> SectionsOf(JobRequest job) =>
+        [
+            new("What the job reveals", job.Reveals),
+            new(
+                "The job, as the server describes it",
+                [
+                    Labelled("name", job.Name),
+                    Labelled("task", job.Task),
+                    Labelled("author", job.Author),
+                    Labelled("purpose", job.Purpose),
+                    Labelled("dataset", job.Dataset is "" ? "that of --data or --trainer" : job.Dataset),
+                    Labelled("settings", string.Join(", ", job.Settings)),
+                ]
+            ),
+        ];
+
+    /// <summary>Details are stored as lines, in which a heading is followed by indented ones.</summary>
+    private static List<RequestSection> SectionsOf(OwnerRequest request)
+    {
+        List<RequestSection> sections = [];
+        List<string> loose = [];
+        for (int next = 0; next < request.Details.Length; )
+        {
+            string line = request.Details[next];
+            string[] indented = [.. request.Details.Skip(next + 1).TakeWhile(below => below is [' ', ..]).Select(below => below.Trim())];
+            if (indented is [])
+            {
+                loose.Add(line);
+            }
+
+            sections.Add(new RequestSection(line.TrimEnd(':'), indented));
+            next += 1 + indented.Length;
+        }
+
+        string[] origin =
+        [
+            request.Title,
+            Labelled("author", request.Author),
+            Labelled("purpose", request.Purpose),
+            $"asked: {request.Time:u}",
+        ];
+        return [new("About this request", [.. loose]), .. sections, new("The request", origin)];
+    }
+}

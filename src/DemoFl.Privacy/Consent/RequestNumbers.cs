@@ -1,0 +1,64 @@
+using System.Text.Json;
+using DemoFl.Storage;
+
+namespace DemoFl.Privacy;
+
+/// <summary>
+/// Numbers the requests of a state folder. A number names one version of one request in one place, and is never given to another, so an
+/// analyst can neither choose it nor change what it stands for. Safe across processes.
+/// </summary>
+/// <param name="state">The state folder.</param>
+internal sealed class RequestNumbers(string state)
+{
+    /// <summary>Older numbers lapse, so that a server cannot fill the disk.</summary>
+    private const int Capacity = 10_000;
+
+    private readonly string _path = Path.Combine(state, "request-numbers.json");
+
+    /// <summary>The key of a request of a node, a dataset or the rosters.</summary>
+    public static string KeyOf(string place, OwnerRequest request) => OwnerRequest.IdOf($"{place}\n{request.Digest}");
+
+    /// <summary>The command that shows a request.</summary>
+    public string CommandFor(string place, OwnerRequest request)
+    {
+        string key = KeyOf(place, request);
+        string name = Assign([key]).TryGetValue(key, out int number) ? $"{number}" : request.Id;
+        return $"`demofl approve {name} --show --state {state}`";
+    }
+
+    /// <summary>Numbers the keys that are new, and returns all numbers. If the file cannot be used, owners go by IDs.</summary>
+    public Dictionary<string, int> Assign(string[] keys)
+    {
+        try
+        {
+            var numbers = Read();
+            if (Array.TrueForAll(keys, numbers.ContainsKey))
+            {
+                return numbers;
+            }
+
+            using var fileLock = OwnerBook.AcquireLock(_path);
+            numbers = Read();
+            int last = numbers.Values.DefaultIfEmpty().Max();
+            foreach (string key in keys.Where(key => !numbers.ContainsKey(key)))
+            {
+                last++;
+                numbers[key] = last;
+            }
+
+            numbers = numbers.Where(entry => entry.Value > last - Capacity).ToDictionary();
+            DurableFile.Write(_path, file => JsonSerializer.Serialize(file, numbers, QuestionLogJson.Default.DictionaryStringInt32));
+            return numbers;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return [];
+        }
+    }
+
+    private Dictionary<string, int> Read() =>
+        File.Exists(_path)
+            ? JsonSerializer.Deserialize(File.ReadAllBytes(_path), QuestionLogJson.Default.DictionaryStringInt32)
+                ?? throw new JsonException()
+            : [];
+}

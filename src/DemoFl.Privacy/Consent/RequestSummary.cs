@@ -1,0 +1,25 @@
+namespace DemoFl.Privacy;
+
+/// <summary>How closely a request's answers can describe single persons.</summary>
+internal enum Risk
+{
+    /// <summary>The node has not tested it.</summary>
+    Unrated,
+    Low,
+    Medium,
+    High,
+}
+
+/// <summary>Something that an owner should know before deciding.</summary>
+/// <param name="Risk">Its rank.</param>
+/// <param name="Text">Plain sentences.</param>
+/// <param name="Advice">The owner's options.</param>
+internal sealed record RequestFinding(Risk Risk, string Text, string Advice);
+
+/// <summary>The facts of a request's first screen. They may describe the owner's rows, and never leave the site.</summary>
+/// <param name="Worst">The finding with the highest rank.</param>
+/// <param name="Persons">The persons whose data is used, such as "250 of your 300 persons"; empty if no data is.</param>
+/// <param name="Columns">The columns that are used, if the node knows them.</param>
+/// <param name="Answers">A sentence on who gets the answers; empty for the exact totals of a query.</param>
+/// <param name="Also">A sentence on what else the details have, or empty.</param>
+internal sealed record RequestSummary(RequestFinding Worst, string Persons, string[] Columns, string Answers = "", string Also = "");
