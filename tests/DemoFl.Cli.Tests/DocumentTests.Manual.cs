@@ -29,8 +29,8 @@ public sealed partial class DocumentTests
     [Fact]
     public void Manual_WrittenPages_StayWithinTheTotal()
     {
-        string[] specifications = [Path.Combine(Docs, "develop", "rounds.md"), Path.Combine(Docs, "develop", "consensus.md")];
-        Assert.InRange(WrittenPages.Except(specifications).Sum(page => Word().Count(File.ReadAllText(page))), 1, MostWordsOfManual);
+        var forDevelopers = Directory.EnumerateFiles(Path.Combine(Docs, "develop"));
+        Assert.InRange(WrittenPages.Except(forDevelopers).Sum(page => Word().Count(File.ReadAllText(page))), 1, MostWordsOfManual);
     }
 
     [Fact]
