@@ -54,6 +54,9 @@ public sealed class CoordinatorLoop(
     /// <summary>Awaited before the nodes hear that the run has succeeded.</summary>
     internal Func<Task>? BeforeSuccess { get; set; }
 
+    /// <summary>Gives the cause for which the named site cannot take part, or null.</summary>
+    internal Func<string, string?>? ObstacleOf { get; set; }
+
     /// <summary>Number of queued inputs.</summary>
     public int Waiting => _inbox.Waiting;
 
@@ -257,8 +260,9 @@ public sealed class CoordinatorLoop(
                 break;
             case CoordinatorEffect.Report m:
                 // A job that names its sites reports every round that lacks one, and not only the first.
-                var recorded = _dropped.Record(m.Event);
-                Report(job.Description.Sites.Count > 0 && m.Event is CoordinatorEvent.Dropped ? m.Event : recorded);
+                var explained = Explained(m.Event);
+                var recorded = _dropped.Record(explained);
+                Report(job.Description.Sites.Count > 0 && m.Event is CoordinatorEvent.Dropped ? explained : recorded);
                 work.On(m.Event);
                 break;
             case CoordinatorEffect.Finish m:
@@ -279,6 +283,11 @@ public sealed class CoordinatorLoop(
                 break;
         }
     }
+
+    private CoordinatorEvent Explained(CoordinatorEvent happened) =>
+        happened is CoordinatorEvent.Dropped { Cause: OutCause.Left or OutCause.Unkeyed or OutCause.Unheld } dropped
+            ? dropped with { Explanation = ObstacleOf?.Invoke(dropped.Name) }
+            : happened;
 
     private Learning.JobGuarantee GuaranteeOf(RoundOrder round)
     {

@@ -31,7 +31,7 @@ internal sealed record DroppedRow(
             OutCause.Unheld => ("disconnected", "its update arrived, but its masks did not reach every leader"),
             _ => ("disconnected", "it was disconnected"),
         };
-        return new DroppedRow(dropped.Name, cause, reason, [dropped.Round.Value]);
+        return new DroppedRow(dropped.Name, cause, dropped.Explanation ?? reason, [dropped.Round.Value]);
     }
 
     /// <summary>A party's reason as reports word it, which is the same in every round.</summary>

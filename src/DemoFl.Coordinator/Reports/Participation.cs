@@ -60,7 +60,7 @@ internal sealed record Participation(string[] Asked, AbsentMember[] NotAsked)
     public static string WithReasons(AbsentMember[] members) =>
         Listed([.. members.GroupBy(member => member.Reason, member => member.Name, (reason, names) => $"{Listed([.. names])} ({reason})")]);
 
-    private static string Listed(string[] items) =>
+    public static string Listed(string[] items) =>
         string.Join(", ", items.Take(NamesShown)) + (items.Length > NamesShown ? $" and {items.Length - NamesShown} more" : "");
 }
 

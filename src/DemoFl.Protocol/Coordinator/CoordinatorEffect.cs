@@ -138,6 +138,9 @@ public abstract partial record CoordinatorEvent
 
         /// <summary>The party's own cause, for <see cref="OutCause.Declined"/>.</summary>
         public DeclineCause DeclineCause { get; init; } = EarlierReasons.Read(Reason).Cause;
+
+        /// <summary>The cause of an absence as the host knows it, such as a missing approval; null if it knows none.</summary>
+        public string? Explanation { get; init; }
     }
 
     /// <summary>The next round waits for these parties: it needs exactly them, or they were in the last round and may return.</summary>

@@ -35,6 +35,9 @@ internal sealed partial class JoinHandshake
     /// <summary>Told once of each node whose release does not know what others do.</summary>
     public Action<CoordinatorEvent>? OfEarlierRelease { get; init; }
 
+    /// <summary>Told the node's name and the reason at every rejection for a missing feature.</summary>
+    public Action<string, string>? Lacks { get; init; }
+
     private static NodeRelease ReleaseOf(JoinRequest request)
     {
         if (!request.RoundDetails)
@@ -88,12 +91,14 @@ internal sealed partial class JoinHandshake
         {
             string reason = $"the run {needs}, which the node's release does not know; install the server's release there";
             Name(session.Node, new CoordinatorEvent.TurnedAway(session.Node, name, reason));
+            Lacks?.Invoke(name, reason);
             throw Refused(StatusCode.FailedPrecondition, cause, reason);
         }
 
         if ((session.IsLegacy || session.IsSgdOnly) && !session.Previews && SgdOnlyObjection?.Invoke() is { } objection)
         {
             Name(session.Node, new CoordinatorEvent.TurnedAway(session.Node, name, objection));
+            Lacks?.Invoke(name, objection);
             throw Refused(StatusCode.FailedPrecondition, "SOLVER_UNSUPPORTED", objection);
         }
 

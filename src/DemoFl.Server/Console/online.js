@@ -1,4 +1,4 @@
-// A service's nodes, connected or only in its roster, and the datasets that their owners list.
+// A server's nodes, connected or only in its roster, and the datasets that their owners list.
 
 import { html, keyed, set } from './draw.js'
 import { coordinates } from './servers.js'
@@ -9,8 +9,12 @@ const $ = id => document.getElementById(id)
 export function drawOnline(state, results) {
   const online = new Map((results?.online ?? []).map(node => [node.name, node]))
   const members = new Map((results?.members ?? []).map(member => [member.name, member]))
+  // A server with one job lists the nodes of its run only as members.
+  for (const { name } of [...members.values()].filter(member => member.online && !online.has(member.name))) {
+    online.set(name, { datasets: [], holds: [], inRun: true })
+  }
   const absent = [...members.keys()].filter(name => !online.has(name))
-  set($('online'), { hidden: !results || !state.takesJobs || !coordinates(state.servers) })
+  set($('online'), { hidden: !results || (!state.takesJobs && members.size === 0) || !coordinates(state.servers) })
   set($('online-title'), { text: `${count(online.size, 'node')} online${absent.length > 0 ? `, ${absent.length} offline` : ''}` })
   keyed($('online-list'), [...absent, ...online.keys()], name => name, () => html('li', {}, html('strong'), html('span'), html('span')), (item, name) => {
     const [title, facts, status] = item.children

@@ -74,6 +74,8 @@ internal sealed class LiveRun : IDisposable
         );
         var (loop, sessions, vectors, traffic) = (_run.Loop, _run.Sessions, _run.Vectors, _run.Traffic);
         Id = durable.Run;
+        Obstacles = new SiteObstacles(job.Submission.Number, listener.Current, sessions);
+        loop.ObstacleOf = Obstacles.Of;
         _finalModel = new FinalModelDelivery(job, durable.Folder, traffic, clock, loggers.CreateLogger<FinalModelDelivery>());
         _roster = settings.Trust is RosterTrust roster
             ? new RosterWatch(roster, sessions, audit, clock, (node, why) => feed.SendAway(node, RejectionCause.Unlisted, why))
@@ -85,7 +87,12 @@ internal sealed class LiveRun : IDisposable
                 Needs = job.Definition.Requirement,
                 Sites = job.Description.Sites,
                 TakesSpares = job.Rules.Delivery.HasLeaders && !job.Definition.Declaration.SumsStaySecret,
-                Meets = (node, name) => Contacts[node] = name,
+                Meets = (node, name) =>
+                {
+                    Contacts[node] = name;
+                    Obstacles.Authenticated(name);
+                },
+                Lacks = Obstacles.Rejected,
                 NeedsDetails = job.Rules.Options is { NeedsDetails: true },
                 HasFixedScales = job.Table is { HasFixedScales: true },
                 Dataset = job.Description.Dataset,
@@ -93,7 +100,12 @@ internal sealed class LiveRun : IDisposable
                 SgdOnlyObjection = () => loop.SgdOnlyObjection,
                 HybridKeys = job.Rules.Delivery.HasLeaders ? job.Rules.HybridKeys : null,
                 OfEarlierRelease = loop.Report,
-                Refuses = (node, why) => feed.SendAway(node, RejectionCause.Refused, why),
+                Refuses = (node, why) =>
+                {
+                    Obstacles.Rejected(node.Credentials.Name, why);
+                    listener.Current.Attendance?.Refused(node.Credentials.Name, why);
+                    feed.SendAway(node, RejectionCause.Refused, why);
+                },
                 Keep = facts is null ? null : facts.AdmitAsync,
             },
             new DuplicateKeyCheck(sessions, clock),
@@ -119,7 +131,7 @@ internal sealed class LiveRun : IDisposable
             _ = loop.PostAsync(new CoordinatorInput.HoldRequested(true)).AsTask();
         }
 
-        Members = new MemberWatch(settings, job, listener.Current.Presence, Contacts);
+        Members = new MemberWatch(settings, job, listener.Current.Presence, Contacts) { Obstacles = Obstacles };
         if (!job.Definition.Task.HasModel)
         {
             _run.RecordParticipation(Members.ParticipationOf);
@@ -138,6 +150,8 @@ internal sealed class LiveRun : IDisposable
     }
 
     public MemberWatch Members { get; }
+
+    public SiteObstacles Obstacles { get; }
 
     /// <inheritdoc cref="CoordinatedRun.Sessions"/>
     public SessionTable Sessions => _run.Sessions;

@@ -107,7 +107,7 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
     {
         IsRefused = false;
         var status = run.Loop.Status;
-        var doubts = OnlineNodes.RosterDoubts(run).ToDictionary(doubt => doubt.Key, doubt => RosterMessages.Words(doubt.Value));
+        var doubts = OnlineNodes.RosterDoubts(run.Sessions).ToDictionary(doubt => doubt.Key, doubt => RosterMessages.Words(doubt.Value));
         bool lacksKeys =
             status.Phase is nameof(CoordinatorPhase.Electing) or nameof(CoordinatorPhase.Keying)
             && _elections >= (doubts.Count > 0 ? 2 : FutileElections);
@@ -190,16 +190,8 @@ internal sealed class JobTurn(JobEntry entry, Job job, KnownSites sites, Current
 
         string ReasonOf(string name) =>
             holds.TryGetValue(name, out var hold)
-                ? (hold.Kind == HoldKind.Refused ? Refused(hold.Reason) : hold.Reason)
-                : _refusals.GetValueOrDefault(name) ?? (online.Contains(name) ? "not joined" : AbsenceOf(name));
-
-        string AbsenceOf(string name) =>
-            current.Attendance switch
-            {
-                { } roster when roster.Excludes(name) => "not in the roster; check the job's sites",
-                { } roster when roster.IsSpare(name) => "a spare without data; take it out of the job's sites",
-                _ => "offline",
-            };
+                ? SiteObstacles.Words(hold)
+                : _refusals.GetValueOrDefault(name) ?? run.Obstacles.Of(name) ?? (online.Contains(name) ? "not joined" : "offline");
 
         string CauseOf(string name) =>
             holds.GetValueOrDefault(name)?.Kind switch

@@ -21,6 +21,8 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     /// <summary>A roster changes without a signal.</summary>
     private static readonly TimeSpan RosterInterval = TimeSpan.FromSeconds(2);
 
+    public SiteObstacles? Obstacles { get; init; }
+
     /// <summary>The members that the job waits for before it begins, including those that have joined.</summary>
     public string[] Expected
     {
@@ -74,19 +76,14 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
     public Participation AttendanceOf(IEnumerable<NodeId> parties, SessionTable sessions)
     {
         // After a restart, a round can be committed before its parties have given their names again.
-        var round = ParticipationOf(parties.Where(contacts.ContainsKey));
-        if (job.Rules.Fraction >= 1)
-        {
-            return round;
-        }
-
-        var joined = sessions.All.Select(session => session.Credentials.Name).ToHashSet();
-        var absent = round.NotAsked.Select(m => joined.Contains(m.Name) ? new AbsentMember(m.Name, "not sampled", IsIntended: true) : m);
-        return round with { NotAsked = [.. absent] };
+        var named = parties.Where(contacts.ContainsKey);
+        return Describe(named, sampledFrom: job.Rules.Fraction >= 1 ? [] : [.. sessions.All.Select(session => session.Credentials.Name)]);
     }
 
     /// <summary>Names a round's parties, and explains the absence of every other member.</summary>
-    public Participation ParticipationOf(IEnumerable<NodeId> parties)
+    public Participation ParticipationOf(IEnumerable<NodeId> parties) => Describe(parties, sampledFrom: []);
+
+    private Participation Describe(IEnumerable<NodeId> parties, HashSet<string> sampledFrom)
     {
         string[] asked = [.. parties.Select(party => contacts.GetValueOrDefault(party) ?? $"{party}").Order(StringComparer.Ordinal)];
         var (holds, named) = (Holds, job.Description.Sites);
@@ -96,6 +93,11 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
         AbsentMember Explained(string name)
         {
+            if (sampledFrom.Contains(name))
+            {
+                return new AbsentMember(name, "not sampled", IsIntended: true);
+            }
+
             if (named.Count > 0 && !named.Contains(name))
             {
                 return new AbsentMember(name, "not among the job's sites", IsIntended: true);
@@ -103,8 +105,8 @@ internal sealed class MemberWatch(ServerSettings settings, Job job, NodePresence
 
             string reason = holds.GetValueOrDefault(name) switch
             {
-                { Kind: HoldKind.Refused } hold => $"refused: {hold.Reason}",
-                { } hold => hold.Reason,
+                { } hold => SiteObstacles.Words(hold),
+                null when Obstacles?.Of(name) is { } obstacle => obstacle,
                 null => online.Contains(name) ? "online, but did not join or answer in time" : "offline",
             };
             return new AbsentMember(name, reason.TrimEnd('.'), IsIntended: false);

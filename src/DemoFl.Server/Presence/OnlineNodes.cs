@@ -1,3 +1,4 @@
+using DemoFl.Coordinator.Sessions;
 using DemoFl.Relay.Hosting;
 using DemoFl.Relay.Jobs;
 using DemoFl.V1;
@@ -16,7 +17,7 @@ internal static class OnlineNodes
         var inRun = (current.Run?.Sessions.All ?? []).Select(session => session.Credentials.Name).ToHashSet();
         var spares = (current.Run?.Sessions.All ?? []).Where(s => !s.HasData).Select(s => s.Credentials.Name).ToHashSet();
         var known = current.Presence.All;
-        var doubts = RosterDoubts(current.Run);
+        var doubts = RosterDoubts(current.Run?.Sessions);
         var others = (store is null ? [.. doubts.Keys, .. spares] : inRun)
             .Except(known.Select(node => node.Name))
             .Select(name => new OnlineNode { Name = name });
@@ -56,9 +57,9 @@ internal static class OnlineNodes
         ];
 
     /// <summary>The reports of the nodes in a run whose rosters lack another node of that run, by name.</summary>
-    public static Dictionary<string, RosterStanding> RosterDoubts(LiveRun? run)
+    public static Dictionary<string, RosterStanding> RosterDoubts(SessionTable? run)
     {
-        var sessions = run?.Sessions.All ?? [];
+        var sessions = run?.All ?? [];
         var present = sessions.Select(session => session.Credentials.Name).ToHashSet();
         var doubts = new Dictionary<string, RosterStanding>();
         foreach (var session in sessions)

@@ -32,6 +32,21 @@ internal sealed class RosterAttendance : IDisposable
 
     public bool IsSpare(string name) => _trust.Roster.Find(name) is { IsSpare: true };
 
+    /// <summary>The reason that the roster has no site of this name, or null.</summary>
+    public string? ObjectionToSite(string name)
+    {
+        if (Excludes(name))
+        {
+            return "not in the roster; check the job's sites";
+        }
+
+        return IsSpare(name) ? "a spare without data; take it out of the job's sites" : null;
+    }
+
+    /// <summary>The last refusal of this name since its node was seen, or null.</summary>
+    public string? RefusalOf(string name) =>
+        _refusals.TryGetValue(name, out string? refusal) ? $"a node of this name was refused: {refusal}" : null;
+
     /// <summary>Notes a report of an admitted node.</summary>
     public void Reported(string name, NodeReport report)
     {
@@ -62,7 +77,7 @@ internal sealed class RosterAttendance : IDisposable
 
         var online = Look();
         var doubters = OnlineNodes
-            .RosterDoubts(_current.Run)
+            .RosterDoubts(_current.Run?.Sessions)
             .SelectMany(doubt => doubt.Value.Strangers.Select(stranger => (Stranger: stranger, Doubter: doubt.Key)))
             .ToLookup(doubt => doubt.Stranger, doubt => doubt.Doubter);
         int bytes = 0;
@@ -77,9 +92,9 @@ internal sealed class RosterAttendance : IDisposable
                 Version = _versions.GetValueOrDefault(name, ""),
                 Reasons = { doubters[name].Take(MaxDoubters).Select(doubter => $"the roster in force at {doubter} does not list it") },
             };
-            if (_refusals.TryGetValue(name, out string? refusal))
+            if (RefusalOf(name) is { } refusal)
             {
-                member.Reasons.Add($"a node of this name was refused: {refusal}");
+                member.Reasons.Add(refusal);
             }
 
             bytes += member.CalculateSize();

@@ -59,6 +59,36 @@ public sealed class MembershipTests : FolderTests
         await running;
     }
 
+    [Fact]
+    public async Task Job_ThatContinuesWithoutNamedSites_GivesEachCauseInItsReport()
+    {
+        var all = Sign(null, [.. Founders, "dave", "erin"]);
+        await using var federation = await StartAsync(all, forNodes: null);
+        Start(federation, "alice", new RosterTrust(Sign(null, Founders).Content.Members));
+        Array.ForEach(["bob", "carol"], name => Start(federation, name, Signed(name, all)));
+        var running = federation.RunAsync(1, $"{Endless} tenure=100000 sites=alice,bob,carol,dave,erin,typo");
+        await UntilAsync(() => federation.Current.Run?.Rounds.Committed > 0);
+
+        Array.ForEach(["trial", "registry"], dataset => File.Copy(Folder[$"dave-{dataset}.csv"], Folder[$"erin-{dataset}.csv"]));
+        Start(federation, "dave", Signed("dave", all));
+        _ = federation.Start("erin", policy: new OwnerPolicy { Servers = ["another"] });
+        await UntilAsync(() => federation.Current.Presence.HoldsOf(1).Any() && StatusOf(federation).Contains("does not list dave"));
+        int before = federation.Current.Run!.Rounds.Committed;
+        await UntilAsync(() => federation.Current.Run.Rounds.Committed > before + 2);
+        federation.Suspend();
+        await running;
+
+        var report = Coordinator.Reports.RunReport.Read(Folder["1", "report.json"])!;
+        (string, string)[] causes =
+        [
+            ("dave", "the roster in force at alice does not list it"),
+            ("erin", "refused: its owner's policy (servers)"),
+            ("typo", "not in the roster; check the job's sites"),
+        ];
+        Assert.All(causes, cause => Assert.Contains(cause, report.Dropped.Select(row => (row.Name, row.Reason))));
+        Assert.Equal(causes, report.Sites!.Absent.Select(member => (member.Name, member.Reason)));
+    }
+
     [UnixFact]
     public void Policy_EditedWhileTheNodeStarts_IsReloaded()
     {
